@@ -35,6 +35,17 @@ public record Ballot(long round, NodeId leader) implements Comparable<Ballot> {
     return a.isBelow(b) ? b : a;
   }
 
+  /// Written out for the same reason as [NodeId#equals].
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Ballot ballot && round == ballot.round && leader.equals(ballot.leader);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(round) + leader.hashCode();
+  }
+
   @Override
   public int compareTo(Ballot other) {
     int byRound = Long.compare(round, other.round);

@@ -321,6 +321,9 @@ public final class ChosenLog implements Observer {
     }
     SortedMap<NodeId, Long> reached = Group.reached(group.accepted, ballot);
     long own = reached.merge(machine, log.slotLast(), Math::max);
+    if (own <= group.chosen.size()) {
+      return;
+    }
     long[] sorted =
         group.members(ballot).stream()
             .mapToLong(member -> reached.getOrDefault(member, 0L))

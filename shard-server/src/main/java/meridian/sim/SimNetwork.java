@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import meridian.model.Digest;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -120,23 +120,39 @@ public final class SimNetwork {
       deliverAfter(LOOPBACK_MICROS, from, to, stamp, bytes);
       return;
     }
-    List<Rule> inForce =
-        rules.stream().filter(rule -> rule.applies(from, to, world.nowMicros())).toList();
-    if (inForce.stream().anyMatch(rule -> chance.perMillion(rule.lossPpm()))) {
+    // Loops, since streams here took a twentieth of a whole simulation.
+    List<Rule> inForce = new ArrayList<>();
+    for (Rule rule : rules) {
+      if (rule.applies(from, to, world.nowMicros())) {
+        inForce.add(rule);
+      }
+    }
+    if (happens(inForce, Rule::lossPpm)) {
       world.tally().count("lost");
       return;
     }
     deliverAfter(delay(from, to, inForce), from, to, stamp, bytes);
-    if (inForce.stream().anyMatch(rule -> chance.perMillion(rule.duplicatePpm()))) {
+    if (happens(inForce, Rule::duplicatePpm)) {
       world.tally().count("duplicated");
       deliverAfter(delay(from, to, inForce), from, to, stamp, bytes);
     }
   }
 
+  private boolean happens(List<Rule> inForce, ToLongFunction<Rule> ppm) {
+    for (Rule rule : inForce) {
+      if (chance.perMillion(ppm.applyAsLong(rule))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private long delay(NodeId from, NodeId to, List<Rule> inForce) {
     long way = delays.oneWayMicros(from, to);
-    LongUnaryOperator upTo = chance::skewed;
-    long late = inForce.stream().mapToLong(Rule::delayMicrosMax).map(upTo).sum();
+    long late = 0;
+    for (Rule rule : inForce) {
+      late += chance.skewed(rule.delayMicrosMax());
+    }
     return way + chance.skewed(JITTER_MICROS + way / JITTER_FRACTION) + late;
   }
 

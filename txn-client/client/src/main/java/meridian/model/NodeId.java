@@ -18,6 +18,18 @@ public record NodeId(long number) implements Comparable<NodeId> {
     return number >= 1 && number <= SERVER_MAX;
   }
 
+  /// Written out: ids are compared for every message, and a record's own method is slow until the
+  /// JVM has optimized its caller.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof NodeId id && number == id.number;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(number);
+  }
+
   @Override
   public int compareTo(NodeId other) {
     return Long.compareUnsigned(number, other.number);
