@@ -1,19 +1,15 @@
 package meridian.directory;
 
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.client.Database;
-import meridian.client.Meridian;
 import meridian.client.MeridianException;
-import meridian.client.Options;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
-import meridian.client.Transport;
 import meridian.model.Key;
 import meridian.model.Value;
 
@@ -37,21 +33,17 @@ public final class Watched<T> implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger("meridian.directory");
   private static final long LOOK_MILLIS = 500;
-  private static final Options PATIENCE =
-      Options.defaults()
-          .withTimeout(Duration.ofSeconds(5))
-          .withConnectTimeout(Duration.ofSeconds(5));
 
   private record Seen<T>(T what, long changes) {}
 
   private final Key counter;
   private final Rows<T> rows;
-  private final Supplier<Transport> directory;
+  private final Supplier<Database> directory;
   private final BooleanSupplier isUsed;
   private final Consumer<T> listener;
   private final Thread watch;
   private volatile Optional<Seen<T>> seen = Optional.empty();
-  private Optional<Database> database = Optional.empty();
+
   private volatile boolean isClosed;
 
   /// @param counter of changes
@@ -62,7 +54,7 @@ public final class Watched<T> implements AutoCloseable {
   public Watched(
       Key counter,
       Rows<T> rows,
-      Supplier<Transport> directory,
+      Supplier<Database> directory,
       BooleanSupplier isUsed,
       Consumer<T> listener) {
     this.counter = counter;
@@ -146,19 +138,13 @@ public final class Watched<T> implements AutoCloseable {
   }
 
   /// The directory's keys.
-  public synchronized Database database() {
-    if (database.isEmpty()) {
-      database = Optional.of(Meridian.connect(directory.get(), PATIENCE));
-    }
-    return database.get();
+  public Database database() {
+    return directory.get();
   }
 
   @Override
   public void close() {
     isClosed = true;
     watch.interrupt();
-    synchronized (this) {
-      database.ifPresent(Database::close);
-    }
   }
 }

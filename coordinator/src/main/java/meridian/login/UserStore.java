@@ -7,12 +7,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.client.Database;
-import meridian.client.Meridian;
 import meridian.client.MeridianException;
-import meridian.client.Options;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
-import meridian.client.Transport;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.rights.User;
@@ -32,15 +29,11 @@ public final class UserStore implements AutoCloseable {
   private static final Key CHANGES = Key.tuple("users");
 
   private static final long LOOK_MILLIS = 500;
-  private static final Options PATIENCE =
-      Options.defaults()
-          .withTimeout(Duration.ofSeconds(5))
-          .withConnectTimeout(Duration.ofSeconds(5));
 
   /// What a look has found.
   private record Seen(Users users, Optional<Value> changes) {}
 
-  private final Supplier<Transport> directory;
+  private final Supplier<Database> directory;
   private final BooleanSupplier areThereUsers;
   private final Thread watch = Thread.ofVirtual().name("meridian-users").unstarted(this::watch);
   private volatile Optional<Seen> seen = Optional.empty();
@@ -48,12 +41,11 @@ public final class UserStore implements AutoCloseable {
   /// When the users of `seen` were known to be those of the cluster.
   private volatile long heardNanos;
 
-  private Optional<Database> database = Optional.empty();
   private volatile boolean isClosed;
 
   /// @param directory connects to the directory's keys
   /// @param areThereUsers whether the cluster has any, as far as this node knows
-  public UserStore(Supplier<Transport> directory, BooleanSupplier areThereUsers) {
+  public UserStore(Supplier<Database> directory, BooleanSupplier areThereUsers) {
     this.directory = directory;
     this.areThereUsers = areThereUsers;
   }
@@ -157,19 +149,13 @@ public final class UserStore implements AutoCloseable {
   }
 
   /// Reaches the directory's keys.
-  public synchronized Database database() {
-    if (database.isEmpty()) {
-      database = Optional.of(Meridian.connect(directory.get(), PATIENCE));
-    }
-    return database.get();
+  public Database database() {
+    return directory.get();
   }
 
   @Override
   public void close() {
     isClosed = true;
     watch.interrupt();
-    synchronized (this) {
-      database.ifPresent(Database::close);
-    }
   }
 }

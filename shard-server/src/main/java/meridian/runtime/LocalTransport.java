@@ -1,15 +1,25 @@
 package meridian.runtime;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
 import meridian.client.Transport;
 import meridian.txn.ClientMessage;
 
 /// Connects a client to the node in whose process it is. Messages are handed over on the node's
 /// event loop.
 public final class LocalTransport implements Transport {
+  private static final Options PATIENCE =
+      Options.defaults()
+          .withTimeout(Duration.ofSeconds(5))
+          .withConnectTimeout(Duration.ofSeconds(5));
+
   private final Consumer<Runnable> loop;
+  private volatile Optional<Database> database = Optional.empty();
   private final Consumer<ClientMessage.Request> node;
   private volatile Optional<Events> client = Optional.empty();
 
@@ -18,6 +28,19 @@ public final class LocalTransport implements Transport {
   public LocalTransport(Consumer<Runnable> loop, Consumer<ClientMessage.Request> node) {
     this.loop = loop;
     this.node = node;
+  }
+
+  /// The one client, connected when it is first wanted. A second would get the answers of the
+  /// first.
+  public synchronized Database database() {
+    if (database.isEmpty()) {
+      database = Optional.of(Meridian.connect(this, PATIENCE));
+    }
+    return database.get();
+  }
+
+  public void closeDatabase() {
+    database.ifPresent(Database::close);
   }
 
   /// Hands an answer over, if there is a client.

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
-import meridian.client.Transport;
+import meridian.client.Database;
 import meridian.client.grpc.Dialling;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -308,6 +308,7 @@ public final class NodeServer {
 
   /// Stops at once, like a crash, and completes when the disk may be closed.
   public Future<Void> close() {
+    directoryClient.closeDatabase();
     Future<Void> driverClosed = driver.close();
     return onLoop(
             loop,
@@ -327,9 +328,9 @@ public final class NodeServer {
     return server.actualPort();
   }
 
-  /// For a client in this process, who reaches the directory's keys and no others.
-  public Transport directory() {
-    return directoryClient;
+  /// The directory's keys, for all in this process. The node closes it. Not for an event loop.
+  public Database directory() {
+    return directoryClient.database();
   }
 
   /// The driver, to pause it.
