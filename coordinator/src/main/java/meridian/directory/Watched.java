@@ -1,6 +1,7 @@
 package meridian.directory;
 
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,6 +45,9 @@ public final class Watched<T> implements AutoCloseable {
   private final Thread watch;
   private volatile Optional<Seen<T>> seen = Optional.empty();
 
+  /// When `seen` was last known to be up to date.
+  private volatile long heardNanos;
+
   private volatile boolean isClosed;
 
   /// @param counter of changes
@@ -67,6 +71,16 @@ public final class Watched<T> implements AutoCloseable {
 
   public void start() {
     watch.start();
+  }
+
+  /// What this node saw last, if it has heard from the directory since it started.
+  public Optional<T> current() {
+    return seen.map(Seen::what);
+  }
+
+  /// How long ago the directory confirmed `current`.
+  public Optional<Duration> sinceHeard() {
+    return seen.map(any -> Duration.ofNanos(System.nanoTime() - heardNanos));
   }
 
   /// Changes it, and returns what it is then. That has effect here at once, elsewhere a little
@@ -96,22 +110,21 @@ public final class Watched<T> implements AutoCloseable {
 
   private T look() {
     Database from = database();
+    long askedNanos = System.nanoTime();
     long changes = changes(from.get(counter));
     Optional<Seen<T>> known = seen.filter(before -> before.changes() >= changes);
-    return known.isPresent()
-        ? known.get().what()
-        : take(
-            from.read(
-                ReadOptions.STRICT,
-                tx -> {
-                  long now = changes(tx.get(counter));
-                  return new Seen<>(rows.read(tx, now), now);
-                }));
+    return take(known.orElseGet(() -> from.read(ReadOptions.STRICT, this::read)), askedNanos);
+  }
+
+  private Seen<T> read(ReadTransaction tx) {
+    long changes = changes(tx.get(counter));
+    return new Seen<>(rows.read(tx, changes), changes);
   }
 
   /// Two threads may look at the same time, and what was read later counts.
-  private synchronized T take(Seen<T> now) {
+  private synchronized T take(Seen<T> now, long askedNanos) {
     if (seen.isEmpty() || now.changes() >= seen.get().changes()) {
+      heardNanos = askedNanos;
       seen = Optional.of(now);
     }
     return seen.get().what();

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -25,9 +26,10 @@ import meridian.rights.Rights;
 import meridian.rights.User;
 import meridian.rights.Users;
 import meridian.runtime.Authenticator;
+import meridian.tls.Identity;
 import meridian.txn.ClientMessage;
 
-/// Who has logged in to this node, by name and password, and what they may do here.
+/// Who has logged in to this node, by password, token or certificate, and what they may do here.
 public final class Logins implements Authenticator, Gate {
   private static final String STALE =
       "this node has not heard lately who the users are: try another one, or again";
@@ -91,26 +93,14 @@ public final class Logins implements Authenticator, Gate {
     if (isStale()) {
       return Optional.of(new Refusal(ClientMessage.Code.UNAVAILABLE, STALE));
     }
-    Optional<Stream> stream = Optional.ofNullable(loggedIn.get(client));
+    Stream stream = loggedIn.get(client);
+    if (stream != null && stream.needsNewCertificate()) {
+      return Optional.of(
+          new Refusal(ClientMessage.Code.UNAVAILABLE, stream.caller.expiry().orElse("")));
+    }
     Optional<String> complaint =
-        Rights.complaint(stream.map(this::now).orElse(User.NOBODY), request);
-    complaint.ifPresent(
-        why ->
-            stream.ifPresent(
-                of ->
-                    audit.note(
-                        "refused", of.user.name(), of.address, new JsonObject().put("why", why))));
+        stream == null ? Rights.complaint(User.NOBODY, request) : stream.complaint(request);
     return complaint.map(why -> new Refusal(ClientMessage.Code.INVALID_ARGUMENT, why));
-  }
-
-  /// Who somebody is now that has logged in. Whoever has lost the account since, or whose password
-  /// was changed, is nobody.
-  private User now(Stream stream) {
-    return store
-        .users()
-        .flatMap(users -> users.find(stream.user.name()))
-        .filter(now -> now.password().equals(stream.user.password()))
-        .orElse(User.NOBODY);
   }
 
   /// Whether this node has not heard for so long who the users are that it lets nobody in.
@@ -121,74 +111,124 @@ public final class Logins implements Authenticator, Gate {
   }
 
   @Override
-  public Future<Login> authenticate(Optional<String> authorization, String address) {
-    return user(authorization, address).map(user -> new Stream(user, address));
+  public Future<Login> authenticate(
+      Optional<String> authorization, Optional<X509Certificate> certificate, String address) {
+    return caller(authorization, certificate, address).map(caller -> new Stream(caller, address));
   }
 
-  /// Who somebody is.
+  /// Who somebody is. A name with a password or token wins over a certificate.
   ///
+  /// @param certificate known to be of this cluster
   /// @return fails with a message for people if that cannot be told
-  public Future<User> user(Optional<String> authorization, String address) {
+  public Future<Caller> caller(
+      Optional<String> authorization, Optional<X509Certificate> certificate, String address) {
     if (!store.areThereUsers()) {
-      return Future.succeededFuture(User.ANYBODY);
+      return Future.succeededFuture(Caller.of(User.ANYBODY));
     }
-    Optional<Users> users = store.users();
-    if (users.isEmpty() || isStale()) {
+    if (store.users().isEmpty() || isStale()) {
       return Future.failedFuture(STALE);
     }
     Optional<Credentials> given = authorization.flatMap(Logins::credentials);
-    String name = given.map(Credentials::name).orElse("");
-    return given
-        .map(credentials -> user(credentials, address))
-        .orElseGet(
-            () ->
-                Future.failedFuture(
-                    new NotLetIn("this cluster has users: give a name and a password")))
-        .onSuccess(user -> audit.note("login", name, address, new JsonObject()))
+    if (given.isPresent()) {
+      Credentials said = given.get();
+      Optional<Caller> holder = byToken(said);
+      return holder.isPresent()
+          ? noted(
+              unlessExpired(holder.get()),
+              said.name(),
+              address,
+              "token " + holder.get().token().orElseThrow().id())
+          : noted(byPassword(said, address).map(Caller::of), said.name(), address, "password");
+    }
+    Optional<Identity> identity = certificate.flatMap(Identity::of);
+    if (identity.isPresent() && identity.get() instanceof Identity.OfUser holder) {
+      return noted(
+          byCertificate(holder.name(), certificate.orElseThrow()),
+          holder.name(),
+          address,
+          "certificate");
+    }
+    return noted(
+        notLetIn("this cluster has users: give a name and a password"), "", address, "nothing");
+  }
+
+  private Future<Caller> noted(Future<Caller> login, String name, String address, String means) {
+    JsonObject more = JsonObject.of("by", means);
+    return login
+        .onSuccess(caller -> audit.note("login", name, address, more))
         .onFailure(
-            why ->
-                audit.note(
-                    "login-refused", name, address, new JsonObject().put("why", why.getMessage())));
+            why -> audit.note("login-refused", name, address, more.put("why", why.getMessage())));
   }
 
-  private Future<User> user(Credentials given, String address) {
-    return proven(given)
+  private static <T> Future<T> notLetIn(String why) {
+    return Future.failedFuture(new NotLetIn(why));
+  }
+
+  private static Future<Caller> unlessExpired(Caller caller) {
+    return caller.expiry().map(Logins::<Caller>notLetIn).orElse(Future.succeededFuture(caller));
+  }
+
+  private Optional<Caller> byToken(Credentials given) {
+    String hash = Secrets.hash(given.password());
+    return find(given.name())
+        .flatMap(
+            user ->
+                user.tokens().stream()
+                    .filter(token -> token.hash().equals(hash))
+                    .findFirst()
+                    .map(token -> new Caller(user, Optional.of(token), token.expiresMillis())));
+  }
+
+  private Future<Caller> byCertificate(String name, X509Certificate shown) {
+    long endMillis = shown.getNotAfter().toInstant().toEpochMilli();
+    return find(name)
+        .map(user -> unlessExpired(new Caller(user, Optional.empty(), endMillis)))
+        .orElseGet(() -> notLetIn("there is no user " + name + ": an administrator can add one"));
+  }
+
+  private Future<User> byPassword(Credentials given, String address) {
+    String who = given.name() + " " + address;
+    return proven(given, address)
         .map(Future::succeededFuture)
-        .orElseGet(
-            () -> {
-              String who = given.name() + " " + address;
-              return turns.take(who, () -> check(given, who));
-            });
+        .orElseGet(() -> turns.take(who, () -> check(given, address, who)));
   }
 
-  private Optional<User> find(Credentials given) {
-    return store.users().flatMap(users -> users.find(given.name()));
+  private Optional<User> find(String name) {
+    return store.users().flatMap(users -> users.find(name));
   }
 
-  private Optional<User> proven(Credentials given) {
-    return find(given).filter(user -> proven.getIfPresent(proof(given, user.password())) != null);
+  /// Only for the address that proved it. Otherwise a right guess from anywhere would pass the
+  /// wrong ones that wait.
+  private Optional<User> proven(Credentials given, String address) {
+    return find(given.name())
+        .filter(user -> proven.getIfPresent(proof(given, user.password()) + address) != null);
   }
 
-  private Future<User> check(Credentials given, String who) {
-    Optional<User> known = proven(given);
+  private Future<User> check(Credentials given, String address, String who) {
+    Optional<User> known = proven(given, address);
     if (known.isPresent()) { // by the one before, which may have opened many streams
       return Future.succeededFuture(known.get());
     }
-    Optional<User> user = find(given);
+    Optional<User> user = find(given.name());
     String kept = user.map(User::password).orElse(Passwords.NOBODYS);
     return pause(failures.asMap().getOrDefault(who, 0))
-        .compose(
-            late -> hashing.executeBlocking(() -> Passwords.isOf(given.password(), kept), false))
+        .compose(late -> isOf(given.password(), kept, address))
         .compose(
             isRight -> {
               if (isRight && user.isPresent()) {
                 failures.invalidate(who);
-                proven.put(proof(given, kept), true);
+                proven.put(proof(given, kept) + address, true);
                 return Future.succeededFuture(user.get());
               }
               failures.asMap().merge(who, 1, Integer::sum);
-              return Future.failedFuture(new NotLetIn("the name or the password is wrong"));
+              return notLetIn("the name or the password is wrong");
             });
+  }
+
+  /// One hash at a time for each address, so that guesses at many names leave a thread to others.
+  private Future<Boolean> isOf(String password, String kept, String address) {
+    return turns.take(
+        address, () -> hashing.executeBlocking(() -> Passwords.isOf(password, kept), false));
   }
 
   private Future<Boolean> pause(int failed) {
@@ -231,12 +271,25 @@ public final class Logins implements Authenticator, Gate {
 
   /// The stream of a user.
   private final class Stream implements Login {
-    private final User user;
+    private final Caller caller;
     private final String address;
 
-    Stream(User user, String address) {
-      this.user = user;
+    Stream(Caller caller, String address) {
+      this.caller = caller;
       this.address = address;
+    }
+
+    Optional<String> complaint(ClientMessage.Request request) {
+      User now = caller.among(store.users().orElse(Users.NONE));
+      Optional<String> complaint = caller.expiry().or(() -> Rights.complaint(now, request));
+      complaint.ifPresent(
+          why -> audit.note("refused", caller.user().name(), address, JsonObject.of("why", why)));
+      return complaint;
+    }
+
+    @Override
+    public boolean needsNewCertificate() {
+      return caller.token().isEmpty() && caller.expiry().isPresent();
     }
 
     @Override

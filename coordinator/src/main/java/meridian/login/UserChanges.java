@@ -2,11 +2,10 @@ package meridian.login;
 
 import java.util.Collection;
 import java.util.TreeSet;
-import meridian.model.Key;
 import meridian.rights.Grant;
 import meridian.rights.User;
 
-/// What can be changed about users. A password is hashed once, however often its transaction runs.
+/// Changes that set a password. It is hashed once, however often its transaction runs.
 public final class UserChanges {
   private static final int PASSWORD_LEAST = 8;
   private static final int PASSWORD_MAX = 1_024;
@@ -20,22 +19,10 @@ public final class UserChanges {
     return users -> users.with(user);
   }
 
-  public static UserStore.Change remove(String name) {
-    return users -> users.without(name);
-  }
-
   /// @throws IllegalArgumentException if the password will not do
   public static UserStore.Change password(String name, String password) {
     String kept = hash(password);
     return users -> users.withPassword(name, kept);
-  }
-
-  public static UserStore.Change allow(String name, Collection<Grant> grants) {
-    return users -> users.allow(name, grants);
-  }
-
-  public static UserStore.Change forbid(String name, Collection<Key> prefixes) {
-    return users -> users.forbid(name, prefixes);
   }
 
   private static String hash(String password) {

@@ -4,54 +4,131 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.client.ReadTransaction;
+import meridian.client.Transaction;
+import meridian.directory.Watched;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.rights.Grant;
+import meridian.rights.Grants;
 import meridian.rights.Right;
+import meridian.rights.Role;
+import meridian.rights.Token;
 import meridian.rights.User;
+import meridian.rights.Users;
 
-/// How users are kept: a row each among the directory's keys, as JSON. Later releases add fields;
-/// those that are there keep their meaning.
-final class UserRows {
-  static final KeyRange ALL = KeyRange.prefix(Key.tuple("user"));
+/// How users and roles are kept: a row each among the directory's keys, as JSON. Later releases add
+/// fields; those that are there keep their meaning.
+public final class UserRows implements Watched.Rows<Users> {
+  /// Counts the changes of both.
+  static final Key CHANGES = Key.tuple("users");
 
-  private UserRows() {}
+  private static final String USER = "user";
+  private static final String ROLE = "role";
 
-  static Key key(String name) {
-    return Key.tuple("user", name);
+  @Override
+  public Users read(ReadTransaction tx, long changes) {
+    var roles = new TreeMap<String, Role>();
+    rows(tx, ROLE).map(UserRows::decodeRole).forEach(role -> roles.put(role.name(), role));
+    var users = new TreeMap<String, User>();
+    rows(tx, USER).map(row -> user(row, roles)).forEach(user -> users.put(user.name(), user));
+    return new Users(users, roles);
   }
 
-  static Value encode(User user) {
-    return Value.utf8(
-        new JsonObject()
-            .put("name", user.name())
-            .put("password", user.password())
-            .put("admin", user.isAdmin())
-            .put(Right.READ.label(), prefixes(user, Right.READ))
-            .put(Right.WRITE.label(), prefixes(user, Right.WRITE))
-            .encode());
+  private static Stream<Value> rows(ReadTransaction tx, String kind) {
+    return tx.scan(KeyRange.prefix(Key.tuple(kind))).stream().map(row -> row.value());
   }
 
-  private static JsonArray prefixes(User user, Right right) {
-    List<String> hex =
-        user.grants().stream()
-            .filter(grant -> grant.right() == right)
-            .map(grant -> HexFormat.of().formatHex(grant.prefix().toByteArray()))
+  @Override
+  public void write(Transaction tx, Users before, Users after) {
+    write(tx, ROLE, before.roles(), after.roles(), role -> encode(role.name(), role.grants()));
+    write(tx, USER, before.byName(), after.byName(), UserRows::encode);
+  }
+
+  /// Compares rows and not users, since a changed role changes its users but none of their rows.
+  private static <T> void write(
+      Transaction tx,
+      String kind,
+      Map<String, T> before,
+      Map<String, T> after,
+      Function<T, JsonObject> row) {
+    after.forEach(
+        (name, now) -> {
+          T old = before.get(name);
+          if (old == null || !row.apply(old).equals(row.apply(now))) {
+            tx.put(Key.tuple(kind, name), Value.utf8(row.apply(now).encode()));
+          }
+        });
+    before.keySet().stream()
+        .filter(name -> !after.containsKey(name))
+        .forEach(name -> tx.delete(Key.tuple(kind, name)));
+  }
+
+  private static JsonObject encode(User user) {
+    List<JsonObject> tokens =
+        user.tokens().stream()
+            .map(token -> JsonObject.of("hash", token.hash(), "expires", token.expiresMillis()))
             .toList();
-    return new JsonArray(hex);
+    return encode(user.name(), user.grants())
+        .put("password", user.password())
+        .put("admin", user.isAdmin())
+        .put("roles", new JsonArray(user.roleNames()))
+        .put("tokens", new JsonArray(tokens));
   }
 
-  static User decode(Value row) {
+  private static JsonObject encode(String name, Grants grants) {
+    JsonObject json = new JsonObject().put("name", name);
+    for (Right right : Right.values()) {
+      List<String> hex =
+          grants.prefixes(right).stream()
+              .map(prefix -> HexFormat.of().formatHex(prefix.toByteArray()))
+              .toList();
+      json.put(right.label(), new JsonArray(hex));
+    }
+    return json;
+  }
+
+  /// Reads the row of a role.
+  public static Role decodeRole(Value row) {
     JsonObject json = new JsonObject(row.toUtf8());
+    return new Role(json.getString("name"), grants(json));
+  }
+
+  /// Reads the row of a user, without the user's roles.
+  public static User decode(Value row) {
+    return user(row, Map.of());
+  }
+
+  private static User user(Value row, Map<String, Role> roles) {
+    JsonObject json = new JsonObject(row.toUtf8());
+    return new User(
+        json.getString("name"),
+        json.getString("password"),
+        json.getBoolean("admin"),
+        grants(json),
+        each(json, "roles", String.class).filter(roles::containsKey).map(roles::get).toList(),
+        each(json, "tokens", JsonObject.class)
+            .map(token -> new Token(token.getString("hash"), token.getLong("expires")))
+            .toList());
+  }
+
+  private static Grants grants(JsonObject json) {
     var grants = new TreeSet<Grant>();
     for (Right right : Right.values()) {
-      for (Object prefix : json.getJsonArray(right.label())) {
-        grants.add(new Grant(right, Key.wrap(HexFormat.of().parseHex((String) prefix))));
-      }
+      each(json, right.label(), String.class)
+          .forEach(hex -> grants.add(new Grant(right, Key.wrap(HexFormat.of().parseHex(hex)))));
     }
-    return new User(
-        json.getString("name"), json.getString("password"), json.getBoolean("admin"), grants);
+    return new Grants(grants);
+  }
+
+  /// A row of an earlier release may lack the field.
+  private static <T> Stream<T> each(JsonObject json, String field, Class<T> type) {
+    return json.getJsonArray(field, new JsonArray()).stream().map(type::cast);
   }
 }

@@ -9,9 +9,9 @@ public record Grant(Right right, Key prefix) implements Comparable<Grant> {
   private static final Comparator<Grant> ORDER =
       Comparator.comparing(Grant::prefix).thenComparing(Grant::right);
 
-  boolean covers(Right wanted, KeyRange keys) {
-    return right.includes(wanted)
-        && (keys.isEmpty() || keys.intersect(KeyRange.prefix(prefix)).equals(keys));
+  /// Whether it covers a range whose start it covers.
+  boolean reachesEndOf(KeyRange keys) {
+    return keys.isPoint() || keys.intersect(KeyRange.prefix(prefix)).equals(keys);
   }
 
   @Override

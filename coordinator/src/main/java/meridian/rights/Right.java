@@ -4,7 +4,9 @@ package meridian.rights;
 public enum Right {
   READ,
   /// And read it.
-  WRITE;
+  WRITE,
+  /// And write it, and give or take others' rights to it.
+  ADMIN;
 
   /// Whether whoever has this may do the other, too.
   boolean includes(Right wanted) {
@@ -13,6 +15,10 @@ public enum Right {
 
   /// As people write it.
   public String label() {
-    return this == READ ? "read" : "write";
+    return switch (this) {
+      case READ -> "read";
+      case WRITE -> "write";
+      case ADMIN -> "admin-of";
+    };
   }
 }

@@ -2,8 +2,7 @@ package meridian.rights;
 
 import java.util.Collection;
 import java.util.Optional;
-import java.util.stream.Stream;
-import meridian.model.Key;
+import java.util.function.Function;
 import meridian.model.KeyRange;
 import meridian.model.Write;
 import meridian.program.Footprint;
@@ -17,16 +16,15 @@ public final class Rights {
 
   /// @return why it is refused, if it is. It names nothing but what the user has asked for.
   public static Optional<String> complaint(User user, ClientMessage.Request request) {
-    if (user.equals(User.NOBODY)) {
+    if (user.name().equals(User.NOBODY.name())) {
       return Optional.of("this cluster has users: log in again, with a name and its password");
     }
     return switch (request) {
       case ClientMessage.Hello hello -> Optional.empty();
-      case ClientMessage.Read m ->
-          complaint(user, Right.READ, m.ranges().stream().map(Reading.Range::keys));
+      case ClientMessage.Read m -> complaint(user, Right.READ, m.ranges(), Reading.Range::keys);
       case ClientMessage.Commit m ->
-          complaint(user, Right.READ, m.reads().stream().map(read -> read.observed().range()))
-              .or(() -> complaint(user, Right.WRITE, m.writes().stream().map(Rights::keyOf)));
+          complaint(user, Right.READ, m.reads(), read -> read.observed().range())
+              .or(() -> complaint(user, Right.WRITE, m.writes(), Rights::keyOf));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Whoever has the id has begun the transaction, or was told by who has: nobody guesses it.
       case ClientMessage.Resolve m -> Optional.empty();
@@ -52,22 +50,20 @@ public final class Rights {
   }
 
   private static Optional<String> complaint(User user, Footprint footprint) {
-    return complaint(user, Right.READ, points(footprint.reads()))
-        .or(() -> complaint(user, Right.WRITE, points(footprint.writes())));
+    return complaint(user, Right.READ, footprint.reads(), KeyRange::point)
+        .or(() -> complaint(user, Right.WRITE, footprint.writes(), KeyRange::point));
   }
 
-  private static Stream<KeyRange> points(Collection<Key> keys) {
-    return keys.stream().map(KeyRange::point);
-  }
-
-  private static Optional<String> complaint(User user, Right right, Stream<KeyRange> keys) {
-    return user.isAdmin()
-        ? Optional.empty()
-        : keys.filter(range -> !user.may(right, range))
-            .findFirst()
-            .map(
-                range ->
-                    "user %s may not %s %s: an administrator can allow it"
-                        .formatted(user.name(), right.label(), range));
+  private static <T> Optional<String> complaint(
+      User user, Right right, Collection<T> asked, Function<T, KeyRange> keysOf) {
+    for (T each : asked) {
+      KeyRange keys = keysOf.apply(each);
+      if (!user.may(right, keys)) {
+        return Optional.of(
+            "user %s may not %s %s: an administrator can allow it"
+                .formatted(user.name(), right.label(), keys));
+      }
+    }
+    return Optional.empty();
   }
 }

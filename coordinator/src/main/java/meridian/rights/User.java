@@ -1,10 +1,9 @@
 package meridian.rights;
 
-import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import meridian.model.Key;
 import meridian.model.KeyRange;
 
 /// Somebody who uses a cluster.
@@ -12,7 +11,14 @@ import meridian.model.KeyRange;
 /// @param password what a password is compared with, see `meridian.login.Passwords`
 /// @param isAdmin whether this user may do everything, and say what others may
 /// @param grants what this user may do besides
-public record User(String name, String password, boolean isAdmin, SortedSet<Grant> grants) {
+/// @param roles whose grants this user has, too
+public record User(
+    String name,
+    String password,
+    boolean isAdmin,
+    Grants grants,
+    List<Role> roles,
+    List<Token> tokens) {
   /// Everybody, as long as a cluster has no users.
   public static final User ANYBODY = new User("anybody", "", true, new TreeSet<>());
 
@@ -20,29 +26,46 @@ public record User(String name, String password, boolean isAdmin, SortedSet<Gran
   public static final User NOBODY = new User("", "", false, new TreeSet<>());
 
   public User {
-    grants = Collections.unmodifiableSortedSet(new TreeSet<>(grants));
+    roles = roles.stream().distinct().sorted(Comparator.comparing(Role::name)).toList();
+    tokens = List.copyOf(tokens);
   }
 
-  boolean may(Right right, KeyRange keys) {
-    return isAdmin || grants.stream().anyMatch(grant -> grant.covers(right, keys));
+  /// Without roles and tokens.
+  public User(String name, String password, boolean isAdmin, SortedSet<Grant> grants) {
+    this(name, password, isAdmin, Grants.of(grants), List.of(), List.of());
   }
 
-  /// The same with another password.
+  /// Whether one grant, of this user or of a role, covers all these keys.
+  public boolean may(Right right, KeyRange keys) {
+    if (isAdmin || grants.cover(right, keys)) {
+      return true;
+    }
+    for (Role role : roles) {
+      if (role.grants().cover(right, keys)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  public List<String> roleNames() {
+    return roles.stream().map(Role::name).toList();
+  }
+
+  /// The same with another password, and no tokens: whoever stole the old one could make some.
   User withPassword(String other) {
-    return new User(name, other, isAdmin, grants);
+    return new User(name, other, isAdmin, grants, roles, List.of());
   }
 
-  /// The same with further rights.
-  User allowed(Collection<Grant> more) {
-    SortedSet<Grant> all = new TreeSet<>(grants);
-    all.addAll(more);
-    return new User(name, password, isAdmin, all);
+  User withGrants(Grants other) {
+    return new User(name, password, isAdmin, other, roles, tokens);
   }
 
-  /// The same without any right that was given for one of some prefixes.
-  User forbidden(Collection<Key> prefixes) {
-    SortedSet<Grant> left = new TreeSet<>(grants);
-    left.removeIf(grant -> prefixes.contains(grant.prefix()));
-    return new User(name, password, isAdmin, left);
+  User withRoles(List<Role> other) {
+    return new User(name, password, isAdmin, grants, other, tokens);
+  }
+
+  User withTokens(List<Token> other) {
+    return new User(name, password, isAdmin, grants, roles, other);
   }
 }

@@ -1,26 +1,36 @@
 package meridian.rights;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.model.Key;
 
-/// The users of a cluster. There is an administrator as long as there is anybody: nobody else could
-/// let one in again.
-public record Users(SortedMap<String, User> byName) {
-  public static final Users NONE = new Users(new TreeMap<>());
+/// The users and roles of a cluster. There is an administrator as long as there is anybody: nobody
+/// else could let one in again.
+public record Users(SortedMap<String, User> byName, SortedMap<String, Role> roles) {
+  public static final Users NONE = new Users(new TreeMap<>(), new TreeMap<>());
 
   /// More would take long to be read by every node whenever one of them changes.
   static final int COUNT_MAX = 10_000;
 
   private static final int GRANTS_MAX = 1_000;
+  private static final int ROLES_MAX = 1_000;
+  private static final int ROLES_OF_USER_MAX = 32;
+  private static final int TOKENS_MAX = 100;
+
+  /// So that a row fits into one value.
+  private static final int PREFIX_BYTES_MAX = 500_000;
+
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
 
   public Users {
     byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
+    roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
   }
 
   public Optional<User> find(String name) {
@@ -29,11 +39,7 @@ public record Users(SortedMap<String, User> byName) {
 
   /// With somebody new.
   public Users with(User user) throws BadChange {
-    if (!NAME.matcher(user.name()).matches()) {
-      throw new BadChange(
-          "'%s' cannot be a name: it has 1 to 63 letters, digits, '.', '_', '@' and '-'"
-              .formatted(user.name()));
-    }
+    checkName(user.name());
     if (byName.containsKey(user.name())) {
       throw new BadChange("there is a user " + user.name() + " already");
     }
@@ -52,7 +58,7 @@ public record Users(SortedMap<String, User> byName) {
     if (left.values().stream().noneMatch(User::isAdmin)) {
       throw new BadChange(name + " is the last administrator: make another one first");
     }
-    return new Users(left);
+    return new Users(left, roles);
   }
 
   public Users withPassword(String name, String password) throws BadChange {
@@ -60,7 +66,8 @@ public record Users(SortedMap<String, User> byName) {
   }
 
   public Users allow(String name, Collection<Grant> grants) throws BadChange {
-    return changed(known(name).allowed(grants));
+    User user = known(name);
+    return changed(user.withGrants(user.grants().with(grants)));
   }
 
   public Users forbid(String name, Collection<Key> prefixes) throws BadChange {
@@ -68,7 +75,93 @@ public record Users(SortedMap<String, User> byName) {
     if (user.isAdmin()) {
       throw new BadChange(name + " is an administrator, who may do everything");
     }
-    return changed(user.forbidden(prefixes));
+    return changed(user.withGrants(user.grants().without(prefixes)));
+  }
+
+  /// Gives a user roles.
+  public Users assign(String name, Collection<String> roleNames) throws BadChange {
+    User user = known(name);
+    List<Role> held = new ArrayList<>(user.roles());
+    for (String role : roleNames) {
+      held.add(knownRole(role));
+    }
+    return changed(user.withRoles(held));
+  }
+
+  /// Takes roles from a user.
+  public Users unassign(String name, Collection<String> roleNames) throws BadChange {
+    User user = known(name);
+    List<Role> held = new ArrayList<>(user.roles());
+    for (String role : roleNames) {
+      held.remove(knownRole(role));
+    }
+    return changed(user.withRoles(held));
+  }
+
+  /// Gives a user a token, and forgets those of the user that have expired.
+  public Users withToken(String name, Token token, long nowMillis) throws BadChange {
+    User user = known(name);
+    List<Token> tokens = new ArrayList<>(user.tokens());
+    tokens.removeIf(old -> old.expiresMillis() <= nowMillis);
+    tokens.add(token);
+    if (tokens.size() > TOKENS_MAX) {
+      throw new BadChange("a user has at most " + TOKENS_MAX + " tokens: revoke some");
+    }
+    return changed(user.withTokens(tokens));
+  }
+
+  public Users withoutToken(String name, String id) throws BadChange {
+    User user = known(name);
+    List<Token> tokens = new ArrayList<>(user.tokens());
+    if (!tokens.removeIf(token -> token.id().equals(id))) {
+      throw new BadChange(
+          "%s has no token %s: `admin token list` shows the ids".formatted(name, id));
+    }
+    return changed(user.withTokens(tokens));
+  }
+
+  /// With a new role.
+  public Users withRole(Role role) throws BadChange {
+    checkName(role.name());
+    if (byName.isEmpty()) {
+      throw new BadChange("there are no users yet: run `meridian init-users` first");
+    }
+    if (roles.containsKey(role.name())) {
+      throw new BadChange("there is a role " + role.name() + " already");
+    }
+    if (roles.size() >= ROLES_MAX) {
+      throw new BadChange("a cluster has at most " + ROLES_MAX + " roles: remove some");
+    }
+    return changed(role);
+  }
+
+  /// Without a role; its users lose it.
+  public Users withoutRole(String name) throws BadChange {
+    SortedMap<String, Role> left = new TreeMap<>(roles);
+    left.remove(knownRole(name).name());
+    return withRoles(left);
+  }
+
+  public Users allowRole(String name, Collection<Grant> grants) throws BadChange {
+    return changed(new Role(name, knownRole(name).grants().with(grants)));
+  }
+
+  public Users forbidRole(String name, Collection<Key> prefixes) throws BadChange {
+    return changed(new Role(name, knownRole(name).grants().without(prefixes)));
+  }
+
+  private Users withRoles(SortedMap<String, Role> now) {
+    SortedMap<String, User> all = new TreeMap<>(byName);
+    all.replaceAll(
+        (name, user) ->
+            user.withRoles(
+                user.roleNames().stream().filter(now::containsKey).map(now::get).toList()));
+    return new Users(all, now);
+  }
+
+  private Role knownRole(String name) throws BadChange {
+    return Optional.ofNullable(roles.get(name))
+        .orElseThrow(() -> new BadChange("there is no role " + name));
   }
 
   private User known(String name) throws BadChange {
@@ -76,12 +169,37 @@ public record Users(SortedMap<String, User> byName) {
   }
 
   private Users changed(User user) throws BadChange {
-    if (user.grants().size() > GRANTS_MAX) {
-      throw new BadChange("a user has at most " + GRANTS_MAX + " rights: use shorter prefixes");
+    checkGrants("user", user.grants());
+    if (user.roles().size() > ROLES_OF_USER_MAX) {
+      throw new BadChange("a user has at most " + ROLES_OF_USER_MAX + " roles: merge some");
     }
     SortedMap<String, User> all = new TreeMap<>(byName);
     all.put(user.name(), user);
-    return new Users(all);
+    return new Users(all, roles);
+  }
+
+  private Users changed(Role role) throws BadChange {
+    checkGrants("role", role.grants());
+    SortedMap<String, Role> all = new TreeMap<>(roles);
+    all.put(role.name(), role);
+    return withRoles(all);
+  }
+
+  private static void checkName(String name) throws BadChange {
+    if (!NAME.matcher(name).matches()) {
+      throw new BadChange(
+          "'%s' cannot be a name: it has 1 to 63 letters, digits, '.', '_', '@' and '-'"
+              .formatted(name));
+    }
+  }
+
+  private static void checkGrants(String whose, Grants grants) throws BadChange {
+    int bytes = grants.all().stream().mapToInt(grant -> grant.prefix().size()).sum();
+    if (grants.all().size() > GRANTS_MAX || bytes > PREFIX_BYTES_MAX) {
+      throw new BadChange(
+          "a %s has at most %d rights, of %d bytes together: use shorter prefixes"
+              .formatted(whose, GRANTS_MAX, PREFIX_BYTES_MAX));
+    }
   }
 
   /// A change that cannot be made, and why.

@@ -1,14 +1,10 @@
 package meridian.server;
 
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import meridian.tls.Certificates;
-import meridian.tls.Credentials;
-import meridian.tls.TlsFiles;
+import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,6 +21,8 @@ import picocli.CommandLine.Spec;
     subcommands = {
       StatusCommand.class,
       UserCommand.class,
+      RoleCommand.class,
+      TokenCommand.class,
       MapCommands.Nodes.class,
       MapCommands.Shards.class,
       MapCommands.Events.class,
@@ -49,6 +47,9 @@ public final class AdminCommand implements Runnable {
               + " cert` has written them, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
+
+  /// By address. A command that waits asks many times, and each TLS handshake is slow.
+  private final Map<String, OperatorCall> calls = new ConcurrentHashMap<>();
 
   @Override
   public void run() {
@@ -158,21 +159,6 @@ public final class AdminCommand implements Runnable {
 
   /// @param at the health address of a node, which has TLS if it begins with `https://`
   OperatorCall call(String at) {
-    return new OperatorCall(
-        spec,
-        at,
-        at.startsWith(OperatorCall.SECURE) ? Optional.of(credentials()) : Optional.empty());
-  }
-
-  private Credentials credentials() {
-    try {
-      TlsFiles files = TlsFiles.parse(tls, Path.of(""));
-      if (files.isNone()) {
-        throw new IllegalArgumentException("TLS wants certificates: name them with --tls");
-      }
-      return Certificates.open(files).current();
-    } catch (IllegalArgumentException wrong) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
-    }
+    return calls.computeIfAbsent(at, address -> OperatorCall.to(spec, address, tls));
   }
 }

@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
       "  meridian cert node --cluster cluster.yaml",
       "  meridian cert node --region oregon --host 10.0.0.9 edge",
       "  meridian cert client ana",
+      "  meridian cert user ada --days 30",
       "  meridian cert renew node1"
     })
 public final class CertCommand implements Runnable {
@@ -53,7 +54,8 @@ public final class CertCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say what to do: ca, node, client or renew");
+    throw new ParameterException(
+        spec.commandLine(), "say what to do: ca, node, client, user or renew");
   }
 
   /// `meridian cert ca`.
@@ -189,6 +191,28 @@ public final class CertCommand implements Runnable {
         () -> {
           Authority.open(folder).signClient(name, Validity.ofDays(days));
           say(name, "the client " + name);
+        });
+  }
+
+  /// `meridian cert user`.
+  @Command(
+      name = "user",
+      description = "Makes a certificate whose holder logs in as a user, without a password.",
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int user(
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "How long it is good (${DEFAULT-VALUE}).",
+              defaultValue = DAYS)
+          int days,
+      @Parameters(paramLabel = "NAME", description = "The user, and what to call the files.")
+          String name) {
+    return make(
+        () -> {
+          Authority.open(folder).signUser(name, Validity.ofDays(days));
+          say(name, "the user " + name);
         });
   }
 

@@ -38,6 +38,12 @@ final class Flags {
   private boolean healthTls;
 
   @Option(
+      names = "--health-token-file",
+      paramLabel = "FILE",
+      description = "Answer there only to users, and to whoever shows the token in this file.")
+  private Optional<String> healthToken = Optional.empty();
+
+  @Option(
       names = "--insecure",
       description =
           "Listen where other machines can connect, without TLS: whoever reaches the port can read and"
@@ -66,6 +72,7 @@ final class Flags {
     listen.ifPresent(text -> flags.put("listen", text));
     health.ifPresent(text -> flags.put("health", text));
     tls.ifPresent(text -> flags.put(TlsConfig.FILES, text));
+    healthToken.ifPresent(text -> flags.put(HealthToken.KEY, text));
     if (healthTls) {
       flags.put(TlsConfig.HEALTH, "true");
     }

@@ -28,8 +28,8 @@ import meridian.tls.Certificates;
 /// Tells load balancers and people how a node is: `GET /healthz` answers 200 if clients can be sent
 /// to it, 503 if they had better be sent elsewhere, and says why in JSON. `GET /metrics` answers
 /// what the node has counted since its start, as Prometheus reads it; `GET /shards` which keys its
-/// shards have, and how much lies there. Over TLS anybody may look. [Operations] are asked for at
-/// the same address.
+/// shards have, and how much lies there. Anybody may look, unless there is a [HealthToken].
+/// [Operations] are asked for at the same address.
 ///
 /// A node is fit if for every group it holds it leads, or has a stream to who leads and is not far
 /// behind; a coordinator of its own, if it has streams to a majority of every group. None is fit
@@ -47,6 +47,7 @@ final class Health {
 
   private static final int FIT = 200;
   private static final int UNFIT = 503;
+  private static final int WHO = 401;
   static final String SHARDS = "/shards";
 
   /// Prometheus 3 refuses what does not say which of its formats it is.
@@ -74,7 +75,8 @@ final class Health {
     HttpServer server =
         vertx
             .createHttpServer(tls.map(port -> port.secured(plain)).orElse(plain))
-            .requestHandler(request -> answer(request, vertx, node, operations));
+            .connectionHandler(connection -> connection.exceptionHandler(reset -> {}))
+            .requestHandler(request -> admit(request, vertx, node, operations));
     try {
       server
           .listen(address.port(), address.host())
@@ -90,6 +92,27 @@ final class Health {
 
   int port() {
     return server.actualPort();
+  }
+
+  /// Where there is a token, it takes that or a user. Load balancers have neither, and learn only
+  /// whether the node is fit.
+  private static void admit(
+      HttpServerRequest request, Vertx vertx, HostedNode node, Operations operations) {
+    if (node.config().rights().healthToken().map(token -> token.isShownBy(request)).orElse(true)) {
+      answer(request, vertx, node, operations);
+    } else if (request.path().equals("/healthz")) {
+      answerFitness(request, JsonObject.of("fit", describe(node).getBoolean("fit")));
+    } else if (!node.people().store().areThereUsers()) {
+      request
+          .response()
+          .setStatusCode(WHO)
+          .putHeader("www-authenticate", "Bearer")
+          .end(HealthToken.WANTED + "\n");
+    } else if (operations.concerns(request)) {
+      operations.answer(request);
+    } else {
+      operations.whenLoggedIn(request, user -> answer(request, vertx, node, operations));
+    }
   }
 
   private static void answer(
@@ -120,13 +143,16 @@ final class Health {
                   + certificates(node)
                   + ProcessMetrics.toText());
     } else {
-      JsonObject body = describe(node);
-      request
-          .response()
-          .setStatusCode(body.getBoolean("fit") ? FIT : UNFIT)
-          .putHeader("content-type", "application/json")
-          .end(body.encodePrettily() + "\n");
+      answerFitness(request, describe(node));
     }
+  }
+
+  private static void answerFitness(HttpServerRequest request, JsonObject body) {
+    request
+        .response()
+        .setStatusCode(body.getBoolean("fit") ? FIT : UNFIT)
+        .putHeader("content-type", "application/json")
+        .end(body.encodePrettily() + "\n");
   }
 
   /// When certificates end, as Prometheus reads it.

@@ -25,6 +25,7 @@ import meridian.shard.Tuning;
 /// health: 127.0.0.1:8101      # GET /healthz; nowhere if not said
 /// tls: certs/node1            # certs/ca.crt, node1.crt, node1.key; or {ca: , cert: , key: }
 /// health-tls: false           # whether the health address has TLS, too
+/// health-token-file: token    # what the health address asks for
 /// insecure: false             # whether others than this machine may connect without TLS
 /// delays: false               # wide-area delays between regions, on loopback
 /// rtt: [oregon-taiwan=80ms]   # if not as measured
@@ -71,6 +72,7 @@ public record NodeConfig(
           "health",
           TlsConfig.FILES,
           TlsConfig.HEALTH,
+          HealthToken.KEY,
           "insecure",
           "delays",
           "rtt");
@@ -129,7 +131,7 @@ public record NodeConfig(
       protect(listen, health);
       Optional<RegionMatrix> delays = delays(cluster, region, listen);
       Optional<Path> clockFault = isServer ? clockFault(listen) : Optional.empty();
-      RightsConfig rights = RightsConfig.read(top.below("rights"));
+      RightsConfig rights = RightsConfig.read(top);
       Section pace = top.below("tuning");
       Tuning tuning = tuning(pace);
       Patience patience = patience(pace, tuning);

@@ -8,15 +8,19 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import meridian.client.Login;
 import meridian.net.HostPort;
+import meridian.tls.Certificates;
 import meridian.tls.Credentials;
 import meridian.tls.Handshakes;
+import meridian.tls.TlsFiles;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 
 /// Asks a node for something over HTTP, as whoever `MERIDIAN_USER` and `MERIDIAN_PASSWORD` name,
 /// and prints what it says.
@@ -35,6 +39,7 @@ final class OperatorCall {
   private final PrintWriter err;
   private final String at;
   private final Optional<Credentials> certificates;
+  private final HttpClient client;
 
   /// @param at the health address of a node
   /// @param certificates if it has TLS
@@ -43,6 +48,28 @@ final class OperatorCall {
     this.out = spec.commandLine().getOut();
     this.err = spec.commandLine().getErr();
     this.at = at;
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(PATIENCE);
+    certificates.ifPresent(ours -> builder.sslContext(ours.context()));
+    this.client = builder.build();
+  }
+
+  /// @param at the health address of a node, which has TLS if it begins with `https://`
+  /// @param tls what `--tls` says
+  static OperatorCall to(CommandSpec spec, String at, String tls) {
+    return new OperatorCall(
+        spec, at, at.startsWith(SECURE) ? Optional.of(credentials(spec, tls)) : Optional.empty());
+  }
+
+  private static Credentials credentials(CommandSpec spec, String tls) {
+    try {
+      TlsFiles files = TlsFiles.parse(tls, Path.of(""));
+      if (files.isNone()) {
+        throw new IllegalArgumentException("TLS wants certificates: name them with --tls");
+      }
+      return Certificates.open(files).current();
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
+    }
   }
 
   /// Asks for something that changes the cluster.
@@ -85,19 +112,18 @@ final class OperatorCall {
 
   private HttpResponse<String> send(String method, String path, String body)
       throws IOException, InterruptedException {
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(PATIENCE);
-    certificates.ifPresent(ours -> builder.sslContext(ours.context()));
-    try (HttpClient client = builder.build()) {
-      String scheme = certificates.isPresent() ? SECURE : "http://";
-      HostPort address =
-          HostPort.parse(certificates.isPresent() ? at.substring(SECURE.length()) : at);
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create(scheme + address + path))
-              .timeout(PATIENCE)
-              .method(method, HttpRequest.BodyPublishers.ofString(body));
-      Login.ofEnvironment().ifPresent(who -> request.header("authorization", who.authorization()));
-      return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    }
+
+    String scheme = certificates.isPresent() ? SECURE : "http://";
+    HostPort address =
+        HostPort.parse(certificates.isPresent() ? at.substring(SECURE.length()) : at);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(scheme + address + path))
+            .timeout(PATIENCE)
+            .method(method, HttpRequest.BodyPublishers.ofString(body));
+    Login.ofEnvironment().ifPresent(who -> request.header("authorization", who.authorization()));
+    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
+        .ifPresent(token -> request.header(HealthToken.HEADER, token.strip()));
+    return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   private int call(String method, String path, String body, Consumer<String> then, String wanted)
@@ -111,7 +137,12 @@ final class OperatorCall {
           yield ExitCode.OK;
         }
         case WHO -> {
-          err.println("error: " + said + " (MERIDIAN_USER and MERIDIAN_PASSWORD)");
+          err.println(
+              "error: "
+                  + said
+                  + (said.equals(HealthToken.WANTED)
+                      ? ""
+                      : " (MERIDIAN_USER and MERIDIAN_PASSWORD)"));
           yield ExitCode.USAGE;
         }
         case UNREACHABLE -> {

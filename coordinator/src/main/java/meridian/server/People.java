@@ -62,9 +62,16 @@ final class People implements AutoCloseable {
     return procedures;
   }
 
-  /// Why the cluster cannot have users yet, if it cannot.
-  Future<Optional<String>> complaint() {
-    return node.join().complaintAboutBeginning(Feature.USERS);
+  /// Makes a change, waits until it is committed, and from then on lets in users only.
+  ///
+  /// @param feature that all servers must know for it
+  /// @throws IOException if one of them does not
+  Users change(Feature feature, UserStore.Change change) throws IOException, Users.BadChange {
+    require(node.join().complaintAboutBeginning(feature));
+    Users after = store.change(change);
+    require(node.join().begin(Feature.USERS));
+    require(node.join().begin(feature));
+    return after;
   }
 
   /// Adds a user unless there is one of that name, and waits until that is committed.
@@ -72,14 +79,13 @@ final class People implements AutoCloseable {
   /// @throws IOException if it cannot be done
   void add(String name, String password, boolean isAdmin, Collection<Grant> grants)
       throws IOException {
-    require(complaint());
+
     UserStore.Change add = UserChanges.add(name, password, isAdmin, grants);
     try {
-      store.change(users -> users.find(name).isPresent() ? users : add.apply(users));
+      change(Feature.USERS, users -> users.find(name).isPresent() ? users : add.apply(users));
     } catch (Users.BadChange wrong) {
       throw new IOException(wrong.getMessage(), wrong);
     }
-    require(letNobodyElseIn());
   }
 
   private static void require(Future<Optional<String>> complaint) throws IOException {
@@ -87,13 +93,6 @@ final class People implements AutoCloseable {
     if (why.isPresent()) {
       throw new IOException(why.get());
     }
-  }
-
-  /// There is a user: from now on nobody else is let in.
-  ///
-  /// @return why that cannot be, if it cannot
-  Future<Optional<String>> letNobodyElseIn() {
-    return node.join().begin(Feature.USERS);
   }
 
   @Override

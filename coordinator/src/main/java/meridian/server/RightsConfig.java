@@ -9,9 +9,12 @@ import java.util.Optional;
 ///
 /// @param staleAfter for how long it goes by what it last heard of them; nothing for ever
 /// @param audit the file that tells who has logged in, was refused, or has changed something
-public record RightsConfig(Optional<Duration> staleAfter, Optional<Path> audit) {
+/// @param healthToken that its health address asks for
+public record RightsConfig(
+    Optional<Duration> staleAfter, Optional<Path> audit, Optional<HealthToken> healthToken) {
   /// The usual.
-  public static final RightsConfig NONE = new RightsConfig(Optional.empty(), Optional.empty());
+  public static final RightsConfig NONE =
+      new RightsConfig(Optional.empty(), Optional.empty(), Optional.empty());
 
   private static final String STALE_AFTER = "stale-after";
   private static final String AUDIT = "audit";
@@ -19,7 +22,9 @@ public record RightsConfig(Optional<Duration> staleAfter, Optional<Path> audit) 
   /// It looks twice a second, and the directory may change its leader meanwhile.
   private static final Duration STALE_LEAST = Duration.ofSeconds(5);
 
-  static RightsConfig read(Section rights) {
+  static RightsConfig read(Section top) {
+    Optional<HealthToken> healthToken = HealthToken.read(top);
+    Section rights = top.below("rights");
     Optional<Duration> staleAfter = Optional.empty();
     if (rights.has(STALE_AFTER)) {
       long least = STALE_LEAST.toNanos() / 1_000;
@@ -31,6 +36,6 @@ public record RightsConfig(Optional<Duration> staleAfter, Optional<Path> audit) 
     }
     Optional<Path> audit = rights.has(AUDIT) ? rights.path(AUDIT, "want a file") : Optional.empty();
     rights.end();
-    return new RightsConfig(staleAfter, audit);
+    return new RightsConfig(staleAfter, audit, healthToken);
   }
 }

@@ -143,9 +143,10 @@ class RightsTest {
     Grant write = new Grant(Right.WRITE, Key.utf8("b/"));
     Users users = Users.NONE.with(user("root", true)).with(user("ada", false));
     Users allowed = users.allow("ada", List.of(read, write));
-    assertEquals(List.of(read, write), List.copyOf(allowed.find("ada").orElseThrow().grants()));
+    assertEquals(
+        List.of(read, write), List.copyOf(allowed.find("ada").orElseThrow().grants().all()));
     Users forbidden = allowed.forbid("ada", List.of(Key.utf8("b/")));
-    assertEquals(List.of(read), List.copyOf(forbidden.find("ada").orElseThrow().grants()));
+    assertEquals(List.of(read), List.copyOf(forbidden.find("ada").orElseThrow().grants().all()));
     assertThrows(Users.BadChange.class, () -> allowed.forbid("root", List.of(Key.EMPTY)));
   }
 }

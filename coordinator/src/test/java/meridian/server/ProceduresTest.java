@@ -26,6 +26,7 @@ import meridian.rights.Right;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -132,8 +133,6 @@ class ProceduresTest {
     people.store().change(UserChanges.add(ROOT.user(), ROOT.password(), true, List.of()));
     List<Grant> grants = List.of(new Grant(Right.WRITE, Key.utf8("page/")));
     people.store().change(UserChanges.add(ADA.user(), ADA.password(), false, grants));
-    assertEquals(
-        Optional.empty(),
-        people.letNobodyElseIn().toCompletionStage().toCompletableFuture().join());
+    people.change(Feature.USERS, users -> users);
   }
 }

@@ -16,6 +16,7 @@ import meridian.harness.torture.TortureCommand;
 import meridian.server.AdminCommand;
 import meridian.server.CertCommand;
 import meridian.server.CoordinatorCommand;
+import meridian.server.InitUsersCommand;
 import meridian.server.ServerCommand;
 import meridian.shell.ShellCommand;
 import meridian.shell.Style;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
       CoordinatorCommand.class,
       AdminCommand.class,
       CertCommand.class,
+      InitUsersCommand.class,
       ShellCommand.class,
       SqlCommand.class,
       BackupCommand.class,

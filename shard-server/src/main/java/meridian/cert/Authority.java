@@ -47,7 +47,7 @@ public final class Authority {
   private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "::1");
 
   private static final int PEM_LINE = 64;
-  private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
 
   private final Path folder;
   private final Made own;
@@ -140,6 +140,14 @@ public final class Authority {
     sign(name, Use.CLIENT, List.of(name(new Identity.OfClient(cluster, name))), validity);
   }
 
+  /// Signs a certificate whose holder logs in as a user.
+  ///
+  /// @param name of the user, and of the files
+  /// @throws FileAlreadyExistsException if there are files of that name
+  public void signUser(String name, Validity validity) throws IOException {
+    sign(name, Use.CLIENT, List.of(name(new Identity.OfUser(cluster, name))), validity);
+  }
+
   /// Puts another certificate in the place of one that it has signed, with a new key, for the same
   /// holder and hosts. Processes that read the files meanwhile may find an old one and a new one
   /// for a moment, and look again.
@@ -157,6 +165,7 @@ public final class Authority {
         switch (holder) {
           case Identity.OfNode node -> Use.NODE;
           case Identity.OfClient client -> Use.CLIENT;
+          case Identity.OfUser user -> Use.CLIENT;
           case Identity.OfAuthority authority ->
               throw new IllegalArgumentException(
                   cert
@@ -201,7 +210,7 @@ public final class Authority {
       throws IOException {
     if (!NAMES.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "'" + name + "' is no name: want letters, digits, '.', '_' and '-'");
+          "'" + name + "' is no name: want letters, digits, '.', '_', '@' and '-'");
     }
     refuseToOverwrite(folder, name);
     write(folder, name, make(name, use, names, validity));

@@ -12,6 +12,9 @@ public enum Feature {
   /// Users, who are kept among the directory's keys. Whoever does not know them lets everybody in.
   USERS("users", false),
 
+  /// Roles, tokens and administrators of prefixes. An earlier release drops them from a user's row.
+  ROLES("roles", false),
+
   /// Groups that change their members, and servers that join.
   CONFIGURATIONS("configurations", false),
 

@@ -7,6 +7,7 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -107,7 +108,12 @@ final class ClientSessions {
   void accept(GrpcServerRequest<Buffer, Buffer> request) {
     Optional<String> authorization = Optional.ofNullable(request.headers().get("authorization"));
     String address = request.connection().remoteAddress().hostAddress();
-    Future<Authenticator.Login> login = authenticator.authenticate(authorization, address);
+    Optional<X509Certificate> shown =
+        certificates.flatMap(
+            ours ->
+                TlsPort.shownOn(request.connection())
+                    .filter(its -> ours.membership().complaintAboutClient(its).isEmpty()));
+    Future<Authenticator.Login> login = authenticator.authenticate(authorization, shown, address);
     if (login.succeeded()) {
       new Session(request, login.result());
       return;
@@ -332,6 +338,8 @@ final class ClientSessions {
       looksStill = hasTaken ? 0 : looksStill + 1;
       if (looksStill >= patience.looksMax) {
         giveUp();
+      } else if (login.needsNewCertificate()) {
+        stream.giveUp("its certificate has expired");
       }
     }
 

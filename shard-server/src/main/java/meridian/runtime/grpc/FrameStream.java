@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.wire.BadMessage;
@@ -157,13 +156,7 @@ final class FrameStream {
 
   /// What the other side has shown of itself over TLS.
   Optional<X509Certificate> certificate() {
-    try {
-      return connection.isSsl()
-          ? Optional.of((X509Certificate) connection.peerCertificates().getFirst())
-          : Optional.empty();
-    } catch (SSLPeerUnverifiedException none) {
-      return Optional.empty();
-    }
+    return TlsPort.shownOn(connection);
   }
 
   /// Whether a message of this size may be put into a frame for this stream.

@@ -2,13 +2,17 @@ package meridian.runtime.grpc;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.lang.System.Logger.Level;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.Set;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.client.grpc.Dial;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
@@ -45,6 +49,17 @@ public final class TlsPort {
         .setEnabledSecureTransportProtocols(Set.of(Dial.TLS));
     inUse.own().ifPresent(own -> options.setKeyCertOptions(KeyCertOptions.wrap(own.managers())));
     return options;
+  }
+
+  /// The certificate that the other side of a connection has shown.
+  public static Optional<X509Certificate> shownOn(HttpConnection connection) {
+    try {
+      return connection.isSsl()
+          ? Optional.of((X509Certificate) connection.peerCertificates().getFirst())
+          : Optional.empty();
+    } catch (SSLPeerUnverifiedException none) {
+      return Optional.empty();
+    }
   }
 
   private void refused(String who, Throwable why) {

@@ -33,6 +33,14 @@ public sealed interface Identity {
     }
   }
 
+  /// A client that logs in as a user without a password: `meridian:shop/user/ada`.
+  record OfUser(String cluster, String name) implements Identity {
+    @Override
+    public String toString() {
+      return uri(cluster, "user", name);
+    }
+  }
+
   /// Whoever signs the others: `meridian:shop/authority`.
   record OfAuthority(String cluster) implements Identity {
     @Override
@@ -84,6 +92,7 @@ public sealed interface Identity {
       return switch (kind + parts.size()) {
         case "authority2" -> Optional.of(new OfAuthority(parts.get(0)));
         case "client3" -> Optional.of(new OfClient(parts.get(0), parts.get(2)));
+        case "user3" -> Optional.of(new OfUser(parts.get(0), parts.get(2)));
         case "node3" -> Optional.of(new OfNode(parts.get(0), parts.get(2), Optional.empty()));
         case "node4" ->
             Optional.of(

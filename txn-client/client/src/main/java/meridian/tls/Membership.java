@@ -31,6 +31,8 @@ public final class Membership {
               case Identity.OfNode of -> Optional.empty();
               case Identity.OfClient client ->
                   Optional.of(client + " is a client's, and a node's is needed");
+              case Identity.OfUser user ->
+                  Optional.of(user + " is a user's, and a node's is needed");
               case Identity.OfAuthority authority ->
                   Optional.of(authority + " is an authority's, and a node's is needed");
             });

@@ -1,0 +1,43 @@
+package meridian.login;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/// Random secrets: tokens, and passwords that no person has chosen.
+public final class Secrets {
+  private static final int BYTES = 24;
+  private static final int LINE_BYTES_MAX = 8 * 1024;
+  private static final SecureRandom CHANCE = new SecureRandom();
+
+  private Secrets() {}
+
+  /// A new one. It needs no quoting in an address or a shell.
+  public static String draw() {
+    byte[] secret = new byte[BYTES];
+    CHANCE.nextBytes(secret);
+    return HexFormat.of().formatHex(secret);
+  }
+
+  /// The secret in a file: its first line.
+  public static String firstLine(InputStream file) throws IOException {
+    return new String(file.readNBytes(LINE_BYTES_MAX), StandardCharsets.UTF_8)
+        .lines()
+        .findFirst()
+        .orElse("");
+  }
+
+  /// What to keep of one. It is too long to be guessed, so a fast hash will do.
+  public static String hash(String secret) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      return HexFormat.of().formatHex(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException everyJdkHasIt) {
+      throw new IllegalStateException(everyJdkHasIt);
+    }
+  }
+}

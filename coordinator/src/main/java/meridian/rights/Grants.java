@@ -1,0 +1,59 @@
+package meridian.rights;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+
+/// The grants of one user or role.
+public record Grants(NavigableSet<Grant> all) {
+  public static final Grants NONE = of(List.of());
+
+  public Grants {
+    all = Collections.unmodifiableNavigableSet(new TreeSet<>(all));
+  }
+
+  public static Grants of(Collection<Grant> grants) {
+    return new Grants(new TreeSet<>(grants));
+  }
+
+  /// The prefixes for which exactly this right was given.
+  public List<Key> prefixes(Right right) {
+    return all.stream().filter(grant -> grant.right() == right).map(Grant::prefix).toList();
+  }
+
+  Grants with(Collection<Grant> more) {
+    return of(Stream.concat(all.stream(), more.stream()).toList());
+  }
+
+  Grants without(Collection<Key> prefixes) {
+    return of(all.stream().filter(grant -> !prefixes.contains(grant.prefix())).toList());
+  }
+
+  /// Whether one of them covers a range. It skips those that cannot be prefixes of the range's
+  /// start, since a node asks this on its event loop for every key of every request.
+  boolean cover(Right wanted, KeyRange keys) {
+    if (keys.isEmpty()) {
+      return all.stream().anyMatch(grant -> grant.right().includes(wanted));
+    }
+    Key start = keys.start();
+    Grant next = all.floor(new Grant(Right.ADMIN, start));
+    while (next != null) {
+      if (!start.startsWith(next.prefix())) {
+        int shared = Arrays.mismatch(start.unsafeBytes(), next.prefix().unsafeBytes());
+        Key common = Key.wrap(Arrays.copyOf(start.unsafeBytes(), shared));
+        next = all.floor(new Grant(Right.ADMIN, common));
+      } else if (next.right().includes(wanted) && next.reachesEndOf(keys)) {
+        return true;
+      } else {
+        next = all.lower(next);
+      }
+    }
+    return false;
+  }
+}

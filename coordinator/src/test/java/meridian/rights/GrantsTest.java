@@ -1,0 +1,51 @@
+package meridian.rights;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import org.junit.jupiter.api.Test;
+
+class GrantsTest {
+  private static final byte[] LETTERS = {0, 1, (byte) 0xfe, (byte) 0xff};
+
+  private final Random chance = new Random(1);
+
+  private Key key() {
+    byte[] bytes = new byte[chance.nextInt(5)];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = LETTERS[chance.nextInt(LETTERS.length)];
+    }
+    return Key.wrap(bytes);
+  }
+
+  private Right right() {
+    List<Right> all = List.of(Right.values());
+    return all.get(chance.nextInt(all.size()));
+  }
+
+  @Test
+  void theSearchAgreesWithALookAtEveryGrant() {
+    for (int i = 0; i < 10_000; i++) {
+      List<Grant> all =
+          Stream.generate(() -> new Grant(right(), key())).limit(chance.nextInt(9)).toList();
+      Right wanted = right();
+      for (KeyRange keys :
+          List.of(
+              KeyRange.point(key()),
+              KeyRange.prefix(key()),
+              KeyRange.from(key()),
+              KeyRange.of(key(), key()))) {
+        boolean isCovered =
+            all.stream()
+                .filter(grant -> grant.right().includes(wanted))
+                .map(grant -> KeyRange.prefix(grant.prefix()))
+                .anyMatch(given -> keys.isEmpty() || keys.intersect(given).equals(keys));
+        assertEquals(isCovered, Grants.of(all).cover(wanted, keys), () -> all + " " + keys);
+      }
+    }
+  }
+}
