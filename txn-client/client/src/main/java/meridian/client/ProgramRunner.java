@@ -1,5 +1,6 @@
 package meridian.client;
 
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,9 @@ import meridian.wire.ProgramCodec;
 
 /// Has one program run, and waits for its end.
 final class ProgramRunner {
+  /// As long as a cluster usually keeps outcomes.
+  private static final long ASK_MICROS = TimeUnit.MINUTES.toMicros(10);
+
   private final Driver driver;
   private final Memory memory;
   private final TxnOptions options;
@@ -140,12 +144,9 @@ final class ProgramRunner {
     Recording.Journal journal = lease.begin(options);
     ProgramResult result = await(telling);
     TxnEnd end = result.transaction().end();
-    if (result.end().orElse(null) instanceof ProgramEnd.Returned(List<Returning> values)) {
-      SortedMap<Key, Optional<Value>> held = new TreeMap<>();
-      for (int i = 0; i < reads.size(); i++) {
-        held.put(reads.get(i), values.get(i).value());
-      }
-      note(call, held, journal);
+    // A program that the client ran itself has returned whether or not its commit came through.
+    if (end instanceof TxnEnd.Committed && result.end().orElse(null) instanceof ProgramEnd.Returned(List<Returning> values)) {
+      note(call, values, journal);
       // Programs of one batch have one timestamp: it does not say which came first.
       TxnEnd known = result.batch() == 1 ? end : new TxnEnd.Committed(Optional.empty());
       journal.end(result.transaction().txn(), known, Recorder.nowMicros());
@@ -153,16 +154,56 @@ final class ProgramRunner {
       List<Returning> own = values.subList(reads.size(), values.size());
       return result(result, Returned.of(own, result.batch()), startedNanos);
     }
-    journal.end(result.transaction().txn(), end, Recorder.nowMicros());
-    if (!(end instanceof TxnEnd.Unknown)) {
-      lease.giveBack();
+    if (end instanceof TxnEnd.Unknown unknown) {
+      recordUnknown(into, call, unknown, result.end(), journal);
+      throw new UnknownOutcomeException(unknown.token());
     }
+    journal.end(result.transaction().txn(), end, Recorder.nowMicros());
+    lease.giveBack();
     // It wrote nothing: it gave up, perhaps over how much it was to tell.
     return ended(result) instanceof ProgramEnd.GaveUp ? asTransaction(call) : send(call);
   }
 
-  private static void note(
-      ProgramCall call, SortedMap<Key, Optional<Value>> held, Recording.Journal journal) {
+  /// Others may read what the program wrote, so the history needs its writes. Where these depend on
+  /// what it read, the cluster is asked for that in the background.
+  ///
+  /// @param ranHere what it came to, if the client ran it itself
+  private void recordUnknown(
+      Recording into, ProgramCall call, TxnEnd.Unknown end, Optional<ProgramEnd> ranHere, Recording.Journal journal) {
+    List<Step> effects =
+        call.program().steps().stream().filter(step -> !(step instanceof Step.Return)).toList();
+    ProgramCall writing =
+        ProgramCall.of(new Program(call.program().version(), effects), call.arguments());
+    if (writing.footprint().reads().isEmpty()) {
+      note(writing, List.of(), journal);
+      journal.end(end.token().txn(), end, Recorder.nowMicros());
+      return;
+    }
+    var answer = new CompletableFuture<Optional<ProgramEnd>>();
+    into.unknownPrograms()
+        .add(
+            answer,
+            told -> {
+              if (told.orElse(null) instanceof ProgramEnd.Returned(List<Returning> values)) {
+                note(call, values, journal);
+              }
+              journal.end(end.token().txn(), end, Recorder.nowMicros());
+            });
+    if (ranHere.isPresent()) {
+      answer.complete(ranHere);
+      return;
+    }
+    try {
+      driver.enter(session -> session.resolve(call, end.token(), ASK_MICROS, answer::complete));
+    } catch (PermanentException closed) {
+      answer.complete(Optional.empty());
+    }
+  }
+
+  /// @param told begins with what the keys held that the program reads
+  private static void note(ProgramCall call, List<Returning> told, Recording.Journal journal) {
+    SortedMap<Key, Optional<Value>> held = new TreeMap<>();
+    call.footprint().reads().forEach(key -> held.put(key, told.get(held.size()).value()));
     held.forEach(
         (key, value) ->
             journal.add(new Op.Read(ReadTransaction.text(key), value.map(ReadTransaction::text))));

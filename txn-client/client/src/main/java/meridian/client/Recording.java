@@ -22,13 +22,24 @@ final class Recording {
   private final ReentrantLock lock = new ReentrantLock();
   private final TreeSet<Integer> idle = new TreeSet<>();
 
+  private final UnknownPrograms unknownPrograms;
+
   Recording(Recorder recorder) {
+    this(recorder, new UnknownPrograms());
+  }
+
+  private Recording(Recorder recorder, UnknownPrograms unknownPrograms) {
     this.recorder = recorder;
+    this.unknownPrograms = unknownPrograms;
   }
 
   /// Writes to the same place what is no part of these sessions.
   Recording another() {
-    return new Recording(recorder);
+    return new Recording(recorder, unknownPrograms);
+  }
+
+  UnknownPrograms unknownPrograms() {
+    return unknownPrograms;
   }
 
   /// A session for a transaction that has not begun yet. To take it later would be wrong: what the

@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import meridian.program.ProgramEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -192,6 +193,12 @@ public final class Session {
             throw new IllegalStateException("only a commit can be refused for its id");
           }
         });
+  }
+
+  /// Finds out what a program came to: nothing if it has not run, or nobody tells in time.
+  public void resolve(
+      ProgramCall call, Outcome.Token token, long timeoutMicros, Consumer<Optional<ProgramEnd>> done) {
+    Settlement.resolve(requests, call, token, timers.nowMicros() + timeoutMicros, done);
   }
 
   /// Turns to a coordinator ahead of the first request.

@@ -1,5 +1,7 @@
 package meridian.txn;
 
+import meridian.program.ProgramEnd;
+import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.AbortReason;
@@ -102,10 +104,10 @@ final class Settlement {
   }
 
   private Settlement(
-      Requests requests, Outcome.Token token, long expiresMicros, Listener listener) {
+      Requests requests, Outcome.Token token, Content content, long expiresMicros, Listener listener) {
     this.requests = requests;
     this.txn = token.txn();
-    this.content = new Content.Old();
+    this.content = content;
     this.after = Timestamp.ZERO;
     this.deadlineMicros = expiresMicros;
     this.expiresMicros = expiresMicros;
@@ -120,7 +122,37 @@ final class Settlement {
   /// Finds out how a transaction of the past ended.
   static void resolve(
       Requests requests, Outcome.Token token, long expiresMicros, Listener listener) {
-    new Settlement(requests, token, expiresMicros, listener).resolve();
+    new Settlement(requests, token, new Content.Old(), expiresMicros, listener).resolve();
+  }
+
+  /// Finds out what a program of the past came to: nothing if it has not run, or nobody tells.
+  static void resolve(
+      Requests requests,
+      ProgramCall call,
+      Outcome.Token token,
+      long expiresMicros,
+      Consumer<Optional<ProgramEnd>> done) {
+    Listener listener =
+        new Listener() {
+          private Optional<ProgramEnd> end = Optional.empty();
+
+          @Override
+          public void onExecuted(ClientMessage.Executed executed) {
+            end = Optional.of(executed.end());
+          }
+
+          @Override
+          public void onOutcome(
+              Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn) {
+            done.accept(end);
+          }
+
+          @Override
+          public void onSkew() {
+            throw new IllegalStateException("only a commit can be refused for its id");
+          }
+        };
+    new Settlement(requests, token, new Content.Run(call), expiresMicros, listener).resolve();
   }
 
   private void resolve() {

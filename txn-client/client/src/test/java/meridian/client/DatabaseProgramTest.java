@@ -1,5 +1,12 @@
 package meridian.client;
 
+import meridian.history.Recorder;
+import java.time.Duration;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.io.IOException;
+import meridian.txn.ClientMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -98,5 +105,34 @@ class DatabaseProgramTest {
             PermanentException.class,
             () -> database.execute(Program.parse("put \"a\" long"), argument));
     assertTrue(refused.getMessage().contains("the limit is 65536"), refused.getMessage());
+  }
+
+  /// Otherwise the checker would say of a later reader that it saw what nobody wrote.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHistoryHasTheWritesOfProgramsWhoseAnswersWereLost(boolean doServersRunThem, @TempDir Path folder) throws IOException {
+    InMemoryTransport lossy = InMemoryTransport.ofTwoRegions().runningPrograms(doServersRunThem);
+    Path file = folder.resolve("history.jsonl");
+    try (Recorder recorder = Recorder.to(file);
+        Database recorded = Meridian.connect(lossy, Options.defaults().withRecorder(recorder))) {
+      recorded.put(Key.utf8("alice"), Value.number(50));
+      loseAnswers(lossy, true);
+      Database hasty = recorded.withTimeout(Duration.ofMillis(500));
+      Program blind = Program.parse("return was = get \"bob\"\nput \"bob\" 7");
+      assertThrows(UnknownOutcomeException.class, () -> hasty.execute(blind));
+      assertThrows(UnknownOutcomeException.class, () -> hasty.execute(TAKE, take(20)));
+      loseAnswers(lossy, false);
+    }
+    String history = Files.readString(file);
+    assertEquals(2, history.lines().filter(line -> line.contains("unknown")).count(), history);
+    assertTrue(history.contains("[\"write\",\"alice\",30]"), history);
+    assertTrue(history.contains("[\"write\",\"bob\",7]"), history);
+  }
+
+
+  private static void loseAnswers(InMemoryTransport lossy, boolean areLost) {
+    for (int endpoint = 0; endpoint < lossy.endpoints(); endpoint++) {
+      lossy.lose(endpoint, request -> false, reply -> areLost && reply instanceof ClientMessage.Ended);
+    }
   }
 }

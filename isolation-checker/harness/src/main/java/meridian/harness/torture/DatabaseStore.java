@@ -1,6 +1,15 @@
 package meridian.harness.torture;
 
+import java.util.ArrayList;
+import meridian.program.Program;
+import meridian.program.Syntax;
+import java.util.TreeMap;
+import java.util.Set;
+import java.util.Map;
+import java.util.function.Supplier;
 import java.util.List;
+import meridian.program.Step;
+import meridian.client.Returned;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.Checked;
@@ -20,8 +29,26 @@ import meridian.model.Value;
 record DatabaseStore(Database database) implements Store {
   @Override
   public <T> Ended<T> transact(Function<Txn, T> work) {
+    return ended(() -> database.transact(tx -> work.apply(new Adapted(tx))));
+  }
+
+  @Override
+  public Ended<Map<String, String>> readThenWrite(Set<String> reads, Map<String, String> writes) {
+    List<Step> steps = new ArrayList<>();
+    reads.forEach(key -> steps.add(Syntax.returning(key, Syntax.get(Key.utf8(key)))));
+    writes.forEach((key, value) -> steps.add(Syntax.put(Key.utf8(key), Syntax.text(value))));
+    return ended(
+        () -> {
+          Map<String, String> held = new TreeMap<>();
+          Returned returned = database.execute(new Program(Program.VERSION, steps)).value();
+          returned.values().forEach((key, value) -> held.put(key, value.toUtf8()));
+          return held;
+        });
+  }
+
+  private static <T> Ended<T> ended(Supplier<T> call) {
     try {
-      return new Ended.Committed<>(database.transact(tx -> work.apply(new Adapted(tx))));
+      return new Ended.Committed<>(call.get());
     } catch (RetriableException nothingHappened) {
       return new Ended.Aborted<>(String.valueOf(nothingHappened.getMessage()));
     } catch (UnknownOutcomeException nobodyTold) {

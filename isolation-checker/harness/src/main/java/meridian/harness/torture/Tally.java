@@ -1,5 +1,7 @@
 package meridian.harness.torture;
 
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import meridian.harness.workload.Ended;
@@ -39,6 +41,13 @@ record Tally(AtomicLong committed, AtomicLong aborted, AtomicLong unknown) {
     @Override
     public <T> Ended<T> transact(Function<Txn, T> work) {
       Ended<T> ended = store.transact(work);
+      count(ended);
+      return ended;
+    }
+
+    @Override
+    public Ended<Map<String, String>> readThenWrite(Set<String> reads, Map<String, String> writes) {
+      Ended<Map<String, String>> ended = store.readThenWrite(reads, writes);
       count(ended);
       return ended;
     }

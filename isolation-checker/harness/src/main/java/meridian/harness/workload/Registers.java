@@ -1,5 +1,7 @@
 package meridian.harness.workload;
 
+import java.util.TreeSet;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.checker.Level;
 
-/// Writes and reads registers, a few in each transaction, some twice.
+/// Writes and reads registers, a few in each transaction, some twice. A third of the
+/// transactions are sent whole, as programs.
 ///
 /// Its invariant: what a committed transaction read was the last write to that key of one that did
 /// not abort, or its own; and what a register holds in the end was not overwritten by a transaction
@@ -18,6 +21,7 @@ import meridian.checker.Level;
 final class Registers extends Workload {
   private static final int REGISTERS = 6;
   private static final int OPS_MAX = 5;
+  private static final int PROGRAM_EVERY = 3;
 
   /// A register is left alone after so many writes, and another takes its place.
   private static final int WRITES_MAX = 200;
@@ -62,6 +66,10 @@ final class Registers extends Workload {
   public Client client(Random random) {
     return store -> {
       int ops = 1 + random.nextInt(OPS_MAX);
+      if (random.nextInt(PROGRAM_EVERY) == 0) {
+        program(random, store, ops);
+        return;
+      }
       Tries.transact(
           store,
           () -> new Notes(moments.incrementAndGet()),
@@ -74,15 +82,40 @@ final class Registers extends Workload {
     };
   }
 
-  private void touch(Random random, Txn txn, Notes notes) {
+  private void program(Random random, Store store, int ops) {
+    Notes notes = new Notes(moments.incrementAndGet());
+    Set<String> reads = new TreeSet<>();
+    for (int i = 0; i < ops; i++) {
+      if (random.nextBoolean()) {
+        nextValue(anyKey(random), notes);
+      } else {
+        reads.add(anyKey(random));
+      }
+    }
+    Ended<Map<String, String>> ended = store.readThenWrite(reads, notes.own);
+    if (ended instanceof Ended.Committed(Map<String, String> held)) {
+      held.forEach((key, value) -> notes.reads.add(new String[] {key, value}));
+    }
+    ended(notes, Tries.fate(ended));
+  }
+
+  private String anyKey(Random random) {
     long generation = writes.get() / (REGISTERS * WRITES_MAX);
-    String key = key(generation * REGISTERS + random.nextInt(REGISTERS));
+    return key(generation * REGISTERS + random.nextInt(REGISTERS));
+  }
+
+  private String nextValue(String key, Notes notes) {
+    String value = String.valueOf(run().unique());
+    writes.incrementAndGet();
+    notes.writes.add(new String[] {key, value});
+    notes.own.put(key, value);
+    return value;
+  }
+
+  private void touch(Random random, Txn txn, Notes notes) {
+    String key = anyKey(random);
     if (random.nextBoolean()) {
-      String value = String.valueOf(run().unique());
-      writes.incrementAndGet();
-      notes.writes.add(new String[] {key, value});
-      notes.own.put(key, value);
-      txn.write(key, value);
+      txn.write(key, nextValue(key, notes));
       return;
     }
     Optional<String> value = txn.read(key);

@@ -1,5 +1,8 @@
 package meridian.harness.workload;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /// A connection to the store under test, for one client. What its transactions do is written down
@@ -10,6 +13,20 @@ public interface Store extends AutoCloseable {
   ///
   /// @throws RuntimeException if the store says that this can never work, which no workload expects
   <T> Ended<T> transact(Function<Txn, T> work);
+
+  /// Reads some registers and then writes some, as one transaction that is known whole beforehand.
+  /// Meridian runs it as a program.
+  ///
+  /// @return what those of the registers read held that had a value
+  default Ended<Map<String, String>> readThenWrite(Set<String> reads, Map<String, String> writes) {
+    return transact(
+        txn -> {
+          Map<String, String> held = new TreeMap<>();
+          reads.forEach(key -> txn.read(key).ifPresent(value -> held.put(key, value)));
+          writes.forEach(txn::write);
+          return held;
+        });
+  }
 
   @Override
   void close();

@@ -40,7 +40,7 @@ final class Tries {
     return ended;
   }
 
-  private static Fate fate(Ended<?> ended) {
+  static Fate fate(Ended<?> ended) {
     return switch (ended) {
       case Ended.Committed<?> committed -> Fate.COMMITTED;
       case Ended.Aborted<?> aborted -> Fate.ABORTED;

@@ -138,6 +138,11 @@ public final class FakeStore {
     return executed.computeIfAbsent(execute.txn(), id -> run(execute, now));
   }
 
+  /// What a program came to, if it has run.
+  Optional<ClientMessage.Executed> executed(TxnId txn) {
+    return Optional.ofNullable(executed.get(txn)).flatMap(Ended::executed);
+  }
+
   private Ended run(Execute execute, Timestamp now) {
     Map<Key, Optional<Value>> held = new HashMap<>();
     execute.call().footprint().reads().forEach(key -> held.put(key, value(key)));

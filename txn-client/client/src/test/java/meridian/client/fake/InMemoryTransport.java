@@ -91,6 +91,12 @@ public final class InMemoryTransport implements Transport {
     return this;
   }
 
+  /// Whether coordinators run programs, or leave that to the client.
+  public InMemoryTransport runningPrograms(boolean doThey) {
+    places.forEach(place -> place.coordinator.runningPrograms(doThey));
+    return this;
+  }
+
   /// Makes a coordinator deaf to some requests, and its answers get lost.
   public void lose(int endpoint, Predicate<Request> ignored, Predicate<Reply> lost) {
     onThread(
