@@ -434,8 +434,8 @@ public final class Database implements AutoCloseable {
   }
 
   /// Ends the connection, for everyone who uses it. What is under way ends by its deadline. Has no
-  /// effect on what `with` returned. With a recorder it first waits, for the time-out at most, until the
-  /// cluster has told what programs of unknown outcome wrote.
+  /// effect on what `with` returned. With a recorder it first waits, for the time-out at most,
+  /// until the cluster has told what programs of unknown outcome wrote.
   @Override
   public void close() {
     if (!isView) {

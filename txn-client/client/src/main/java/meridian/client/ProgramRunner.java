@@ -1,6 +1,5 @@
 package meridian.client;
 
-import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import meridian.history.Op;
 import meridian.history.Recorder;
 import meridian.model.Key;
@@ -145,7 +145,8 @@ final class ProgramRunner {
     ProgramResult result = await(telling);
     TxnEnd end = result.transaction().end();
     // A program that the client ran itself has returned whether or not its commit came through.
-    if (end instanceof TxnEnd.Committed && result.end().orElse(null) instanceof ProgramEnd.Returned(List<Returning> values)) {
+    if (end instanceof TxnEnd.Committed
+        && result.end().orElse(null) instanceof ProgramEnd.Returned(List<Returning> values)) {
       note(call, values, journal);
       // Programs of one batch have one timestamp: it does not say which came first.
       TxnEnd known = result.batch() == 1 ? end : new TxnEnd.Committed(Optional.empty());
@@ -169,7 +170,11 @@ final class ProgramRunner {
   ///
   /// @param ranHere what it came to, if the client ran it itself
   private void recordUnknown(
-      Recording into, ProgramCall call, TxnEnd.Unknown end, Optional<ProgramEnd> ranHere, Recording.Journal journal) {
+      Recording into,
+      ProgramCall call,
+      TxnEnd.Unknown end,
+      Optional<ProgramEnd> ranHere,
+      Recording.Journal journal) {
     List<Step> effects =
         call.program().steps().stream().filter(step -> !(step instanceof Step.Return)).toList();
     ProgramCall writing =

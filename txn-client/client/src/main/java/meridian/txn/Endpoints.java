@@ -171,10 +171,13 @@ final class Endpoints {
     return endpoints.get(index).heardAtMicros >= sinceMicros;
   }
 
-  /// Whether whoever would be asked now runs programs.
+  /// Whether whoever would be asked now runs programs. While nobody can be reached, what they said
+  /// last counts: a cluster never stops running them.
   boolean runPrograms(long nowMicros) {
     OptionalInt chosen = choose(nowMicros);
-    return chosen.isPresent() && endpoints.get(chosen.getAsInt()).runsPrograms;
+    return chosen.isPresent()
+        ? endpoints.get(chosen.getAsInt()).runsPrograms
+        : endpoints.stream().anyMatch(endpoint -> endpoint.runsPrograms);
   }
 
   /// Whether whoever would be asked now, if there is anybody, does not know what concerns

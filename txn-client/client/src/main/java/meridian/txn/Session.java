@@ -1,6 +1,5 @@
 package meridian.txn;
 
-import meridian.program.ProgramEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.program.ProgramCall;
+import meridian.program.ProgramEnd;
 
 /// A client of the store: runs transactions, through whichever coordinator answers.
 ///
@@ -197,7 +197,10 @@ public final class Session {
 
   /// Finds out what a program came to: nothing if it has not run, or nobody tells in time.
   public void resolve(
-      ProgramCall call, Outcome.Token token, long timeoutMicros, Consumer<Optional<ProgramEnd>> done) {
+      ProgramCall call,
+      Outcome.Token token,
+      long timeoutMicros,
+      Consumer<Optional<ProgramEnd>> done) {
     Settlement.resolve(requests, call, token, timers.nowMicros() + timeoutMicros, done);
   }
 

@@ -1,9 +1,8 @@
 package meridian.txn;
 
-import meridian.program.ProgramEnd;
-import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.Isolation;
@@ -15,6 +14,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.program.ProgramCall;
+import meridian.program.ProgramEnd;
 import meridian.txn.ClientMessage.Refused;
 import meridian.txn.ClientMessage.Reply;
 
@@ -104,7 +104,11 @@ final class Settlement {
   }
 
   private Settlement(
-      Requests requests, Outcome.Token token, Content content, long expiresMicros, Listener listener) {
+      Requests requests,
+      Outcome.Token token,
+      Content content,
+      long expiresMicros,
+      Listener listener) {
     this.requests = requests;
     this.txn = token.txn();
     this.content = content;

@@ -1,28 +1,32 @@
 package meridian.client;
 
-import meridian.history.Recorder;
-import java.time.Duration;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import java.io.IOException;
-import meridian.txn.ClientMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import meridian.client.fake.InMemoryTransport;
+import meridian.history.Recorder;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.program.Program;
+import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Commit;
 import meridian.txn.ClientMessage.Execute;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Programs, as an application uses them.
 class DatabaseProgramTest {
@@ -110,7 +114,8 @@ class DatabaseProgramTest {
   /// Otherwise the checker would say of a later reader that it saw what nobody wrote.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aHistoryHasTheWritesOfProgramsWhoseAnswersWereLost(boolean doServersRunThem, @TempDir Path folder) throws IOException {
+  void aHistoryHasTheWritesOfProgramsWhoseAnswersWereLost(
+      boolean doServersRunThem, @TempDir Path folder) throws IOException {
     InMemoryTransport lossy = InMemoryTransport.ofTwoRegions().runningPrograms(doServersRunThem);
     Path file = folder.resolve("history.jsonl");
     try (Recorder recorder = Recorder.to(file);
@@ -129,10 +134,20 @@ class DatabaseProgramTest {
     assertTrue(history.contains("[\"write\",\"bob\",7]"), history);
   }
 
-
   private static void loseAnswers(InMemoryTransport lossy, boolean areLost) {
     for (int endpoint = 0; endpoint < lossy.endpoints(); endpoint++) {
-      lossy.lose(endpoint, request -> false, reply -> areLost && reply instanceof ClientMessage.Ended);
+      lossy.lose(
+          endpoint, request -> false, reply -> areLost && reply instanceof ClientMessage.Ended);
     }
+  }
+
+  /// As a transaction it could lose to others, just when all clients come back at once.
+  @Test
+  void oneThatBeginsWhileNoCoordinatorIsUpStillRunsOnTheServers() {
+    transport.kill(0);
+    transport.kill(1);
+    CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)
+        .execute(() -> transport.restart(0));
+    assertEquals(1, database.execute(Program.parse("add \"a\" 1")).value().batch());
   }
 }

@@ -1,20 +1,17 @@
 package meridian.harness.torture;
 
 import java.util.ArrayList;
-import meridian.program.Program;
-import meridian.program.Syntax;
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.Map;
-import java.util.function.Supplier;
 import java.util.List;
-import meridian.program.Step;
-import meridian.client.Returned;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.client.Checked;
 import meridian.client.Database;
 import meridian.client.RetriableException;
+import meridian.client.Returned;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.harness.workload.Ended;
@@ -22,6 +19,9 @@ import meridian.harness.workload.Store;
 import meridian.harness.workload.Txn;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.program.Program;
+import meridian.program.Step;
+import meridian.program.Syntax;
 
 /// Meridian, as a workload sees a store.
 ///

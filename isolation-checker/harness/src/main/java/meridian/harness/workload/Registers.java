@@ -1,19 +1,19 @@
 package meridian.harness.workload;
 
-import java.util.TreeSet;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.checker.Level;
 
-/// Writes and reads registers, a few in each transaction, some twice. A third of the
-/// transactions are sent whole, as programs.
+/// Writes and reads registers, a few in each transaction, some twice. A third of the transactions
+/// are sent whole, as programs.
 ///
 /// Its invariant: what a committed transaction read was the last write to that key of one that did
 /// not abort, or its own; and what a register holds in the end was not overwritten by a transaction

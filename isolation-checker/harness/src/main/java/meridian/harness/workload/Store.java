@@ -1,8 +1,8 @@
 package meridian.harness.workload;
 
-import java.util.TreeMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// A connection to the store under test, for one client. What its transactions do is written down

@@ -96,7 +96,12 @@ public final class FakeCoordinator {
       case Resolve resolve -> {
         Outcome outcome = store.fence(resolve.token().txn());
         yield new Ended(
-            resolve.id(), resolve.token().txn(), outcome, resolve.token().participants(), clock, store.executed(resolve.token().txn()));
+            resolve.id(),
+            resolve.token().txn(),
+            outcome,
+            resolve.token().participants(),
+            clock,
+            store.executed(resolve.token().txn()));
       }
     };
   }
