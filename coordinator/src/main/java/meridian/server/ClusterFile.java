@@ -274,11 +274,12 @@ public record ClusterFile(
   /// A new cluster, cut where people's keys lie.
   public static ClusterFile anew(
       String name, List<Cluster.Member> nodes, int shards, int replicas) {
-    List<NodeId> directory = Placement.members(nodes, 0, replicas);
-    return new ClusterFile(
-        name,
-        nodes,
-        Placement.of(nodes, Placement.spread(shards), replicas, directory),
+    return anew(name, nodes, Placement.spread(shards), replicas);
+}
+
+/// The same, with the first key of each shard but the first.
+public static ClusterFile anew(String name, List<Cluster.Member> nodes, List<Key> splits, int replicas) {
+List<NodeId> directory = Placement.members(nodes, 0, replicas); return new ClusterFile( name, nodes, Placement.of(nodes, splits, replicas, directory),
         Leaders.STAY);
   }
 

@@ -1,5 +1,6 @@
 package meridian.harness.cluster;
 
+import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,11 +40,18 @@ public final class LocalCluster implements AutoCloseable {
   /// @param folder for their files
   public static LocalCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
-    if (nodes < 1 || nodes > REGIONS.size()) {
+    return start(folder, nodes, Optional.empty());
+}
+
+/// The same, with other shards.
+///
+/// @param splits the first key of each shard but the first; nothing for the usual ones
+public static LocalCluster start(Path folder, int nodes, Optional<List<Key>> splits) throws IOException, InterruptedException {
+if (nodes < 1 || nodes > REGIONS.size()) {
       throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " nodes, not " + nodes);
     }
     ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
-    DevPlan plan = new DevPlan(file(nodes), folder, Optional.empty(), FastPath.always(0));
+    DevPlan plan = new DevPlan(file(nodes, splits), folder, Optional.empty(), FastPath.always(0));
     DevCluster cluster =
         DevCluster.start(plan, why -> failures.add("a node could not go on: " + why));
     List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS_MAX);
@@ -54,14 +62,14 @@ public final class LocalCluster implements AutoCloseable {
     return new LocalCluster(cluster, failures);
   }
 
-  private static ClusterFile file(int nodes) {
+  private static ClusterFile file(int nodes, Optional<List<Key>> splits) {
     List<Cluster.Member> members = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
       // Port 0: any that is free.
       members.add(new Cluster.Member(new NodeId(i + 1), new RegionId(REGIONS.get(i)), HOST, 0));
     }
     int replicas = Math.min(REPLICAS_USUAL, nodes - (nodes + 1) % 2);
-    return ClusterFile.anew("local", members, SHARDS, replicas);
+    return splits.isPresent() ? ClusterFile.anew("local", members, splits.get(), replicas) : ClusterFile.anew("local", members, SHARDS, replicas);
   }
 
   /// To kill and restart nodes, to cut them off, and to make their clocks wrong.

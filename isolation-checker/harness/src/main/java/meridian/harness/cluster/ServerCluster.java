@@ -1,5 +1,7 @@
 package meridian.harness.cluster;
 
+import java.util.HexFormat;
+import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,9 @@ public final class ServerCluster implements AutoCloseable {
       List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
   private static final int REPLICAS_USUAL = 3;
 
-  private static final String LISTENS = "listens on";
+  private static final String LETTERS = "g, n, t";
+
+private static final String LISTENS = "listens on";
 
   private final Path folder;
   private final Processes processes;
@@ -44,23 +48,34 @@ public final class ServerCluster implements AutoCloseable {
   /// @throws IOException if one of them does not come to listen
   public static ServerCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, false, false);
+    return start(folder, nodes, false, false, LETTERS);
   }
 
   /// The same, with the ways between them leading through this process, so that it can cut them.
   /// Needs all addresses of 127.0.0.0/16, which Linux has.
   public static ServerCluster startWithLinks(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, false, true);
+    return start(folder, nodes, false, true, LETTERS);
   }
 
   /// The same, and a coordinator of its own.
   public static ServerCluster startWithCoordinator(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, true, false);
+    return start(folder, nodes, true, false, LETTERS);
   }
 
-  private static ServerCluster start(Path folder, int nodes, boolean coordinator, boolean withLinks)
+  /// Starts servers, with or without links.
+///
+/// @param splits the first key of each shard but the first; nothing for the small letters
+public static ServerCluster start(Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits) throws IOException, InterruptedException {
+return start(folder, nodes, false, withLinks, splits.map(ServerCluster::asYaml).orElse(LETTERS));
+}
+
+private static String asYaml(List<Key> keys) {
+return keys.stream().map(key -> "'0x" + HexFormat.of().formatHex(key.toByteArray()) + "'").collect(Collectors.joining(", "));
+}
+
+private static ServerCluster start(Path folder, int nodes, boolean coordinator, boolean withLinks, String splits)
       throws IOException, InterruptedException {
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("want 1 to " + NODES_MAX + " servers, not " + nodes);
@@ -70,7 +85,7 @@ public final class ServerCluster implements AutoCloseable {
         withLinks ? Optional.of(Links.open(ports.subList(0, nodes))) : Optional.empty();
     ServerCluster cluster = new ServerCluster(folder, ports, nodes, links);
     try {
-      cluster.startAll();
+      cluster.startAll(splits);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       cluster.close();
@@ -78,8 +93,8 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  private void startAll() throws IOException, InterruptedException {
-    Files.writeString(folder.resolve("cluster.yaml"), clusterFile());
+  private void startAll(String splits) throws IOException, InterruptedException {
+    Files.writeString(folder.resolve("cluster.yaml"), clusterFile(splits));
     for (int node = 1; node <= nodes; node++) {
       if (links.isPresent()) {
         Files.writeString(folder.resolve(hosts(node)), links.get().hosts(node));
@@ -95,7 +110,7 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  private String clusterFile() {
+  private String clusterFile(String splits) {
     String members =
         IntStream.range(0, nodes)
             .mapToObj(
@@ -104,8 +119,8 @@ public final class ServerCluster implements AutoCloseable {
                         .formatted(i + 1, REGIONS.get(i), host(i + 1), ports.get(i)))
             .collect(Collectors.joining());
     int replicas = Math.min(REPLICAS_USUAL, nodes - (nodes + 1) % 2);
-    return "cluster: e2e\nnodes:\n%sshards: {split: [g, n, t], replicas: %d}\n"
-        .formatted(members, replicas);
+    return "cluster: e2e\nnodes:\n%sshards: {split: [%s], replicas: %d}\n"
+        .formatted(members, splits, replicas);
   }
 
   /// How many servers it has, dead or alive.

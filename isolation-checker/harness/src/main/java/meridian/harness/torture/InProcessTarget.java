@@ -1,5 +1,7 @@
 package meridian.harness.torture;
 
+import java.util.Optional;
+import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +21,9 @@ record InProcessTarget(LocalCluster cluster) implements Target {
   static final List<Nemesis> NEMESES =
       List.of(Nemesis.KILL, Nemesis.KILL_ALL, Nemesis.PARTITION, Nemesis.CLOCK);
 
-  static InProcessTarget start(Path folder, int nodes) throws IOException, InterruptedException {
+  static InProcessTarget start(Path folder, int nodes, Optional<List<Key>> splits) throws IOException, InterruptedException {
     Files.createDirectories(folder);
-    return new InProcessTarget(LocalCluster.start(folder, nodes));
+    return new InProcessTarget(LocalCluster.start(folder, nodes, splits));
   }
 
   @Override

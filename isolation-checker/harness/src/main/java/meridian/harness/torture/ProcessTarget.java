@@ -1,5 +1,7 @@
 package meridian.harness.torture;
 
+import meridian.model.Key;
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,13 +26,11 @@ final class ProcessTarget implements Target {
   }
 
   /// @param withLinks whether servers are to be cut off from one another
-  static ProcessTarget start(Path folder, int nodes, boolean withLinks)
+  static ProcessTarget start(Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
     return new ProcessTarget(
-        withLinks
-            ? ServerCluster.startWithLinks(folder, nodes)
-            : ServerCluster.start(folder, nodes));
+        ServerCluster.start(folder, nodes, withLinks, splits));
   }
 
   @Override

@@ -12,6 +12,7 @@ import meridian.checker.Level;
 /// @param clients of each workload
 /// @param rate transactions a second, of all clients together; 0 for as many as they can
 /// @param levels those that must hold
+/// @param isSql whether clients use tables and JDBC, and not keys
 record Settings(
     List<String> workloads,
     List<Nemesis> nemeses,
@@ -20,7 +21,7 @@ record Settings(
     int rate,
     long seed,
     List<Level> levels,
-    Path out) {
+    Path out, boolean isSql) {
   Settings {
     workloads = List.copyOf(workloads);
     nemeses = List.copyOf(nemeses);

@@ -23,7 +23,7 @@ record Tally(AtomicLong committed, AtomicLong aborted, AtomicLong unknown) {
     return committed.get() + aborted.get() + unknown.get();
   }
 
-  private <T> void count(Ended<T> ended) {
+  <T> void count(Ended<T> ended) {
     switch (ended) {
       case Ended.Committed<T> yes -> committed.incrementAndGet();
       case Ended.Aborted<T> no -> aborted.incrementAndGet();

@@ -1,5 +1,6 @@
 package meridian.harness.torture;
 
+import meridian.harness.workload.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,8 @@ import meridian.history.Recorder;
 final class Torture {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final long OPEN_SECONDS_MAX = 60;
+  private static final Options OPTIONS = Options.defaults().withTimeout(TIMEOUT).withConnectTimeout(CONNECT);
+private static final long OPEN_SECONDS_MAX = 60;
   private static final long LOOK_MILLIS = 500;
 
   private final Target target;
@@ -34,7 +36,12 @@ final class Torture {
   private final List<Thread> clients = new ArrayList<>();
   private final List<String> surprises = new CopyOnWriteArrayList<>();
 
-  /// A workload that is running.
+  /// Against a cluster that was there before, keys and tables must be new ones.
+private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+
+private final Tally statements = new Tally();
+
+/// A workload that is running.
   private record Active(Workload workload, Tally tally) {}
 
   Torture(Target target, Settings settings, Progress progress, Recorder recorder) {
@@ -50,18 +57,22 @@ final class Torture {
   /// @throws MeridianException if the cluster cannot be reached to begin with
   /// @throws Unreachable if nothing commits there
   Result run() throws InterruptedException, Unreachable {
-    // Against a cluster that was there before, keys must be ones that no other run has used.
-    Run run = new Run(Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
+    Run run = new Run(id);
     for (String name : settings.workloads()) {
       workloads.add(new Active(Workloads.named(name, run).orElseThrow(), new Tally()));
     }
-    try (Store first = connect(0)) {
+    if (settings.isSql()) {
+progress.say("creating tables");
+try (SqlStore first = connectSql(0)) { SqlTables.create(first); }
+}
+try (Store first = connect(0)) {
       open(first);
     }
     Random random = new Random(settings.seed());
     Strikes strikes = new Strikes(target, settings.nemeses(), new Random(random.nextLong()), over);
     try {
       startClients(random);
+if (settings.isSql()) { startStatements(random); }
       Thread nemesis = strikes.start();
       watch(strikes);
       over.countDown();
@@ -75,11 +86,13 @@ final class Torture {
     return result(strikes);
   }
 
-  private Store connect(int client) {
-    Options options =
-        Options.defaults().withTimeout(TIMEOUT).withConnectTimeout(CONNECT).withRecorder(recorder);
-    return new DatabaseStore(Meridian.connect(target.endpoints(client), options));
-  }
+  private Store connect(int client) throws Unreachable {
+return settings.isSql() ? connectSql(client) : new DatabaseStore(Meridian.connect(target.endpoints(client), OPTIONS.withRecorder(recorder)));
+}
+
+private SqlStore connectSql(int client) throws Unreachable {
+return new SqlStore(Meridian.connect(target.endpoints(client), OPTIONS), new SqlTables(id), recorder);
+}
 
   private void open(Store store) throws InterruptedException, Unreachable {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_SECONDS_MAX);
@@ -94,22 +107,32 @@ final class Torture {
     }
   }
 
-  private void startClients(Random random) {
+  private void startClients(Random random) throws Unreachable {
     for (Active active : workloads) {
       for (int i = 0; i < settings.clients(); i++) {
         Workload.Client client = active.workload.client(new Random(random.nextLong()));
         Store store = connect(clients.size());
         String name = active.workload.name() + " " + (i + 1);
-        clients.add(Thread.ofVirtual().name(name).start(() -> steps(client, store, active.tally)));
-      }
-    }
-  }
+        Store counting = active.tally.counting(store);
+start(name, store, () -> client.step(counting));
+}}}
 
-  private void steps(Workload.Client client, Store store, Tally tally) {
-    Store counting = tally.counting(store);
+private void startStatements(Random seeds) throws Unreachable {
+var workload = new SqlStatements();
+for (int i = 0; i < settings.clients(); i++) {
+var random = new Random(seeds.nextLong());
+SqlStore store = connectSql(clients.size());
+start(SqlStatements.NAME + " " + (i + 1), store, () -> statements.count(workload.step(store, random)));
+}}
+
+private void start(String name, Store store, Runnable step) {
+clients.add(Thread.ofVirtual().name(name).start(() -> steps(store, step)));
+}
+
+private void steps(Store store, Runnable step) {
     try (store) {
       while (pace.await()) {
-        client.step(counting);
+        step.run();
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -145,7 +168,7 @@ final class Torture {
         done.add(
             new Result.Done(active.workload.name(), active.tally, active.workload.close(last)));
       }
-    } catch (MeridianException unreachable) {
+    } catch (MeridianException | Unreachable unreachable) {
       for (Active active : workloads.subList(done.size(), workloads.size())) {
         active
             .workload
@@ -154,9 +177,19 @@ final class Torture {
         done.add(new Result.Done(active.workload.name(), active.tally, active.workload.findings()));
       }
     }
-    List<String> troubles = new ArrayList<>(strikes.troubles());
+    if (settings.isSql()) { done.add(new Result.Done(SqlStatements.NAME, statements, checkTables())); }
+List<String> troubles = new ArrayList<>(strikes.troubles());
     target.casualties().stream().filter(t -> !troubles.contains(t)).forEach(troubles::add);
     troubles.addAll(surprises);
     return new Result(done, strikes.struck(), troubles);
   }
+
+private Findings checkTables() {
+progress.say("checking the tables");
+try (SqlStore last = connectSql(0)) { return SqlTables.checkAndDrop(last);
+} catch (MeridianException | Unreachable unreachable) {
+var findings = new Findings();
+findings.unknown("the tables could not be checked: " + unreachable.getMessage());
+return findings;
+}}
 }

@@ -1,5 +1,6 @@
 package meridian.harness.torture;
 
+import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +58,11 @@ final class TortureOptions {
       description = "Some of ${COMPLETION-CANDIDATES} (default: all).")
   private List<String> workloads = List.of();
 
-  @Option(
+  @Option(names = "--sql", description = "Run the workloads on tables, through JDBC, while other clients change definitions."
+ + " Ends with CHECK TABLE.")
+private boolean isSql;
+
+@Option(
       names = "--nemesis",
       split = ",",
       paramLabel = "NAME",
@@ -148,7 +153,7 @@ final class TortureOptions {
         rate,
         named,
         levels.isEmpty() ? List.of(level(expect)) : levels.stream().map(this::level).toList(),
-        out.orElse(Path.of("torture-" + named)));
+        out.orElse(Path.of("torture-" + named)), isSql);
   }
 
   private List<String> workloads() {
@@ -222,10 +227,11 @@ final class TortureOptions {
           connect.stream().map(HostPort::parse).map(HostPort::toString).toList();
       return ConnectedTarget.of(addresses, !nemeses().isEmpty());
     }
-    return inProcess.isPresent()
-        ? InProcessTarget.start(folder, inProcess.get())
+    Optional<List<Key>> splits = isSql ? Optional.of(SqlTables.splits()) : Optional.empty();
+return inProcess.isPresent()
+        ? InProcessTarget.start(folder, inProcess.get(), splits)
         : ProcessTarget.start(
-            folder, processes.orElse(NODES_USUAL), nemeses.contains(Nemesis.PARTITION.label()));
+            folder, processes.orElse(NODES_USUAL), nemeses.contains(Nemesis.PARTITION.label()), splits);
   }
 
   /// Refuses what makes no sense as a cluster, before anything is written.

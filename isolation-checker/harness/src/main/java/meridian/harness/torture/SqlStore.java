@@ -1,0 +1,234 @@
+package meridian.harness.torture;
+
+import meridian.checker.Level;
+import java.sql.PreparedStatement;
+import java.util.OptionalLong;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.harness.workload.Ended;
+import meridian.client.Database;
+import java.util.ArrayList;
+import java.sql.SQLException;
+import meridian.model.TxnId;
+import meridian.sql.SqlSession;
+import meridian.harness.workload.Txn;
+import meridian.harness.workload.Store;
+import java.sql.ResultSet;
+import java.util.List;
+import meridian.jdbc.MeridianDriver;
+import meridian.history.Recorder;
+import java.sql.Connection;
+import meridian.history.Event;
+import meridian.history.Op;
+import meridian.model.Timestamp;
+
+/// Meridian's SQL, as a workload sees a store: one JDBC connection.
+///
+/// The history has what JDBC has returned, and nothing of the keys below it. So the checker finds a
+/// mistake of the SQL layer as it finds one of the store.
+final class SqlStore implements Store {
+  private static final int ATTEMPTS_MAX = 4;
+
+  private final Database database;
+  private final Connection connection;
+  private final SqlTables tables;
+  private final Recorder recorder;
+
+  private int session;
+  private int events;
+
+  /// Runs statements, and notes what they read and write.
+  interface Recorded<T> {
+    T run(List<Op> ops) throws SQLException;
+  }
+
+  /// @param database without a recorder; it is closed with this
+  SqlStore(Database database, SqlTables tables, Recorder recorder) throws Unreachable {
+    this.database = database;
+    this.tables = tables;
+    this.recorder = recorder;
+    this.session = recorder.newSession();
+    try {
+      this.connection = MeridianDriver.connect(database);
+    } catch (SQLException failed) {
+      database.close();
+      throw new Unreachable(String.valueOf(failed.getMessage()));
+    }
+  }
+
+  @Override
+  public <T> Ended<T> transact(Function<Txn, T> work) {
+    for (int attempt = 1; ; attempt++) {
+      Ended<T> ended = recorded(ops -> attempt(work, ops));
+      if (!(ended instanceof Ended.Aborted<T>) || attempt == ATTEMPTS_MAX) {
+        return ended;
+      }
+    }
+  }
+
+  private <T> T attempt(Function<Txn, T> work, List<Op> ops) throws SQLException {
+    execute("begin");
+    execute("savepoint start");
+    try {
+      T result = work.apply(new Statements(ops));
+      execute("commit");
+      return result;
+    } catch (Failed failed) {
+      // A replica that lags may cause any error. The commit says 40001 then, and else it counts.
+      execute("rollback to start");
+      execute("40001".equals(failed.error.getSQLState()) ? "rollback" : "commit");
+      throw failed.error;
+    }
+  }
+
+  /// Runs one transaction, and writes it into the history.
+  <T> Ended<T> recorded(Recorded<T> work) {
+    var ops = new ArrayList<Op>();
+    long invokedMicros = Recorder.nowMicros();
+    Ended<T> ended = unrecorded(() -> work.run(ops));
+    Event.Outcome outcome =
+        switch (ended) {
+          case Ended.Committed<T> yes -> Event.Outcome.COMMITTED;
+          case Ended.Aborted<T> no -> Event.Outcome.ABORTED;
+          case Ended.Unknown<T> perhaps -> Event.Outcome.UNKNOWN;
+        };
+    boolean isUnknown = outcome == Event.Outcome.UNKNOWN;
+    events++;
+    recorder.record(
+        new Event(
+            session,
+            new TxnId(Timestamp.ZERO, session, events, 0), // JDBC does not tell the store's id
+            invokedMicros,
+            isUnknown ? OptionalLong.empty() : OptionalLong.of(Recorder.nowMicros()),
+            outcome,
+            Optional.empty(),
+            Level.STRICT_SERIALIZABLE.label(),
+            ops));
+    if (isUnknown) {
+      session = recorder.newSession(); // it may yet commit, beside the next one
+    }
+    return ended;
+  }
+
+  /// Runs one transaction that touches no register and no list.
+  ///
+  /// @throws IllegalStateException if it fails in a way that no fault explains
+  <T> Ended<T> unrecorded(SqlSession.Work<T> work) {
+    try {
+      return new Ended.Committed<>(work.run());
+    } catch (SQLException error) {
+      String why = error.getSQLState() + ": " + error.getMessage();
+      return switch (String.valueOf(error.getSQLState())) {
+        case "40001" -> new Ended.Aborted<>(why);
+        case "40003" -> new Ended.Unknown<>(why);
+        default -> throw new IllegalStateException(why, error);
+      };
+    }
+  }
+
+  /// Runs a statement, and returns its rows, if it has any.
+  List<List<String>> execute(String sql, String... parameters) throws SQLException {
+    if (parameters.length == 0) {
+      try (Statement statement = connection.createStatement()) {
+        return statement.execute(tables.resolve(sql)) ? rows(statement) : List.of();
+      }
+    }
+    try (PreparedStatement statement = connection.prepareStatement(tables.resolve(sql))) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setString(i + 1, parameters[i]);
+      }
+      return statement.execute() ? rows(statement) : List.of();
+    }
+  }
+
+  private static List<List<String>> rows(Statement statement) throws SQLException {
+    var rows = new ArrayList<List<String>>();
+    try (ResultSet result = statement.getResultSet()) {
+      while (result.next()) {
+        var row = new ArrayList<String>();
+        for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+          row.add(result.getString(i));
+        }
+        rows.add(row);
+      }
+    }
+    return rows;
+  }
+
+  @Override
+  public void close() {
+    try (database) {
+      connection.close();
+    } catch (SQLException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  /// Carries an error through a workload, which knows nothing of SQL.
+  private static final class Failed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final SQLException error;
+
+    Failed(SQLException error) {
+      super(error);
+      this.error = error;
+    }
+  }
+
+  /// What a workload does, as statements.
+  private final class Statements implements Txn {
+    /// A register is read by its key, by an index and through a join, in turns.
+    private static final List<String> READS =
+        List.of(
+            "select v from %s where k = ?",
+            "select v from %s where alias = ?",
+            "select v from %s r left join parent_$ p on p.id = r.parent where k = ? and tag = 0");
+
+    private final List<Op> ops;
+
+    Statements(List<Op> ops) {
+      this.ops = ops;
+    }
+
+    @Override
+    public Optional<String> read(String key) {
+      String sql = READS.get((events + ops.size()) % READS.size()).formatted(SqlTables.of(key));
+      Optional<String> value = column(sql, key).stream().findFirst();
+      ops.add(new Op.Read(key, value));
+      return value;
+    }
+
+    @Override
+    public void write(String key, String value) {
+      column(SqlTables.write(key), key, key, value);
+      ops.add(new Op.Write(key, Optional.of(value)));
+    }
+
+    @Override
+    public List<String> readList(String key) {
+      List<String> elements = column("select v from element_$ where k = ? order by place", key);
+      ops.add(new Op.ReadList(key, elements));
+      return elements;
+    }
+
+    @Override
+    public void append(String key, String element) {
+      column(
+          "insert into element_$(k, place, v) values (?, (select count(*) from element_$ where k = ?), ?)",
+          key,
+          key,
+          element);
+      ops.add(new Op.Append(key, element));
+    }
+
+    private List<String> column(String sql, String... parameters) {
+      try {
+        return execute(sql, parameters).stream().map(List::getFirst).toList();
+      } catch (SQLException error) {
+        throw new Failed(error);
+      }
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package meridian.harness.torture;
+
+import java.util.List;
+import meridian.checker.Level;
+import meridian.harness.workload.Findings;
+import meridian.sql.codec.TupleWriter;
+import java.util.stream.Stream;
+import meridian.sql.catalog.IndexDefinition;
+import java.util.Optional;
+import meridian.harness.workload.Ended;
+import meridian.model.Key;
+import meridian.sql.catalog.Keys;
+
+/// The tables of one run of `torture --sql`.
+///
+/// A register is a row with a parent and two index entries. A list is a row for each element, so
+/// reading it is a scan, and a row that a scan has missed shows in the history.
+///
+/// @param run ends the name of each table, so that runs against one cluster do not meet
+record SqlTables(String run) {
+  private static final int ATTEMPTS_MAX = 6;
+
+  private static final List<String> NAMES = List.of("parent", "even", "odd", "element", "child");
+
+  private static final String REGISTERS =
+      "(k text primary key, alias text unique, v text, parent int default 0 references parent_$)";
+
+  private static final List<String> SCHEMA =
+      List.of(
+          "create table if not exists parent_$(id int primary key, tag int unique)",
+          "create table if not exists even_$" + REGISTERS,
+          "create table if not exists odd_$" + REGISTERS,
+          "create table if not exists element_$(k text, place int, v text, primary key(k, place))",
+          "create table if not exists child_$(id serial primary key, n int,"
+              + " parent int references parent_$ on delete cascade)",
+          "insert into parent_$ values (0, 0) on conflict do nothing");
+
+  /// Where to cut a new cluster, whose tables are numbered from 1. The cuts fall among the
+  /// definitions, among the rows of two tables, and between the rows and the indexes of a third.
+  static List<Key> splits() {
+    return Stream.of(
+            within(0).integer(3),
+            within(2).integer(IndexDefinition.ROWS).text("n"),
+            within(3).integer(IndexDefinition.ROWS).beyond(),
+            within(4).integer(IndexDefinition.ROWS).text("n"))
+        .map(key -> Key.wrap(key.toBytes()))
+        .toList();
+  }
+
+  private static TupleWriter within(long table) {
+    return new TupleWriter().raw(Keys.table(table));
+  }
+
+  /// A statement with the name of the run in the place of each `$`.
+  String resolve(String sql) {
+    return sql.replace("$", run);
+  }
+
+  /// The table of a register.
+  static String of(String key) {
+    return key.hashCode() % 2 == 0 ? "even_$" : "odd_$";
+  }
+
+  /// The statement that writes a register. Its parameters are the key, twice, and the value.
+  static String write(String key) {
+    return "insert into %s(k, alias, v) values (?, ?, ?) on conflict (k) do update set v = excluded.v"
+        .formatted(of(key));
+  }
+
+  /// Creates the tables that are missing.
+  ///
+  /// @throws Unreachable if that does not commit
+  static void create(SqlStore store) throws Unreachable {
+    for (String sql : SCHEMA) {
+      if (withRetries(store, sql).isEmpty()) {
+        throw new Unreachable("nothing commits: the tables cannot be created");
+      }
+    }
+  }
+
+  /// Runs CHECK TABLE on each. Drops the tables unless one has to be looked into.
+  static Findings checkAndDrop(SqlStore store) {
+    var findings = new Findings();
+    NAMES.forEach(name -> check(store, name, findings));
+    if (findings.count() == 0 && findings.unknowns().isEmpty()) {
+      NAMES.reversed().forEach(name -> withRetries(store, "drop table if exists " + name + "_$"));
+    }
+    return findings;
+  }
+
+  private static void check(SqlStore store, String name, Findings findings) {
+    Optional<List<List<String>>> rows = withRetries(store, "check table " + name + "_$");
+    if (rows.isEmpty()) {
+      findings.unknown("CHECK TABLE " + name + " got no answer");
+    }
+    rows.orElse(List.of()).stream()
+        .filter(row -> !row.getLast().endsWith("all well"))
+        .forEach(row -> findings.add(Level.READ_COMMITTED, name + ", " + String.join(": ", row)));
+  }
+
+  private static Optional<List<List<String>>> withRetries(SqlStore store, String sql) {
+    for (int i = 0; i < ATTEMPTS_MAX; i++) {
+      if (store.unrecorded(() -> store.execute(sql)) instanceof Ended.Committed(var rows)) {
+        return Optional.of(rows);
+      }
+    }
+    return Optional.empty();
+  }
+}
