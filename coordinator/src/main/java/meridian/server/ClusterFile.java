@@ -275,12 +275,14 @@ public record ClusterFile(
   public static ClusterFile anew(
       String name, List<Cluster.Member> nodes, int shards, int replicas) {
     return anew(name, nodes, Placement.spread(shards), replicas);
-}
+  }
 
-/// The same, with the first key of each shard but the first.
-public static ClusterFile anew(String name, List<Cluster.Member> nodes, List<Key> splits, int replicas) {
-List<NodeId> directory = Placement.members(nodes, 0, replicas); return new ClusterFile( name, nodes, Placement.of(nodes, splits, replicas, directory),
-        Leaders.STAY);
+  /// The same, with the first key of each shard but the first.
+  public static ClusterFile anew(
+      String name, List<Cluster.Member> nodes, List<Key> splits, int replicas) {
+    List<NodeId> directory = Placement.members(nodes, 0, replicas);
+    return new ClusterFile(
+        name, nodes, Placement.of(nodes, splits, replicas, directory), Leaders.STAY);
   }
 
   /// The same cluster with leaders that move otherwise.

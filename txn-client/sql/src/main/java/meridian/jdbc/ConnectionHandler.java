@@ -99,6 +99,10 @@ final class ConnectionHandler implements InvocationHandler {
       case "releaseSavepoint" ->
           session.releaseSavepoint(((Savepoint) given[0]).getSavepointName());
       case "setAutoCommit" -> session.setAutoCommit((Boolean) given[0]);
+      case "setReadOnly" -> session.setReadOnly((Boolean) given[0]);
+      case "isReadOnly" -> {
+        return session.isReadOnly();
+      }
       case "getAutoCommit" -> {
         return session.isAutoCommit();
       }

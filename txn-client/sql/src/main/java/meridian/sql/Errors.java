@@ -24,6 +24,19 @@ public final class Errors {
     };
   }
 
+  /// H2 parses and evaluates by recursion.
+  static SQLException tooDeep() {
+    return new SQLException(
+        "the statement is nested too deeply: use fewer parentheses, subqueries or operators in a row, or give Java more stack (-Xss)",
+        "54001");
+  }
+
+  /// A statement wants to write where only reads are possible.
+  static SQLException readOnly() {
+    return new SQLException(
+        "this transaction is READ ONLY: end it, and begin another to write", "25006");
+  }
+
   private static String state(PermanentException error) {
     boolean isCancelled =
         error.reason().map(AbortReason::kind).equals(Optional.of(AbortReason.Kind.CANCELLED));

@@ -1,10 +1,12 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
@@ -30,8 +32,26 @@ final class IndexMaker {
       new IndexFiller(kv, engine, made).fill();
       redefine(made, true);
     } catch (SQLException | MeridianException failed) {
-      redefine(made, false);
+      remove(made, failed);
+      if (failed instanceof UnknownOutcomeException) {
+        // Its token is of one step. Of the statement it is known that nothing stays.
+        throw new SQLTransactionRollbackException(
+            "the store did not answer while the index was filled: create it again", "40001");
+      }
       throw failed;
+    }
+  }
+
+  private void remove(IndexFiller.IndexPlace made, Exception why) throws SQLException {
+    try {
+      redefine(made, false);
+    } catch (MeridianException unreachable) {
+      throw new SQLException(
+          "the index may be left unfinished: drop it, and create it again ("
+              + why.getMessage()
+              + ")",
+          "55000",
+          unreachable);
     }
   }
 

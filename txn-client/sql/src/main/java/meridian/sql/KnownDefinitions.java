@@ -10,20 +10,27 @@ import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
+import meridian.model.TxnId;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Keys;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
 
-/// The definitions that a connection knows: those of the store as it last saw them, or some that
-/// were never committed.
+/// The definitions that a connection knows.
+///
+/// Old ones do no harm: a statement compares the stamps of its tables. But stamps do not show
+/// definitions that the store never had: those of a transaction that did not commit, and those put
+/// together from shards whose replicas lag differently. So what a transaction has read or made is
+/// *unconfirmed* until it commits, and every other transaction reads the definitions again.
 final class KnownDefinitions {
   private final Database kv;
   private final Engine engine;
 
-  /// Whether some were never committed: those of a transaction that is open, or of an attempt that
-  /// came to nothing.
-  private boolean isAhead;
+  /// What they were before a transaction began to change them, until that has ended.
+  private Optional<Catalog> beforeChange = Optional.empty();
+
+  /// The attempt that has read them, while they are unconfirmed.
+  private Optional<TxnId> unconfirmedBy = Optional.empty();
 
   KnownDefinitions(Database kv, Engine engine) {
     this.kv = kv;
@@ -37,31 +44,90 @@ final class KnownDefinitions {
   /// Learns what others have defined.
   ///
   /// @param open the transaction whose view counts, if there is one
-  /// @return whether that was anything new
+  /// @return whether that may have been anything new
   boolean refresh(Optional<OpenTransaction> open) throws SQLException {
     try {
-      return open.isPresent()
-          ? refresh(open.get())
-          : kv.<Boolean, SQLException>read(ReadOptions.STRICT, this::refresh);
+      long version = catalog().version();
+      boolean wasUnconfirmed = unconfirmedBy.isPresent();
+      if (open.isPresent()) {
+        refresh(open.get());
+      } else {
+        refresh(ReadOptions.STRICT);
+      }
+      return wasUnconfirmed || catalog().version() != version;
     } catch (MeridianException failed) {
       throw translated(failed);
     }
   }
 
-  /// Learns what a transaction sees.
-  ///
-  /// @return whether that was anything new
-  boolean refresh(ReadTransaction tx) throws SQLException {
-    if (Catalog.version(tx) == engine.catalog().version()) {
-      return false;
-    }
-    engine.install(Catalog.read(tx));
-    return true;
+  /// Learns what there is at one moment.
+  void refresh(ReadOptions ofOneMoment) throws SQLException {
+    confirm(
+        kv.<TxnId, SQLException>read(
+            ofOneMoment,
+            tx -> {
+              refresh(tx);
+              return tx.id();
+            }));
   }
 
-  /// Somebody is about to change them, and has not committed that.
-  void willChange() {
-    isAhead = true;
+  /// Learns what a transaction sees.
+  void refresh(ReadTransaction tx) throws SQLException {
+    reloadUnconfirmed(tx);
+    if (Catalog.version(tx) != catalog().version()) {
+      load(tx);
+    }
+  }
+
+  /// Reads again what another attempt has read and not confirmed.
+  void reloadUnconfirmed(ReadTransaction tx) throws SQLException {
+    if (unconfirmedBy.isPresent() && !unconfirmedBy.get().equals(tx.id())) {
+      load(tx);
+    }
+  }
+
+  /// Reads all definitions.
+  void load(ReadTransaction tx) throws SQLException {
+    Catalog before = catalog();
+    Catalog read = Catalog.read(tx);
+    try {
+      if (!read.equals(before)) {
+        engine.install(read);
+      }
+    } catch (SQLException | RuntimeException unfit) {
+      engine.install(before);
+      if (tx instanceof OpenTransaction) {
+        throw justChanged(Optional.of(unfit));
+      }
+      throw unfit; // the client validates the reads before it passes this on
+    }
+    unconfirmedBy = Optional.of(tx.id());
+  }
+
+  /// The error of an attempt whose definitions and stamps do not fit together.
+  static SQLException justChanged(Optional<Exception> cause) {
+    return new SQLTransactionRollbackException(
+        "somebody has just changed the definition of a table: try again",
+        "40001",
+        cause.orElse(null));
+  }
+
+  /// All that an attempt has read was of one moment.
+  void confirm(TxnId attempt) {
+    unconfirmedBy = unconfirmedBy.filter(reader -> !reader.equals(attempt));
+  }
+
+  /// A transaction is about to change them.
+  void willChange(Transaction tx) throws SQLException {
+    if (beforeChange.isEmpty()) {
+      refresh(tx);
+      beforeChange = Optional.of(catalog());
+    }
+  }
+
+  /// The definitions, if a transaction is changing them.
+  Optional<Catalog> uncommitted() {
+    return beforeChange.map(any -> catalog());
   }
 
   /// Has a transaction that changes them say what only its end can tell.
@@ -70,32 +136,19 @@ final class KnownDefinitions {
   }
 
   /// What they are now is what the store has.
-  void areCommitted() {
-    isAhead = false;
+  void areCommitted(TxnId attempt) {
+    confirm(attempt);
+    beforeChange = Optional.empty();
     engine.sequences().settle(true);
   }
 
-  /// Goes back to what the store has.
+  /// Takes back the changes of a transaction that is not known to have committed. It does not ask
+  /// the store: an error of that would hide how the transaction has ended.
   void forgetUncommitted() throws SQLException {
-    if (isAhead) {
-      try {
-        kv.<Boolean, SQLException>read(
-            ReadOptions.STRICT,
-            tx -> {
-              forgetUncommitted(tx);
-              return true;
-            });
-      } catch (MeridianException failed) {
-        throw translated(failed);
-      }
-    }
-  }
-
-  void forgetUncommitted(ReadTransaction tx) throws SQLException {
-    if (isAhead) {
+    if (beforeChange.isPresent()) {
       engine.sequences().settle(false);
-      engine.install(Catalog.read(tx));
-      isAhead = false;
+      engine.install(beforeChange.get());
+      beforeChange = Optional.empty();
     }
   }
 

@@ -31,7 +31,7 @@ final class OpenQuery implements AutoCloseable {
     try {
       Snapshot then = kv.snapshot(Duration.ZERO);
       reader = Optional.of(new Reader(owner, then));
-      kv.<Boolean, SQLException>read(then.reads(), known::refresh);
+      known.refresh(then.reads());
       engine.stream(then);
       return work.run();
     } catch (SQLException failed) {

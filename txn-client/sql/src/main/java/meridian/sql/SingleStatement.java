@@ -52,14 +52,20 @@ final class SingleStatement {
       return readAt(reads.how(), plan, work, cost);
     }
     return plan.isOneRequest()
-        ? kv.<T, SQLException>read(
-            ReadOptions.STRICT, tx -> runner.run(tx, Optional.empty(), plan, work, cost))
+        ? confirmed(
+            kv.<T, SQLException>execute(
+                ReadOptions.STRICT, tx -> runner.run(tx, Optional.empty(), plan, work, cost)),
+            cost)
         : transact(plan, work, cost);
   }
 
   private <T> T transact(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
-    Result<T> result =
-        kv.<T, SQLException>execute(tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+    return confirmed(
+        kv.<T, SQLException>execute(tx -> runner.run(tx, Optional.of(tx), plan, work, cost)), cost);
+  }
+
+  private <T> T confirmed(Result<T> result, Cost cost) {
+    known.confirm(result.txn());
     cost.ended(result);
     return result.value();
   }
@@ -85,18 +91,17 @@ final class SingleStatement {
   /// Changes definitions by a transaction of their own.
   private <T> T define(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
     try {
-      T result =
-          kv.<T, SQLException>transact(
+      Result<T> result =
+          kv.<T, SQLException>execute(
               tx -> {
-                known.forgetUncommitted(tx);
-                known.willChange();
+                known.forgetUncommitted();
                 T made = runner.run(tx, Optional.of(tx), plan, work, cost);
                 known.finish(tx);
                 return made;
               });
-      known.areCommitted();
+      known.areCommitted(result.txn());
       engine.accept(engine.catalog().without(new Sweeper(kv).sweep(engine.catalog())));
-      return result;
+      return result.value();
     } finally {
       known.forgetUncommitted();
     }

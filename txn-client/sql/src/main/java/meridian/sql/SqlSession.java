@@ -12,6 +12,7 @@ import meridian.client.ReadOptions;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Keys;
+import meridian.sql.dialect.Words;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.Plan;
@@ -88,6 +89,14 @@ public final class SqlSession implements AutoCloseable {
   /// Finds out what a statement is.
   public Plan plan(String sql) throws SQLException {
     try {
+      return planWithNewest(sql);
+    } catch (StackOverflowError deep) {
+      throw Errors.tooDeep();
+    }
+  }
+
+  private Plan planWithNewest(String sql) throws SQLException {
+    try {
       return engine.plan(sql);
     } catch (SQLException wrong) {
       // It may speak of something that another connection has made.
@@ -134,10 +143,13 @@ public final class SqlSession implements AutoCloseable {
           "AS OF SYSTEM TIME within a transaction, whose reads are of another time: end it first",
           "25001");
     }
-    if (plan.kind() == Kind.DEFINITION) {
-      known.willChange();
+    if (!transaction.isReadOnly()) {
+      return runner.run(open, Optional.of(open), plan, work, cost);
     }
-    return runner.run(open, Optional.of(open), plan, work, cost);
+    if (plan.kind() != Kind.QUERY) {
+      throw Errors.readOnly();
+    }
+    return runner.run(open, Optional.empty(), plan, work, cost);
   }
 
   /// Whether a query may be of any size: it reads one moment, outside of transactions.
@@ -168,7 +180,7 @@ public final class SqlSession implements AutoCloseable {
     cost = new Cost();
     switch (plan.kind()) {
       case CHECK_TABLE -> {
-        return Optional.of(upkeep.check(plan.lastName()));
+        return Optional.of(upkeep.check(Words.tablesToCheck(plan.sql())));
       }
       case SHOW_READS -> {
         return Optional.of("SELECT '" + single.reads().text() + "' AS READS");
@@ -183,6 +195,7 @@ public final class SqlSession implements AutoCloseable {
         upkeep.restart(plan);
       }
       case BEGIN -> begin();
+      case BEGIN_READ_ONLY -> transaction.beginReadOnly();
       case COMMIT -> commit();
       case ROLLBACK -> rollback();
       case SAVEPOINT -> savepoint(plan.lastName());
@@ -245,6 +258,15 @@ public final class SqlSession implements AutoCloseable {
 
   public void setAutoCommit(boolean on) throws SQLException {
     transaction.setAutoCommit(on);
+  }
+
+  /// Says that the next transactions will only read: they see one moment, and meet no conflict.
+  public void setReadOnly(boolean on) {
+    transaction.setMeantToRead(on);
+  }
+
+  public boolean isReadOnly() {
+    return transaction.isMeantToRead();
   }
 
   public boolean isAutoCommit() {

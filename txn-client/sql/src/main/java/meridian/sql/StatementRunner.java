@@ -2,11 +2,14 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Keys;
@@ -43,18 +46,21 @@ final class StatementRunner {
       Cost cost)
       throws SQLException {
     boolean defines = plan.kind() == Kind.DEFINITION;
+    known.reloadUnconfirmed(tx);
     if (defines) {
-      known.refresh(tx);
+      known.willChange(writer.orElseThrow());
     }
     Optional<Transaction.Mark> mark = writer.map(Transaction::mark);
     Catalog atFirst = engine.catalog();
     int reloads = 0;
+    var reserved = new HashMap<Long, Integer>();
     try {
       for (int number = 1; ; number++) {
         Catalog before = engine.catalog();
         GuessingRun run = engine.begin(plan, tx, writer, number, cost);
         Outcome<T> outcome = run(work, defines);
-        boolean wantsNumbers = outcome.error().filter(this::reserve).isPresent();
+        boolean wantsNumbers =
+            outcome.error().filter(error -> reserve(error, reserved)).isPresent();
         if (!wantsNumbers && run.confirm()) {
           boolean isOutdated =
               run.isOutdated()
@@ -71,15 +77,19 @@ final class StatementRunner {
           if (reloads == RELOADS_MAX) {
             // Stamps and definitions read near by do not fit together, and this attempt will not
             // see them otherwise. Its commit finds that out, and the client runs it again.
-            throw new SQLTransactionRollbackException(
-                "somebody has just changed the definition of a table: try again", "40001");
+            throw KnownDefinitions.justChanged(Optional.empty());
           }
           reloads++;
-          engine.install(Catalog.read(tx));
+          known.load(tx);
         } else {
           undo(writer, mark, before, defines);
         }
       }
+    } catch (UnknownOutcomeException ofNumbers) {
+      // Only numbers were being reserved. Their token would say "committed" of this statement.
+      undo(writer, mark, atFirst, defines);
+      throw new SQLTransactionRollbackException(
+          "no numbers of a sequence could be reserved in time: try again", "40001");
     } catch (MeridianException failed) {
       undo(writer, mark, atFirst, defines); // the transaction may go on
       throw failed;
@@ -122,6 +132,9 @@ final class StatementRunner {
       if (ofStore.isPresent()) {
         throw ofStore.get();
       }
+      if (error.getCause() instanceof StackOverflowError) {
+        return new Outcome<>(Optional.empty(), Optional.of(Errors.tooDeep()), Optional.empty());
+      }
       if (error.getErrorCode() == ErrorCode.OUT_OF_MEMORY) {
         throw new OutOfRoom(error);
       }
@@ -150,14 +163,17 @@ final class StatementRunner {
 
   /// Takes numbers from the store for the sequence that a run found exhausted.
   ///
+  /// @param reserved how many the statement has last taken, by sequence
   /// @return whether that was what the error is about, and there were any
-  private boolean reserve(SQLException error) {
+  private boolean reserve(SQLException error, Map<Long, Integer> reserved) {
     if (error.getErrorCode() != ErrorCode.SEQUENCE_EXHAUSTED) {
       return false;
     }
     String message = String.valueOf(error.getMessage());
-    for (Sequences.Want want : engine.sequences().wanting()) {
-      if (message.contains(Ddl.quoted(want.definition().name()))) {
+    for (Sequences.Want usual : engine.sequences().wanting()) {
+      if (message.contains(Ddl.quoted(usual.definition().name()))) {
+        Sequences.Want want = usual.moreThan(reserved.getOrDefault(usual.definition().number(), 0));
+        reserved.put(want.definition().number(), want.count());
         long end =
             engine
                 .sequences()

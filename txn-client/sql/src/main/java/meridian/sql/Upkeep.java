@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -30,20 +31,23 @@ public final class Upkeep {
     this.engine = engine;
   }
 
-  /// Looks whether a table fits its indexes and its parents.
+  /// Looks whether tables fit their indexes and their parents, all at one moment.
   ///
   /// @return what was found, as a query for H2
-  String check(String table) throws SQLException {
+  String check(List<String> tables) throws SQLException {
     var problems = new ArrayList<String>();
     withSnapshot(
         (then, definitions) -> {
-          var check = new TableCheck(definitions, table, then);
-          for (TableCheck.Problem problem : check.problems()) {
-            problems.add("(%s, %s)".formatted(literal(problem.where()), literal(problem.what())));
-          }
-          if (problems.isEmpty()) {
-            problems.add(
-                "(%s, %s)".formatted(literal(table), literal(check.rows() + " rows, all well")));
+          for (String table : tables) {
+            var check = new TableCheck(definitions, table, then);
+            List<TableCheck.Problem> found = check.problems();
+            for (TableCheck.Problem problem : found) {
+              problems.add("(%s, %s)".formatted(literal(problem.where()), literal(problem.what())));
+            }
+            if (found.isEmpty()) {
+              problems.add(
+                  "(%s, %s)".formatted(literal(table), literal(check.rows() + " rows, all well")));
+            }
           }
         });
     return "SELECT * FROM (VALUES " + String.join(", ", problems) + ") AS checked(place, finding)";

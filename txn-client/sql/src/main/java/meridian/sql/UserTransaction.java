@@ -19,8 +19,6 @@ import meridian.sql.h2.Engine;
 /// The transaction of a connection that its user begins and ends, while one is open, and the
 /// savepoints in it.
 final class UserTransaction implements AutoCloseable {
-  /// What replicas near by have in any case, in milliseconds.
-  private static final long SETTLED_MILLIS = 1_000;
 
   private final Database kv;
   private final Engine engine;
@@ -33,11 +31,20 @@ final class UserTransaction implements AutoCloseable {
   /// Whether its reads are of one moment even where that means to wait.
   private boolean isOfOneMoment;
 
+  /// Whether the open one began as READ ONLY.
+  private boolean isReadOnly;
+
+  /// JDBC's `setReadOnly`, which is a hint: a write is still taken, and its reads are validated.
+  private boolean isMeantToRead;
+
+  /// Whether the last commit has failed.
+  private boolean hasLost;
+
   /// In the order in which they were set.
   private final Map<String, Savepoint> savepoints = new LinkedHashMap<>();
 
-  /// A place in the transaction, and the definitions as they were there.
-  private record Savepoint(Transaction.Mark mark, Catalog catalog) {}
+  /// A place in the transaction, and the definitions there, if it had changed them by then.
+  private record Savepoint(Transaction.Mark mark, Optional<Catalog> catalog) {}
 
   UserTransaction(Database kv, Engine engine, KnownDefinitions known) {
     this.kv = kv;
@@ -68,9 +75,30 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void begin() throws SQLException {
+    begin(false);
+  }
+
+  void beginReadOnly() throws SQLException {
+    begin(true);
+  }
+
+  boolean isReadOnly() {
+    return isReadOnly;
+  }
+
+  void setMeantToRead(boolean on) {
+    isMeantToRead = on;
+  }
+
+  boolean isMeantToRead() {
+    return isMeantToRead;
+  }
+
+  private void begin(boolean onlyReads) throws SQLException {
     if (open.isPresent()) {
       throw new SQLException("a transaction is open already: end it first", "25001");
     }
+    isReadOnly = onlyReads;
     try {
       open = Optional.of(beginAtStore());
     } catch (MeridianException failed) {
@@ -78,14 +106,18 @@ final class UserTransaction implements AutoCloseable {
     }
   }
 
-  /// All reads of a transaction are of one moment, if that costs no waiting: if this client has
-  /// seen nothing newer than what the replicas near by have. Otherwise each read is the newest near
-  /// by, and the commit finds out whether they fit together.
+  /// Each read is the newest near by, and the commit validates it. A snapshot is only for who asks:
+  /// no commit validates it unless something is written, so it may lack what others have committed.
   private OpenTransaction beginAtStore() {
-    boolean isSettled = kv.now().millis() - kv.seen().millis() > SETTLED_MILLIS;
     Duration most = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
     openedNanos = System.nanoTime();
-    return isSettled || isOfOneMoment ? kv.begin(most, ReadOptions.SESSION) : kv.begin(most);
+    if (isOfOneMoment && !hasLost) {
+      return kv.begin(most, ReadOptions.SESSION);
+    }
+    // The session's moment may be a second old. On a busy row every attempt would lose by that.
+    return isOfOneMoment || isReadOnly || isMeantToRead
+        ? kv.begin(most, ReadOptions.stale(Duration.ZERO))
+        : kv.begin(most);
   }
 
   /// Has the next ones read one moment, even if that means to wait for what was just written.
@@ -98,9 +130,10 @@ final class UserTransaction implements AutoCloseable {
       OpenTransaction ending = leave();
       try {
         known.finish(ending);
-        ending.commit();
-        known.areCommitted();
+        known.areCommitted(ending.commit().txn());
+        hasLost = false;
       } catch (MeridianException failed) {
+        hasLost = true;
         throw known.translated(failed);
       } finally {
         known.forgetUncommitted();
@@ -132,7 +165,7 @@ final class UserTransaction implements AutoCloseable {
   void setSavepoint(String name) throws SQLException {
     Transaction.Mark mark = forStatement().orElseThrow(UserTransaction::noneIsOpen).mark();
     savepoints.remove(name); // one of that name stands where it was set last
-    savepoints.put(name, new Savepoint(mark, engine.catalog()));
+    savepoints.put(name, new Savepoint(mark, known.uncommitted()));
   }
 
   void rollbackTo(String name) throws SQLException {
@@ -142,8 +175,10 @@ final class UserTransaction implements AutoCloseable {
     tx.undoTo(to.mark());
     // Those set later are of writes that are gone.
     savepoints.keySet().removeAll(later.subList(1, later.size()));
-    if (!engine.catalog().equals(to.catalog())) {
-      engine.install(to.catalog());
+    if (to.catalog().isEmpty()) {
+      known.forgetUncommitted();
+    } else if (!engine.catalog().equals(to.catalog().get())) {
+      engine.install(to.catalog().get());
     }
   }
 

@@ -189,4 +189,18 @@ class RefusalTest {
       assertEquals("0", rows(other, "select count(*) from new"));
     }
   }
+
+  @Test
+  void aStatementThatIsNestedTooDeeplyIsRefusedAndTheConnectionGoesOn() throws SQLException {
+    assertEquals("54001", state(c, "select " + "(".repeat(100_000) + 1 + ")".repeat(100_000)));
+    assertEquals("54001", state(c, "update acc set n = n" + "+n".repeat(200_000)));
+    assertEquals("1", rows(c, "select n from acc"));
+  }
+
+  @Test
+  void checksEveryTableThatIsNamed() throws SQLException {
+    assertEquals("42S02", state(c, "check table nope, acc"));
+    assertEquals("42601", state(c, "check table nope acc"));
+    assertEquals("acc 1 rows, all well", rows(c, "-- now\ncheck table main.\"acc\" /* too */;"));
+  }
 }

@@ -106,4 +106,11 @@ class SequenceTest {
           assertEquals("0", rows(c, "select count(*) from t where id = next value for s"));
         });
   }
+
+  @Test
+  void oneStatementGetsMoreNumbersThanTheLargestUsualBlock() throws SQLException {
+    each(c, "create sequence s");
+    assertEquals(
+        "10001", rows(c, "select count(distinct next value for s) from system_range(1, 10001)"));
+  }
 }

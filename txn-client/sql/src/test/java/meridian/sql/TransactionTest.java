@@ -112,7 +112,7 @@ class TransactionTest {
       each(a, "begin", "delete from t", rollback);
       assertEquals("1", rows(a, "select id from t"), rollback);
     }
-    assertEquals("0A000", state(a, "begin read only"));
+    assertEquals("0A000", state(a, "begin read often"));
   }
 
   @Test

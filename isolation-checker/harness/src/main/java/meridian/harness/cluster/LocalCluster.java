@@ -1,6 +1,5 @@
 package meridian.harness.cluster;
 
-import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import meridian.dev.DevCluster;
 import meridian.dev.DevPlan;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -41,13 +41,14 @@ public final class LocalCluster implements AutoCloseable {
   public static LocalCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
     return start(folder, nodes, Optional.empty());
-}
+  }
 
-/// The same, with other shards.
-///
-/// @param splits the first key of each shard but the first; nothing for the usual ones
-public static LocalCluster start(Path folder, int nodes, Optional<List<Key>> splits) throws IOException, InterruptedException {
-if (nodes < 1 || nodes > REGIONS.size()) {
+  /// The same, with other shards.
+  ///
+  /// @param splits the first key of each shard but the first; nothing for the usual ones
+  public static LocalCluster start(Path folder, int nodes, Optional<List<Key>> splits)
+      throws IOException, InterruptedException {
+    if (nodes < 1 || nodes > REGIONS.size()) {
       throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " nodes, not " + nodes);
     }
     ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
@@ -69,7 +70,9 @@ if (nodes < 1 || nodes > REGIONS.size()) {
       members.add(new Cluster.Member(new NodeId(i + 1), new RegionId(REGIONS.get(i)), HOST, 0));
     }
     int replicas = Math.min(REPLICAS_USUAL, nodes - (nodes + 1) % 2);
-    return splits.isPresent() ? ClusterFile.anew("local", members, splits.get(), replicas) : ClusterFile.anew("local", members, SHARDS, replicas);
+    return splits.isPresent()
+        ? ClusterFile.anew("local", members, splits.get(), replicas)
+        : ClusterFile.anew("local", members, SHARDS, replicas);
   }
 
   /// To kill and restart nodes, to cut them off, and to make their clocks wrong.

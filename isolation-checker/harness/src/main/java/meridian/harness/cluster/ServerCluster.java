@@ -1,17 +1,17 @@
 package meridian.harness.cluster;
 
-import java.util.HexFormat;
-import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.model.Key;
 
 /// Servers, and if wanted a coordinator of its own, as processes on loopback. Each server is in a
 /// region of its own; the shards split the small letters. Their wall clocks can be made wrong.
@@ -27,7 +27,7 @@ public final class ServerCluster implements AutoCloseable {
 
   private static final String LETTERS = "g, n, t";
 
-private static final String LISTENS = "listens on";
+  private static final String LISTENS = "listens on";
 
   private final Path folder;
   private final Processes processes;
@@ -65,17 +65,23 @@ private static final String LISTENS = "listens on";
   }
 
   /// Starts servers, with or without links.
-///
-/// @param splits the first key of each shard but the first; nothing for the small letters
-public static ServerCluster start(Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits) throws IOException, InterruptedException {
-return start(folder, nodes, false, withLinks, splits.map(ServerCluster::asYaml).orElse(LETTERS));
-}
+  ///
+  /// @param splits the first key of each shard but the first; nothing for the small letters
+  public static ServerCluster start(
+      Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
+      throws IOException, InterruptedException {
+    return start(
+        folder, nodes, false, withLinks, splits.map(ServerCluster::asYaml).orElse(LETTERS));
+  }
 
-private static String asYaml(List<Key> keys) {
-return keys.stream().map(key -> "'0x" + HexFormat.of().formatHex(key.toByteArray()) + "'").collect(Collectors.joining(", "));
-}
+  private static String asYaml(List<Key> keys) {
+    return keys.stream()
+        .map(key -> "'0x" + HexFormat.of().formatHex(key.toByteArray()) + "'")
+        .collect(Collectors.joining(", "));
+  }
 
-private static ServerCluster start(Path folder, int nodes, boolean coordinator, boolean withLinks, String splits)
+  private static ServerCluster start(
+      Path folder, int nodes, boolean coordinator, boolean withLinks, String splits)
       throws IOException, InterruptedException {
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("want 1 to " + NODES_MAX + " servers, not " + nodes);

@@ -1,7 +1,5 @@
 package meridian.harness.torture;
 
-import java.util.Optional;
-import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import meridian.harness.cluster.LocalCluster;
+import meridian.model.Key;
 import meridian.model.NodeId;
 
 /// Nodes in this process, which can be cut off from one another and whose clocks can be wrong.
@@ -21,7 +21,8 @@ record InProcessTarget(LocalCluster cluster) implements Target {
   static final List<Nemesis> NEMESES =
       List.of(Nemesis.KILL, Nemesis.KILL_ALL, Nemesis.PARTITION, Nemesis.CLOCK);
 
-  static InProcessTarget start(Path folder, int nodes, Optional<List<Key>> splits) throws IOException, InterruptedException {
+  static InProcessTarget start(Path folder, int nodes, Optional<List<Key>> splits)
+      throws IOException, InterruptedException {
     Files.createDirectories(folder);
     return new InProcessTarget(LocalCluster.start(folder, nodes, splits));
   }

@@ -1,15 +1,15 @@
 package meridian.harness.torture;
 
-import meridian.model.Key;
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import meridian.harness.cluster.ServerCluster;
+import meridian.model.Key;
 
 /// Server processes of our own, with their files and logs in a folder that stays.
 final class ProcessTarget implements Target {
@@ -29,8 +29,7 @@ final class ProcessTarget implements Target {
   static ProcessTarget start(Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
-    return new ProcessTarget(
-        ServerCluster.start(folder, nodes, withLinks, splits));
+    return new ProcessTarget(ServerCluster.start(folder, nodes, withLinks, splits));
   }
 
   @Override

@@ -61,7 +61,8 @@ public record Round(int transactions, Optional<String> violation, Optional<Strin
       throws IOException, InterruptedException {
     Level level = Level.STRICT_SERIALIZABLE;
     Settings settings =
-        new Settings(WORKLOADS, List.of(), time, CLIENTS, rate, seed, List.of(level), folder, false);
+        new Settings(
+            WORKLOADS, List.of(), time, CLIENTS, rate, seed, List.of(level), folder, false);
     Files.createDirectories(folder);
     Result result;
     try (Recorder recorder = Recorder.to(settings.history())) {

@@ -21,7 +21,8 @@ record Settings(
     int rate,
     long seed,
     List<Level> levels,
-    Path out, boolean isSql) {
+    Path out,
+    boolean isSql) {
   Settings {
     workloads = List.copyOf(workloads);
     nemeses = List.copyOf(nemeses);

@@ -1,14 +1,14 @@
 package meridian.harness.torture;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import meridian.harness.workload.Ended;
-import java.sql.SQLException;
-import java.util.Map;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import meridian.harness.workload.Ended;
 import meridian.history.Op;
 
 /// The workload that only SQL has: statements outside of BEGIN and COMMIT. They read and write

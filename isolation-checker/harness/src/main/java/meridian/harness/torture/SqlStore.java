@@ -1,27 +1,27 @@
 package meridian.harness.torture;
 
-import meridian.checker.Level;
-import java.sql.PreparedStatement;
-import java.util.OptionalLong;
-import java.sql.Statement;
-import java.util.Optional;
-import java.util.function.Function;
-import meridian.harness.workload.Ended;
-import meridian.client.Database;
-import java.util.ArrayList;
-import java.sql.SQLException;
-import meridian.model.TxnId;
-import meridian.sql.SqlSession;
-import meridian.harness.workload.Txn;
-import meridian.harness.workload.Store;
-import java.sql.ResultSet;
-import java.util.List;
-import meridian.jdbc.MeridianDriver;
-import meridian.history.Recorder;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import meridian.checker.Level;
+import meridian.client.Database;
+import meridian.harness.workload.Ended;
+import meridian.harness.workload.Store;
+import meridian.harness.workload.Txn;
 import meridian.history.Event;
 import meridian.history.Op;
+import meridian.history.Recorder;
+import meridian.jdbc.MeridianDriver;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.sql.SqlSession;
 
 /// Meridian's SQL, as a workload sees a store: one JDBC connection.
 ///

@@ -1,15 +1,15 @@
 package meridian.harness.torture;
 
 import java.util.List;
-import meridian.checker.Level;
-import meridian.harness.workload.Findings;
-import meridian.sql.codec.TupleWriter;
-import java.util.stream.Stream;
-import meridian.sql.catalog.IndexDefinition;
 import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.checker.Level;
 import meridian.harness.workload.Ended;
+import meridian.harness.workload.Findings;
 import meridian.model.Key;
+import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Keys;
+import meridian.sql.codec.TupleWriter;
 
 /// The tables of one run of `torture --sql`.
 ///

@@ -1,6 +1,5 @@
 package meridian.harness.torture;
 
-import meridian.harness.workload.Findings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
+import meridian.harness.workload.Findings;
 import meridian.harness.workload.Run;
 import meridian.harness.workload.Store;
 import meridian.harness.workload.Workload;
@@ -21,8 +21,9 @@ import meridian.history.Recorder;
 final class Torture {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final Options OPTIONS = Options.defaults().withTimeout(TIMEOUT).withConnectTimeout(CONNECT);
-private static final long OPEN_SECONDS_MAX = 60;
+  private static final Options OPTIONS =
+      Options.defaults().withTimeout(TIMEOUT).withConnectTimeout(CONNECT);
+  private static final long OPEN_SECONDS_MAX = 60;
   private static final long LOOK_MILLIS = 500;
 
   private final Target target;
@@ -37,11 +38,11 @@ private static final long OPEN_SECONDS_MAX = 60;
   private final List<String> surprises = new CopyOnWriteArrayList<>();
 
   /// Against a cluster that was there before, keys and tables must be new ones.
-private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+  private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
-private final Tally statements = new Tally();
+  private final Tally statements = new Tally();
 
-/// A workload that is running.
+  /// A workload that is running.
   private record Active(Workload workload, Tally tally) {}
 
   Torture(Target target, Settings settings, Progress progress, Recorder recorder) {
@@ -62,17 +63,21 @@ private final Tally statements = new Tally();
       workloads.add(new Active(Workloads.named(name, run).orElseThrow(), new Tally()));
     }
     if (settings.isSql()) {
-progress.say("creating tables");
-try (SqlStore first = connectSql(0)) { SqlTables.create(first); }
-}
-try (Store first = connect(0)) {
+      progress.say("creating tables");
+      try (SqlStore first = connectSql(0)) {
+        SqlTables.create(first);
+      }
+    }
+    try (Store first = connect(0)) {
       open(first);
     }
     Random random = new Random(settings.seed());
     Strikes strikes = new Strikes(target, settings.nemeses(), new Random(random.nextLong()), over);
     try {
       startClients(random);
-if (settings.isSql()) { startStatements(random); }
+      if (settings.isSql()) {
+        startStatements(random);
+      }
       Thread nemesis = strikes.start();
       watch(strikes);
       over.countDown();
@@ -87,12 +92,16 @@ if (settings.isSql()) { startStatements(random); }
   }
 
   private Store connect(int client) throws Unreachable {
-return settings.isSql() ? connectSql(client) : new DatabaseStore(Meridian.connect(target.endpoints(client), OPTIONS.withRecorder(recorder)));
-}
+    return settings.isSql()
+        ? connectSql(client)
+        : new DatabaseStore(
+            Meridian.connect(target.endpoints(client), OPTIONS.withRecorder(recorder)));
+  }
 
-private SqlStore connectSql(int client) throws Unreachable {
-return new SqlStore(Meridian.connect(target.endpoints(client), OPTIONS), new SqlTables(id), recorder);
-}
+  private SqlStore connectSql(int client) throws Unreachable {
+    return new SqlStore(
+        Meridian.connect(target.endpoints(client), OPTIONS), new SqlTables(id), recorder);
+  }
 
   private void open(Store store) throws InterruptedException, Unreachable {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_SECONDS_MAX);
@@ -114,22 +123,28 @@ return new SqlStore(Meridian.connect(target.endpoints(client), OPTIONS), new Sql
         Store store = connect(clients.size());
         String name = active.workload.name() + " " + (i + 1);
         Store counting = active.tally.counting(store);
-start(name, store, () -> client.step(counting));
-}}}
+        start(name, store, () -> client.step(counting));
+      }
+    }
+  }
 
-private void startStatements(Random seeds) throws Unreachable {
-var workload = new SqlStatements();
-for (int i = 0; i < settings.clients(); i++) {
-var random = new Random(seeds.nextLong());
-SqlStore store = connectSql(clients.size());
-start(SqlStatements.NAME + " " + (i + 1), store, () -> statements.count(workload.step(store, random)));
-}}
+  private void startStatements(Random seeds) throws Unreachable {
+    var workload = new SqlStatements();
+    for (int i = 0; i < settings.clients(); i++) {
+      var random = new Random(seeds.nextLong());
+      SqlStore store = connectSql(clients.size());
+      start(
+          SqlStatements.NAME + " " + (i + 1),
+          store,
+          () -> statements.count(workload.step(store, random)));
+    }
+  }
 
-private void start(String name, Store store, Runnable step) {
-clients.add(Thread.ofVirtual().name(name).start(() -> steps(store, step)));
-}
+  private void start(String name, Store store, Runnable step) {
+    clients.add(Thread.ofVirtual().name(name).start(() -> steps(store, step)));
+  }
 
-private void steps(Store store, Runnable step) {
+  private void steps(Store store, Runnable step) {
     try (store) {
       while (pace.await()) {
         step.run();
@@ -177,19 +192,23 @@ private void steps(Store store, Runnable step) {
         done.add(new Result.Done(active.workload.name(), active.tally, active.workload.findings()));
       }
     }
-    if (settings.isSql()) { done.add(new Result.Done(SqlStatements.NAME, statements, checkTables())); }
-List<String> troubles = new ArrayList<>(strikes.troubles());
+    if (settings.isSql()) {
+      done.add(new Result.Done(SqlStatements.NAME, statements, checkTables()));
+    }
+    List<String> troubles = new ArrayList<>(strikes.troubles());
     target.casualties().stream().filter(t -> !troubles.contains(t)).forEach(troubles::add);
     troubles.addAll(surprises);
     return new Result(done, strikes.struck(), troubles);
   }
 
-private Findings checkTables() {
-progress.say("checking the tables");
-try (SqlStore last = connectSql(0)) { return SqlTables.checkAndDrop(last);
-} catch (MeridianException | Unreachable unreachable) {
-var findings = new Findings();
-findings.unknown("the tables could not be checked: " + unreachable.getMessage());
-return findings;
-}}
+  private Findings checkTables() {
+    progress.say("checking the tables");
+    try (SqlStore last = connectSql(0)) {
+      return SqlTables.checkAndDrop(last);
+    } catch (MeridianException | Unreachable unreachable) {
+      var findings = new Findings();
+      findings.unknown("the tables could not be checked: " + unreachable.getMessage());
+      return findings;
+    }
+  }
 }

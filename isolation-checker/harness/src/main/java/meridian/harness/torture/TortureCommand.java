@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian torture --minutes 2",
-"  meridian torture --sql --nemesis kill,partition",
+      "  meridian torture --sql --nemesis kill,partition",
       "  meridian torture --in-process 5 --nemesis partition,clock --workload bank,list-append",
       "  meridian torture --connect 127.0.0.1:7101 --seconds 20 --expect snapshot"
     })

@@ -1,6 +1,5 @@
 package meridian.harness.torture;
 
-import meridian.model.Key;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.checker.Level;
 import meridian.harness.cluster.ServerCluster;
 import meridian.harness.workload.Workloads;
+import meridian.model.Key;
 import meridian.net.HostPort;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -58,11 +58,14 @@ final class TortureOptions {
       description = "Some of ${COMPLETION-CANDIDATES} (default: all).")
   private List<String> workloads = List.of();
 
-  @Option(names = "--sql", description = "Run the workloads on tables, through JDBC, while other clients change definitions."
- + " Ends with CHECK TABLE.")
-private boolean isSql;
+  @Option(
+      names = "--sql",
+      description =
+          "Run the workloads on tables, through JDBC, while other clients change definitions."
+              + " Ends with CHECK TABLE.")
+  private boolean isSql;
 
-@Option(
+  @Option(
       names = "--nemesis",
       split = ",",
       paramLabel = "NAME",
@@ -153,7 +156,8 @@ private boolean isSql;
         rate,
         named,
         levels.isEmpty() ? List.of(level(expect)) : levels.stream().map(this::level).toList(),
-        out.orElse(Path.of("torture-" + named)), isSql);
+        out.orElse(Path.of("torture-" + named)),
+        isSql);
   }
 
   private List<String> workloads() {
@@ -228,10 +232,13 @@ private boolean isSql;
       return ConnectedTarget.of(addresses, !nemeses().isEmpty());
     }
     Optional<List<Key>> splits = isSql ? Optional.of(SqlTables.splits()) : Optional.empty();
-return inProcess.isPresent()
+    return inProcess.isPresent()
         ? InProcessTarget.start(folder, inProcess.get(), splits)
         : ProcessTarget.start(
-            folder, processes.orElse(NODES_USUAL), nemeses.contains(Nemesis.PARTITION.label()), splits);
+            folder,
+            processes.orElse(NODES_USUAL),
+            nemeses.contains(Nemesis.PARTITION.label()),
+            splits);
   }
 
   /// Refuses what makes no sense as a cluster, before anything is written.

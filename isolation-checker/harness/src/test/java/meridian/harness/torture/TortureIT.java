@@ -82,12 +82,20 @@ class TortureIT {
   }
 
   @Test
-void tablesThatLieInSeveralShardsKeepTheirPromiseWhileNodesCrash() throws Exception {
-String said = torture(0, "--sql", "--in-process=3", "--seconds=5", "--clients=2", "--nemesis=kill,partition", "--workload=list-append,register");
-assertTrue(said.lines().anyMatch(line -> line.matches("statements .* holds")), said);
-}
+  void tablesThatLieInSeveralShardsKeepTheirPromiseWhileNodesCrash() throws Exception {
+    String said =
+        torture(
+            0,
+            "--sql",
+            "--in-process=3",
+            "--seconds=5",
+            "--clients=2",
+            "--nemesis=kill,partition",
+            "--workload=list-append,register");
+    assertTrue(said.lines().anyMatch(line -> line.matches("statements .* holds")), said);
+  }
 
-@Test
+  @Test
   void aClusterThatRunsIsBrokenByItsOwnCommandsAndLeftWhole() throws Exception {
     try (Processes processes = new Processes(folder)) {
       processes.start("dev", "dev", "--headless", "--ephemeral", "--no-delay");

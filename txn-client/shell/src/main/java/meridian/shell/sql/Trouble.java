@@ -20,6 +20,13 @@ record Trouble(String text, int exitCode) {
       Pattern.compile(
           "Syntax error in SQL statement \"(.*?)\"(; expected \"(.*)\")?", Pattern.DOTALL);
 
+  /// How H2 writes quotes, backslashes and what cannot be printed, such as the end of a line.
+  private static final Pattern ESCAPE =
+      Pattern.compile("\"\"|\\\\\\\\|\\\\(\\p{XDigit}{4}|\\+\\p{XDigit}{6})");
+
+  /// A message may quote a value of a megabyte.
+  private static final int MESSAGE_CHARS_MAX = 1_000;
+
   static Trouble of(Exception error) {
     return switch (error) {
       case ShellError wrong -> new Trouble(String.valueOf(wrong.getMessage()), wrong.exitCode());
@@ -33,13 +40,32 @@ record Trouble(String text, int exitCode) {
     message = NUMBER.matcher(message).replaceFirst("");
     Matcher marked = MARKED.matcher(message);
     if (marked.matches()) {
-      message = syntax(marked.group(1).replace("\"\"", "\""), marked.group(3));
+      message = syntax(unescaped(marked.group(1)), marked.group(3));
     }
     String state = String.valueOf(error.getSQLState());
     if (state.equals("57014")) {
       return new Trouble("cancelled", Exit.ABORTED);
     }
-    return new Trouble(message + " (" + state + ")" + hint(state), exitCode(state));
+    return new Trouble(shortened(message) + " (" + state + ")" + hint(state), exitCode(state));
+  }
+
+  private static String unescaped(String quoted) {
+    return ESCAPE
+        .matcher(quoted)
+        .replaceAll(
+            escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1) == null
+                        ? escape.group().substring(1)
+                        : Character.toString(Integer.parseInt(escape.group(1), 16))))
+        .replace('\t', ' ');
+  }
+
+  private static String shortened(String message) {
+    int half = MESSAGE_CHARS_MAX / 2;
+    return message.length() <= MESSAGE_CHARS_MAX
+        ? message
+        : message.substring(0, half) + " ... " + message.substring(message.length() - half);
   }
 
   /// The line that is wrong, with a mark below the place.
@@ -67,7 +93,10 @@ record Trouble(String text, int exitCode) {
 
   private static String hint(String state) {
     return switch (state) {
-      case "40001" -> "\nhint: nothing of the transaction happened: do it again";
+      case "40001" ->
+          "\nhint: nothing of the transaction happened: ROLLBACK if it is open, and do it again";
+      case "90040" ->
+          "\nhint: no statement may read files, run Java or change the engine; .import reads CSV";
       case "40003" -> "\nhint: ask again with `meridian shell -e 'outcome TOKEN'`";
       case "25P01" -> "\nhint: begin one with BEGIN";
       default -> "";

@@ -246,4 +246,10 @@ class SqlShellTest {
     run("drop table city;" + dump);
     assertEquals(dump, run(".dump city"));
   }
+
+  @Test
+  void marksThePlaceOfASyntaxErrorInItsLine() {
+    assertEquals(Exit.USAGE, shell.run("select id\nfrom city\nwhere '\\' = = 1"));
+    assertTrue(err.toString().contains("\n  where '\\' = = 1\n              ^"), err::toString);
+  }
 }

@@ -37,7 +37,7 @@ public final class Keys {
     }
   }
 
-  /// The version of a table's definition, before its rows and so in their shard.
+  /// The version of a table's definition, right before its rows.
   public static Key stamp(long table) {
     return Key.wrap(of(table).nothing().toBytes());
   }

@@ -10,6 +10,9 @@ import java.util.function.Predicate;
 
 /// Says in H2's words what people say in PostgreSQL's and CockroachDB's.
 public final class Dialect {
+  /// The translation of all ways to say so. H2 does not know it.
+  public static final String BEGIN_READ_ONLY = "BEGIN READ ONLY";
+
   private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
 
   /// What may follow the name of the table of a change.
@@ -92,6 +95,11 @@ public final class Dialect {
       }
     }
     return sql.toString();
+  }
+
+  /// The same statement without its comments.
+  public static String withoutComments(String sql) {
+    return sql.contains("--") || sql.contains("/*") ? withoutComments(sql, Token.of(sql)) : sql;
   }
 
   private static String withoutComments(String sql, List<Token> tokens) {

@@ -50,10 +50,16 @@ final class TransactionWords {
   private Optional<String> translate() throws SQLException {
     if (take("START") ? take("TRANSACTION") : take("BEGIN")) {
       takeNoise();
+      boolean isReadOnly = false;
       while (at < words.size()) {
-        takeMode();
+        if (take("READ", "ONLY")) {
+          isReadOnly = true;
+          take(",");
+        } else {
+          takeMode();
+        }
       }
-      return Optional.of("BEGIN");
+      return Optional.of(isReadOnly ? Dialect.BEGIN_READ_ONLY : "BEGIN");
     }
     at = 0;
     if (take("COMMIT") || take("END")) {
@@ -104,7 +110,7 @@ final class TransactionWords {
       }
     }
     throw new SQLException(
-        "a transaction is serializable and may write; it cannot begin with: "
+        "a transaction begins with ISOLATION LEVEL, READ ONLY or READ WRITE, and not with:  "
             + String.join(" ", words.subList(at, words.size())),
         "0A000");
   }

@@ -171,7 +171,7 @@ public final class GuessingRun implements Run {
   }
 
   private Transaction writer() {
-    return writer.orElseThrow(() -> new IllegalStateException("a query writes"));
+    return writer.orElseThrow(() -> DbException.get(ErrorCode.DATABASE_IS_READ_ONLY));
   }
 
   private boolean isKnown(Key key) {

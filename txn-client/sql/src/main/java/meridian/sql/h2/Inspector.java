@@ -32,7 +32,7 @@ final class Inspector {
   /// A statement has ended when its rows would be read.
   private static final Pattern LAZY = Pattern.compile("(?i)\\bLAZY_QUERY_EXECUTION\\b");
 
-  private static final Pattern CHECK_TABLE = Pattern.compile("(?i)\\s*CHECK\\s+TABLE\\s.*");
+  private static final Pattern CHECK_TABLE = Pattern.compile("(?is)\\s*CHECK\\s+TABLE\\b.*");
 
   /// A variable of the connection, whose value may come from tables.
   private static final Pattern VARIABLE = Pattern.compile("(?is)\\s*SET\\s+@.*");
@@ -43,20 +43,24 @@ final class Inspector {
   private static final Pattern READS = Pattern.compile("(?is)\\s*(SET|SHOW)\\s+READS\\b.*");
 
   static Plan inspect(Engine engine, String written) throws SQLException {
-    Matcher reads = READS.matcher(written);
+    String bare = Dialect.withoutComments(written);
+    Matcher reads = READS.matcher(bare);
     if (reads.matches()) {
       boolean isShown = reads.group(1).equalsIgnoreCase("SHOW");
-      return Plan.own(written, isShown ? Kind.SHOW_READS : Kind.SET_READS);
+      return Plan.own(bare, isShown ? Kind.SHOW_READS : Kind.SET_READS);
     }
-    if (CHECK_TABLE.matcher(written).matches()) {
-      return Plan.own(written, Kind.CHECK_TABLE);
+    if (CHECK_TABLE.matcher(bare).matches()) {
+      return Plan.own(bare, Kind.CHECK_TABLE);
     }
-    if (Restart.of(written).isPresent()) {
-      return Plan.own(written, Kind.RESTART_SEQUENCE);
+    if (Restart.of(bare).isPresent()) {
+      return Plan.own(bare, Kind.RESTART_SEQUENCE);
     }
     Dialect.Spoken spoken =
         new Dialect(Engine.SCHEMA, table -> columns(engine, table)).translate(written);
     String sql = spoken.sql();
+    if (sql.equals(Dialect.BEGIN_READ_ONLY)) {
+      return Plan.own(written, Kind.BEGIN_READ_ONLY);
+    }
     SessionLocal session = engine.session();
     try {
       Command command = session.prepareLocal(sql);

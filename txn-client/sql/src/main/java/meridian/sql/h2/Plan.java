@@ -30,6 +30,7 @@ public record Plan(
     CHANGE,
     DEFINITION,
     BEGIN,
+    BEGIN_READ_ONLY,
     COMMIT,
     ROLLBACK,
     SAVEPOINT,
@@ -52,6 +53,7 @@ public record Plan(
       return switch (this) {
         case QUERY, CHANGE, DEFINITION, SETTING -> true;
         case BEGIN,
+            BEGIN_READ_ONLY,
             COMMIT,
             ROLLBACK,
             SAVEPOINT,
@@ -73,7 +75,7 @@ public record Plan(
     return new Plan(sql, sql, Optional.empty(), kind, false, false, false, false, -1);
   }
 
-  /// The name at its end: of a savepoint, or of a table to check.
+  /// The name at its end, which is that of a savepoint.
   public String lastName() {
     String text = h2Sql.strip().replaceAll("[;\\s]+$", "");
     int quote = text.endsWith("\"") ? text.lastIndexOf('"', text.length() - 2) : -1;

@@ -131,7 +131,15 @@ public final class Sequences {
   /// A sequence that wants numbers.
   ///
   /// @param count how many to take; more each time
-  public record Want(Definition.Sequence definition, int count) {}
+  public record Want(Definition.Sequence definition, int count) {
+    /// The same for a statement that has used up so many. It runs again from its start, so it needs
+    /// one block that is large enough for all its rows.
+    public Want moreThan(int used) {
+      return new Want(
+          definition,
+          Math.clamp((long) used * BLOCK_GROWTH, count, Integer.MAX_VALUE / BLOCK_GROWTH));
+    }
+  }
 
   /// Those that have none left.
   public List<Want> wanting() {

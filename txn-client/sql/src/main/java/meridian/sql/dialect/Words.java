@@ -1,0 +1,90 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Reads a statement that H2 does not know, word by word.
+public final class Words {
+  private final String sql;
+  private final List<Token> tokens;
+  private final String usage;
+  private int at;
+
+  /// @param usage how the statement is written, for errors
+  Words(String sql, String usage) {
+    this.sql = sql;
+    this.tokens = Token.of(sql);
+    this.usage = usage;
+  }
+
+  /// The names in `CHECK TABLE a, b`.
+  public static List<String> tablesToCheck(String sql) throws SQLException {
+    var words = new Words(sql, "CHECK TABLE name, ...");
+    words.expect("CHECK");
+    words.expect("TABLE");
+    List<String> names = words.tables();
+    words.expectEnd();
+    return names;
+  }
+
+  /// Passes over a word, if it is the next.
+  boolean take(String word) {
+    boolean isNext = at < tokens.size() && tokens.get(at).is(word);
+    at += isNext ? 1 : 0;
+    return isNext;
+  }
+
+  void expect(String word) throws SQLException {
+    if (!take(word)) {
+      throw expected(word);
+    }
+  }
+
+  void expectEnd() throws SQLException {
+    take(";");
+    if (at < tokens.size()) {
+      throw expected("the end of the statement");
+    }
+  }
+
+  /// Names between commas, each with or without the one schema that there is.
+  List<String> tables() throws SQLException {
+    var names = new ArrayList<String>();
+    do {
+      String name = name();
+      names.add(name.equalsIgnoreCase("main") && take(".") ? name() : name);
+    } while (take(","));
+    return names;
+  }
+
+  /// A name as it is written, without its quotes.
+  String name() throws SQLException {
+    if (isQuoted()) {
+      int start = tokens.get(at).start();
+      int end = start;
+      // A doubled quote ends one token and begins the next.
+      for (; isQuoted() && tokens.get(at).start() == end; at++) {
+        end = tokens.get(at).end();
+      }
+      return sql.substring(start + 1, end - 1).replace("\"\"", "\"");
+    }
+    if (at == tokens.size() || !Character.isJavaIdentifierStart(tokens.get(at).word().charAt(0))) {
+      throw expected("a name");
+    }
+    Token name = tokens.get(at);
+    at++;
+    return sql.substring(name.start(), name.end());
+  }
+
+  private boolean isQuoted() {
+    return at < tokens.size() && tokens.get(at).word().matches("\"[^\"]*\"");
+  }
+
+  SQLException expected(String what) {
+    int position = at < tokens.size() ? tokens.get(at).start() : sql.length();
+    return new SQLException(
+        "syntax error at character %d: expected %s; write %s".formatted(position + 1, what, usage),
+        "42601");
+  }
+}

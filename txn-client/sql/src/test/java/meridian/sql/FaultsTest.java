@@ -1,0 +1,111 @@
+package meridian.sql;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import meridian.client.fake.FakeStore;
+import meridian.jdbc.MeridianDriver;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.sql.catalog.Keys;
+import meridian.sql.codec.TupleWriter;
+import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// What a statement is told when an answer is lost or old, at the worst moment.
+class FaultsTest {
+
+  private final FakeStore store = new FakeStore(1, "sql");
+  private final Local here = new Local(store);
+  private final Local there = new Local(store);
+
+  @AfterEach
+  void close() {
+    here.close();
+    there.close();
+  }
+
+  @Test
+  void theCommitOfAnIdleClientValidatesWhatItHasOnlyRead() throws SQLException {
+    try (Connection a = here.connect();
+        Connection b = there.connect()) {
+      each(
+          a,
+          "create table t(id int primary key, n int)",
+          "insert into t values (1, 1)",
+          "update t set n = 2");
+      there.transport().lag(1);
+      each(b, "begin");
+      assertEquals("1", rows(b, "select n from t"));
+      assertEquals("40001", state(b, "commit"));
+    }
+  }
+
+  @Test
+  void aTransactionThatIsReadOnlyMeetsNoConflictAndWritesNothing() throws SQLException {
+    try (Connection a = here.connect();
+        Connection b = there.connect()) {
+      each(a, "create table t(id int primary key)");
+      each(b, "start transaction read only, isolation level serializable", "select * from t");
+      each(a, "insert into t values (1)");
+      assertEquals("25006", state(b, "insert into t values (2)"));
+      assertEquals("25006", state(b, "drop table t"));
+      assertEquals("90097", state(b, "explain analyze insert into t values (2)"));
+      each(b, "commit", "begin", "insert into t values (2)", "commit");
+    }
+  }
+
+  /// The version and the parent are read as they are, the child as it was. No stamp shows that to
+  /// who deletes a parent.
+  @Test
+  void definitionsOfDifferentMomentsAreNotKept() throws SQLException {
+    try (Connection a = here.connect();
+        Connection b = there.connect()) {
+      each(
+          a,
+          "create table parent(id int primary key)",
+          "create table child(parent int)",
+          "insert into parent values (1)",
+          "insert into child values (1)");
+      Key child = Key.wrap(new TupleWriter().raw(Keys.table(0)).integer(2).toBytes());
+      Value without = here.database().get(child).orElseThrow();
+      each(a, "alter table child add foreign key(parent) references parent");
+      Value withKey = here.database().get(child).orElseThrow();
+      here.database().put(child, without);
+      each(b, "begin", "select * from parent", "rollback");
+      here.database().put(child, withKey);
+      assertEquals("23503", state(b, "delete from parent"));
+    }
+  }
+
+  /// Another's table may get the same number and the same stamp, and would get its rows.
+  @Test
+  void aDefinitionWhoseOutcomeIsUnknownSaysSoAndIsForgotten() throws SQLException {
+    try (Connection a =
+        MeridianDriver.connect(here.database().withTimeout(Duration.ofSeconds(1)))) {
+      each(a, "begin", "create table mine(id int primary key)");
+      here.transport().lose(0, request -> true, reply -> false);
+      assertEquals("40003", state(a, "commit"));
+      assertTrue(rows(a.unwrap(SqlSession.class).h2(), "show tables from main").isEmpty());
+    }
+  }
+
+  @Test
+  void aLostAnswerAboutNumbersIsNotTheOutcomeOfTheStatement() throws SQLException {
+    try (Connection a = there.connect()) {
+      each(a, "create table t(id serial primary key, n int)");
+    }
+    try (Connection a =
+        MeridianDriver.connect(here.database().withTimeout(Duration.ofSeconds(1)))) {
+      here.transport().lose(0, request -> false, reply -> reply instanceof ClientMessage.Ended);
+      assertEquals("40001", state(a, "insert into t(n) values (1)"));
+    }
+  }
+}
