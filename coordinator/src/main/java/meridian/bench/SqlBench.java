@@ -1,13 +1,21 @@
 package meridian.bench;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.client.Batch;
 import meridian.client.Database;
@@ -17,12 +25,18 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.shell.LocalCluster;
+import meridian.shell.sql.Import;
 
 /// What SQL costs more than the client that it stands on: both do the same, in turns, in one
 /// process and on the same shard.
 final class SqlBench {
   private static final int ROWS = 10_000;
-  private static final int ROWS_A_BATCH = 1_000;
+
+  /// As many as `.import` puts into a transaction.
+  private static final int ROWS_A_BATCH = 5_000;
+
+  private static final int IMPORTS = 9;
+  private static final int JOINS = 25;
   private static final double NANOS_PER_MILLI = 1_000_000.0;
 
   private final PrintWriter out;
@@ -39,9 +53,11 @@ final class SqlBench {
       try (LocalCluster cluster = LocalCluster.start(Optional.empty(), isWide, true);
           Database kv = Meridian.connect(cluster.endpoints());
           Connection sql = MeridianDriver.connect(kv)) {
-        single(kv, sql, isWide ? 15 : 400, isWide ? ", between regions" : "");
+        single(kv, sql, isWide ? 9 : 1_000, isWide ? ", between regions" : "");
         if (!isWide) {
-          many(kv, sql);
+          imports(kv, sql, false);
+          imports(kv, sql, true);
+          joins(kv, sql);
         }
       }
     }
@@ -112,38 +128,56 @@ final class SqlBench {
     }
   }
 
-  private void many(Database kv, Connection sql) throws SQLException {
+  /// Each file goes into a new table. Rows without order fall between those of the batch before.
+  private void imports(Database kv, Connection sql, boolean isShuffled) throws SQLException {
+    var ids = new ArrayList<>(IntStream.range(0, ROWS).boxed().toList());
+    if (isShuffled) {
+      Collections.shuffle(ids, new Random(1));
+    }
+    String name = isShuffled ? "shuffled" : "sorted";
+    for (int i = 0; i < 2 * IMPORTS; i++) {
+      each(sql, "create table " + name + i + "(id int primary key, b int, name varchar(40))");
+    }
+    String text = "x".repeat(40);
+    try {
+      Path file = Files.createTempFile("meridian-bench", ".csv");
+      try {
+        Files.writeString(
+            file,
+            ids.stream()
+                .map(id -> id + "," + id + "," + text)
+                .collect(Collectors.joining("\n", "id,b,name\n", "\n")));
+        compare(
+            "`.import` of 10,000 " + name + " rows : the same keys by `Batch`",
+            IMPORTS,
+            number -> new Import(sql, out, false, false).run(file, name + number),
+            number -> {
+              for (int from = 0; from < ROWS; from += ROWS_A_BATCH) {
+                var batch = new Batch();
+                for (int id : ids.subList(from, from + ROWS_A_BATCH)) {
+                  batch.put(
+                      Key.utf8("sql" + (isShuffled ? "x" : "y") + number + "/" + (ROWS + id)),
+                      Value.utf8(text + id));
+                }
+                kv.batch(batch);
+              }
+            });
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void joins(Database kv, Connection sql) throws SQLException {
     each(
         sql,
         "create table a(id int primary key, b int, name varchar(40))",
-        "create table b(id int primary key, c int, name varchar(40))",
-        "create table c(id int primary key, b int, name varchar(40))");
+        "create table b(id int primary key, c int, name varchar(40))");
     String text = "x".repeat(40);
     var rows = new Batch();
-    try (PreparedStatement insert = sql.prepareStatement("insert into c values (?, ?, ?)")) {
-      compare(
-          "10,000 rows, 1,000 a transaction : the same keys by Batch",
-          5,
-          number -> {
-            for (int i = 0; i < ROWS; i++) {
-              insert.setInt(1, number * ROWS + i);
-              insert.setInt(2, i);
-              insert.setString(3, text);
-              insert.addBatch();
-              if (i % ROWS_A_BATCH == ROWS_A_BATCH - 1) {
-                insert.executeBatch();
-              }
-            }
-          },
-          number -> {
-            for (int from = 0; from < ROWS; from += ROWS_A_BATCH) {
-              var batch = new Batch();
-              IntStream.range(number * ROWS + from, number * ROWS + from + ROWS_A_BATCH)
-                  .forEach(i -> batch.put(Key.utf8("sqlimport" + i), Value.utf8(text + i)));
-              kv.batch(batch);
-            }
-          });
-    }
+
     for (int i = 0; i < ROWS; i++) {
       rows.put(key(i), Value.utf8(text + i));
     }
@@ -158,8 +192,11 @@ final class SqlBench {
         };
     String count = "select count(*), max(a.name) from a join b on a.b = b.";
     compare(
-        "join of 10,000 by 10,000, by key : scans of both", 9, i -> each(sql, count + "id"), scans);
-    compare("the same, not by key : scans of both", 9, i -> each(sql, count + "c"), scans);
+        "join of 10,000 by 10,000, by key : scans of both",
+        JOINS,
+        i -> each(sql, count + "id"),
+        scans);
+    compare("the same, not by key : scans of both", JOINS, i -> each(sql, count + "c"), scans);
   }
 
   private static Key key(int number) {

@@ -246,9 +246,18 @@ public final class TxnBuffer {
   ///
   /// @param rows those that were read
   Iterable<Entry> overlaid(KeyRange range, NavigableMap<Key, Row> rows, boolean reverse) {
+    Map<Key, Write> own = within(writes, range);
+    if (own.isEmpty() || rows.isEmpty()) { // nothing to merge
+      var plain = new ArrayList<Entry>();
+      within(rows, range)
+          .forEach(
+              (key, row) -> plain.add(new Entry(key, row.value(), Optional.of(row.version()))));
+      own.keySet().forEach(key -> overlay(key, Optional.empty()).ifPresent(plain::add));
+      return reverse ? plain.reversed() : plain;
+    }
     var keys = new TreeMap<Key, Optional<Row>>();
     within(rows, range).forEach((key, row) -> keys.put(key, Optional.of(row)));
-    within(writes, range).keySet().forEach(key -> keys.putIfAbsent(key, Optional.empty()));
+    own.keySet().forEach(key -> keys.putIfAbsent(key, Optional.empty()));
     var entries = new ArrayList<Entry>(keys.size());
     (reverse ? keys.descendingMap() : keys)
         .forEach((key, row) -> overlay(key, row).ifPresent(entries::add));

@@ -155,7 +155,7 @@ final class StatementHandler implements InvocationHandler {
       return run(what, work);
     }
     if (isToStream) {
-      return session.stream(this, work);
+      return cancellably(() -> session.stream(this, work));
     }
     try {
       return run(what, work);
@@ -163,7 +163,7 @@ final class StatementHandler implements InvocationHandler {
       if (!TOO_LARGE.equals(tooLarge.getSQLState())) {
         throw tooLarge;
       }
-      return session.stream(this, work); // more than a transaction may read
+      return cancellably(() -> session.stream(this, work)); // more than a transaction may read
     }
   }
 
@@ -185,7 +185,7 @@ final class StatementHandler implements InvocationHandler {
   }
 
   private Object control(Method method, Plan what) throws SQLException {
-    Optional<String> rows = session.control(what);
+    Optional<String> rows = cancellably(() -> session.control(what));
     boolean wantsRows = method.getName().equals("executeQuery");
     if (rows.isEmpty()) {
       if (wantsRows) {
@@ -255,7 +255,9 @@ final class StatementHandler implements InvocationHandler {
           setting.on(h2);
         }
         long count = ((PreparedStatement) h2).executeLargeUpdate();
-        keys.add(h2.getGeneratedKeys());
+        if (keys.areWanted()) {
+          keys.add(h2.getGeneratedKeys());
+        }
         return count;
       }
     }
@@ -271,9 +273,13 @@ final class StatementHandler implements InvocationHandler {
   }
 
   private <T> T run(Plan what, SqlSession.Work<T> work) throws SQLException {
+    return cancellably(() -> session.execute(what, work));
+  }
+
+  private <T> T cancellably(SqlSession.Work<T> work) throws SQLException {
     running = Optional.of(Thread.currentThread());
     try {
-      return session.execute(what, work);
+      return work.run();
     } finally {
       running = Optional.empty();
       if (isCancelled) {

@@ -280,6 +280,11 @@ public final class SqlSession implements AutoCloseable {
 
   // --- what tools need ---
 
+  /// For a tool that inserts many rows and tries again after a conflict; see [Engine#setBulkLoad].
+  public void setBulkLoad(boolean on) {
+    engine.setBulkLoad(on);
+  }
+
   /// What a tool has noted under a name.
   public Optional<String> note(String name) throws SQLException {
     try {

@@ -89,4 +89,53 @@ class RequestsTest {
     each(c, "drop table a", "drop table b");
     assertEquals(1, local.database().scan(meridian.model.KeyRange.ALL).list().size());
   }
+
+  @Test
+  void childrenThatShareTheirParentsAskOnce() throws SQLException {
+    costs(
+        "1 read, 1 commit",
+        "insert into c select 1000 + x, 1 + x / 3, 1 from system_range(1, 300)");
+  }
+
+  @Test
+  void keysThatFollowEachOtherAreReadAsOneRange() throws SQLException {
+    costs("1 read, 1 commit", "insert into b select x, 0 from system_range(1001, 3500)");
+    each(c, "insert into b values (4020, 0), (4030, 0)");
+    String over = "insert into b select x, 1 from system_range(4001, 4050)";
+    assertEquals("23505", Local.state(c, over));
+    each(c, over + " on conflict do nothing");
+    assertEquals("50 48", rows(c, "select count(*), sum(n) from b where id > 4000"));
+  }
+
+  @Test
+  void aBulkLoadReadsOneRangeOfAnyKeysAndEachKeyIfOthersLieThere() throws SQLException {
+    c.unwrap(SqlSession.class).setBulkLoad(true);
+    costs("1 read, 1 commit", "insert into b select 1000 + 3 * x, 0 from system_range(1, 1500)");
+    costs("2 read, 1 commit", "insert into b select 1001 + 3 * x, 0 from system_range(1, 50)");
+    assertEquals(
+        "23505",
+        Local.state(c, "insert into b select 1002 + 3 * x + x / 50, 0 from system_range(1, 50)"));
+  }
+
+  @Test
+  void insertsOfKeysBetweenEachOtherAreNoConflict() throws SQLException {
+    try (Connection other = local.connect()) {
+      each(c, "begin", "insert into b select 1000 + 2 * x, 0 from system_range(1, 50)");
+      each(other, "insert into b select 1001 + 2 * x, 0 from system_range(1, 50)");
+      each(c, "commit");
+    }
+  }
+
+  @Test
+  void aJoinReadsEachPageOnceAndLittleOfATableThatIsLargerThanExpected() throws SQLException {
+    each(
+        c,
+        "create table big(id int primary key)",
+        "insert into big select x from system_range(1, 30000)",
+        "create table few(big int)",
+        "insert into few values (1), (29000), (40000), (null)");
+    local.resetRequests();
+    assertEquals("2", rows(c, "select count(big.id) from few left join big on big.id = few.big"));
+    assertEquals("23 read, 1 commit", local.requests()); // few, 21 pages, the keys beyond them
+  }
 }

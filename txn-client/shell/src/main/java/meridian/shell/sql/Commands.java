@@ -92,7 +92,12 @@ final class Commands {
       case ".output" -> shell.setOutput(optional(name, arguments).map(Commands::path));
       case ".read" -> shell.read(path(required(name, arguments)));
       case ".import" -> importFile(arguments);
-      case ".dump" -> dump(optional(name, arguments));
+      case ".dump" ->
+          shell.interruptibly(
+              () -> {
+                dump(optional(name, arguments));
+                return true;
+              });
       case ".check" -> check(optional(name, arguments));
       case ".timer" -> timer(optional(name, arguments));
       case ".help", "\\h", "\\help" -> help();
@@ -185,10 +190,16 @@ final class Commands {
             () -> new ShellError(Exit.FAILED, "there is no table " + name + ": .tables names all"));
   }
 
-  /// `.import FILE TABLE` as in sqlite3, and `\\copy TABLE from 'FILE'` as in psql.
+  /// `.import FILE TABLE` as in sqlite3, and `\\copy TABLE from 'FILE'` as in psql, where `to` is
+  /// the other way.
   private void importFile(List<String> arguments) throws SQLException {
     var words = new ArrayList<>(arguments);
     boolean skips = words.remove("--skip");
+    words.remove("--csv"); // sqlite3 has to be told
+    if (words.size() >= 3 && words.get(1).equalsIgnoreCase("to")) {
+      shell.exportFile(path(words.get(2)), words.getFirst());
+      return;
+    }
     boolean isAsPsql = words.size() >= 3 && words.get(1).equalsIgnoreCase("from");
     if (!isAsPsql && words.size() != 2) {
       throw usage(".import");

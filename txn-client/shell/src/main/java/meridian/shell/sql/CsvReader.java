@@ -19,6 +19,13 @@ final class CsvReader {
 
   private final BufferedReader in;
   private final char separator;
+
+  /// The reader takes a lock for each call, so it is asked for many characters at once.
+  private final char[] buffer = new char[8_192];
+
+  private int buffered;
+  private int at;
+
   private int line = 1;
   private int lineOfRecord = 1;
   private int next;
@@ -26,7 +33,7 @@ final class CsvReader {
   CsvReader(BufferedReader in) throws IOException {
     this.in = in;
     this.separator = separator(in);
-    this.next = in.read();
+    advance();
     if (next == '\uFEFF') {
       advance(); // a mark that it is UTF-8
     }
@@ -119,6 +126,10 @@ final class CsvReader {
 
   private void advance() throws IOException {
     line += next == '\n' ? 1 : 0;
-    next = in.read();
+    if (at == buffered) {
+      buffered = Math.max(0, in.read(buffer));
+      at = 0;
+    }
+    next = at < buffered ? buffer[at++] : END;
   }
 }

@@ -23,10 +23,10 @@ import meridian.sql.h2.SchemaText;
 
 /// Puts the rows of a CSV file into a table, some thousands a transaction. Each transaction notes
 /// how far it has come, so that an import that was interrupted goes on there, without a row twice.
-final class Import {
+public final class Import {
   private static final int ROWS_A_BATCH = 5_000;
   private static final long CHARS_A_BATCH = 2_000_000;
-  private static final int ATTEMPTS_MAX = 10;
+
   private static final Optional<List<Optional<String>>> EMPTY_LINE =
       Optional.of(List.of(Optional.empty()));
   private static final long REPORT_NANOS = 1_000_000_000L;
@@ -40,20 +40,14 @@ final class Import {
   private long imported;
   private long bad;
 
-  /// How many rows of the file were dealt with, in this run or before.
-  private long done;
-
-  /// Under which name that is noted, and for which state of the file.
-  private String note = "";
-
-  private String version = "";
   private long begun;
   private long reported;
 
   /// @param skipsBadRows whether a row that cannot be is named and left out, and the rest goes on
-  Import(SqlShell shell, PrintWriter err, boolean skipsBadRows, boolean isForPeople) {
-    this.connection = shell.connection();
-    this.session = shell.session();
+  public Import(Connection connection, PrintWriter err, boolean skipsBadRows, boolean isForPeople)
+      throws SQLException {
+    this.connection = connection;
+    this.session = connection.unwrap(SqlSession.class);
     this.err = err;
     this.skipsBadRows = skipsBadRows;
     this.isForPeople = isForPeople;
@@ -63,7 +57,7 @@ final class Import {
   private record Line(int number, List<Optional<String>> fields) {}
 
   /// @return what came of it, for people
-  String run(Path file, String tableName) throws SQLException {
+  public String run(Path file, String tableName) throws SQLException {
     if (session.timeLeft().isPresent() || !connection.getAutoCommit()) {
       throw new ShellError(
           Exit.USAGE, "an import makes transactions of its own: COMMIT or ROLLBACK first");
@@ -72,6 +66,17 @@ final class Import {
       return run(new CsvReader(in), file, tableName);
     } catch (IOException e) {
       throw new ShellError(Exit.IO, "cannot read " + file + ": " + SqlShell.reason(e));
+    } catch (SQLException e) {
+      if (imported == 0) {
+        throw e;
+      }
+      Trouble trouble = Trouble.of(e);
+      throw new ShellError(
+          trouble.exitCode(),
+          trouble.text().lines().findFirst().orElse("")
+              + "\nhint: at least "
+              + imported
+              + " rows are in; the same command goes on after them");
     }
   }
 
@@ -84,10 +89,8 @@ final class Import {
       throw new ShellError(Exit.FAILED, tableName + " is no table");
     }
     List<ColumnDefinition> columns = columns(header, file, table);
-    // By its number: another table of the same name has none of these rows.
-    note = table.number() + " " + file.toRealPath();
-    version = Files.size(file) + " " + Files.getLastModifiedTime(file).toMillis();
-    skip(csv, file, columns.size());
+    var progress = new ImportProgress(session, table, file);
+    skip(csv, progress.rowsDone(), columns.size());
     begun = System.nanoTime();
     reported = begun;
     String sql =
@@ -109,20 +112,19 @@ final class Import {
         isAtEnd = fields.isEmpty();
         if (fields.isPresent()) {
           batch.add(new Line(csv.line(), fields.get()));
-          chars +=
-              fields.get().stream().mapToInt(field -> field.map(String::length).orElse(0)).sum();
+          for (Optional<String> field : fields.get()) {
+            chars += field.orElse("").length();
+          }
         }
         if (batch.size() == ROWS_A_BATCH || chars > CHARS_A_BATCH || isAtEnd) {
           chars = 0;
-          insert(insert, columns, batch);
+          insert(insert, columns, batch, progress);
           batch.clear();
           report();
         }
       }
     }
-    session.begin();
-    session.note(note, Optional.empty());
-    session.commit();
+    progress.finish();
     return "%d rows imported%s, %d a second"
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
   }
@@ -163,19 +165,10 @@ final class Import {
   }
 
   /// Passes over what an import that was interrupted has done.
-  private void skip(CsvReader csv, Path file, int columns) throws IOException, SQLException {
-    Optional<String> before = session.note(note);
-    if (before.isEmpty()) {
+  private void skip(CsvReader csv, long done, int columns) throws IOException {
+    if (done == 0) {
       return;
     }
-    String[] words = before.get().split(" ", 2);
-    if (!words[1].equals(version)) {
-      throw new ShellError(
-          Exit.FAILED,
-          "%s has changed since %s of its rows were imported: import the rest under another name"
-              .formatted(file, words[0]));
-    }
-    done = Long.parseLong(words[0]);
     for (long row = 0; row < done; row++) {
       next(csv, columns);
     }
@@ -188,71 +181,81 @@ final class Import {
 
   /// Inserts rows in one transaction; if one of them cannot be, the halves by themselves, until
   /// that row is alone.
-  private void insert(PreparedStatement insert, List<ColumnDefinition> columns, List<Line> rows)
+  private void insert(
+      PreparedStatement insert,
+      List<ColumnDefinition> columns,
+      List<Line> rows,
+      ImportProgress progress)
       throws SQLException {
-    try {
-      commit(
-          done + rows.size(),
-          () -> {
-            for (Line row : rows) {
-              set(insert, columns, row);
-              insert.addBatch();
-            }
-            insert.executeBatch();
-          });
-      imported += rows.size();
-    } catch (SQLException error) {
-      insert.clearBatch();
-      if (isOfStore(error)) {
-        throw error;
-      }
-      if (rows.size() > 1) {
-        int half = rows.size() / 2;
-        insert(insert, columns, rows.subList(0, half));
-        insert(insert, columns, rows.subList(half, rows.size()));
-        return;
-      }
-      String what = "line " + rows.getFirst().number() + ": " + Trouble.of(error).text();
-      if (!skipsBadRows) {
-        throw new ShellError(
-            Exit.FAILED,
-            what + "\nhint: what comes before it is in; .import --skip goes on without such rows");
-      }
-      err.println(what);
-      err.flush();
-      bad++;
-      commit(done + 1, () -> {});
-    }
-  }
-
-  /// What happens in a transaction.
-  private interface Work {
-    void run() throws SQLException;
-  }
-
-  /// Does something, and notes together with it how many rows are done.
-  private void commit(long rowsDone, Work work) throws SQLException {
-    for (int attempt = 1; ; attempt++) {
-      session.begin();
+    if (rows.size() == 1) {
+      insertOne(insert, columns, rows.getFirst(), progress);
+    } else if (!rows.isEmpty()) {
       try {
-        work.run();
-        session.note(note, Optional.of(rowsDone + " " + version));
-        session.commit();
-        done = rowsDone;
-        return;
+        progress.advance(() -> execute(insert, columns, rows));
+        imported += rows.size();
       } catch (SQLException error) {
-        session.rollback();
-        if (!"40001".equals(error.getSQLState()) || attempt == ATTEMPTS_MAX) {
+        if (isOfStore(error)) {
           throw error;
         }
+        int half = rows.size() / 2;
+        insert(insert, columns, rows.subList(0, half), progress);
+        insert(insert, columns, rows.subList(half, rows.size()), progress);
       }
     }
+  }
+
+  /// The transaction commits even if the row is refused. Only that shows that the row is bad, and
+  /// not the replica that lacked its parent.
+  private void insertOne(
+      PreparedStatement insert, List<ColumnDefinition> columns, Line row, ImportProgress progress)
+      throws SQLException {
+    var refusal = new ArrayList<SQLException>(1);
+    progress.advance(
+        () -> {
+          refusal.clear();
+          try {
+            return execute(insert, columns, List.of(row));
+          } catch (SQLException error) {
+            if (isOfStore(error)) {
+              throw error;
+            }
+            refusal.add(error);
+            return skipsBadRows ? 1 : 0;
+          }
+        });
+    if (refusal.isEmpty()) {
+      imported++;
+      return;
+    }
+    String what = "line " + row.number() + ": " + Trouble.of(refusal.getFirst()).text();
+    if (!skipsBadRows) {
+      throw new ShellError(
+          Exit.FAILED,
+          what + "\nhint: what comes before it is in; .import --skip goes on without such rows");
+    }
+    err.println(what);
+    err.flush();
+    bad++;
+  }
+
+  private static int execute(
+      PreparedStatement insert, List<ColumnDefinition> columns, List<Line> rows)
+      throws SQLException {
+    insert.clearBatch();
+    for (Line row : rows) {
+      set(insert, columns, row);
+      insert.addBatch();
+    }
+    return insert.executeBatch().length;
   }
 
   /// Whether the row is not to blame.
   private static boolean isOfStore(SQLException error) {
     String state = String.valueOf(error.getSQLState());
-    return state.startsWith("4000") || state.startsWith("08") || state.equals("57014");
+    return state.startsWith("4000")
+        || state.startsWith("08")
+        || state.startsWith("42")
+        || state.equals("57014");
   }
 
   private static void set(PreparedStatement insert, List<ColumnDefinition> columns, Line row)

@@ -11,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
+import meridian.model.Limits;
 import meridian.shell.ClusterCommands;
 import meridian.shell.Exit;
 import meridian.shell.ShellError;
@@ -43,6 +44,9 @@ final class SqlShell implements AutoCloseable {
   private volatile Optional<Statement> running = Optional.empty();
 
   private volatile boolean isCancelled;
+
+  /// The thread of a long command, for `cancel`.
+  private volatile Optional<Thread> commanding = Optional.empty();
 
   /// @param isForPeople whether somebody reads the output at a terminal
   /// @param keepsGoing whether a script goes on after an error
@@ -243,6 +247,7 @@ final class SqlShell implements AutoCloseable {
   /// Has what runs now end. Any thread may call.
   void cancel() {
     isCancelled = true; // its rows may be there, and on their way to the terminal
+    commanding.ifPresent(Thread::interrupt);
     running.ifPresent(
         statement -> {
           try {
@@ -255,9 +260,38 @@ final class SqlShell implements AutoCloseable {
 
   // --- for its commands and its console ---
 
+  /// Does something long that `cancel` ends when it next waits for the store.
+  <T> T interruptibly(SqlSession.Work<T> work) throws SQLException {
+    commanding = Optional.of(Thread.currentThread());
+    try {
+      return work.run();
+    } finally {
+      commanding = Optional.empty();
+      var ignored = Thread.interrupted(); // the shell goes on
+    }
+  }
+
+  /// Writes a table to a CSV file that `.import` reads.
+  void exportFile(Path file, String table) throws SQLException {
+    String sql = "SELECT * FROM " + SchemaText.name(table);
+    isCancelled = false;
+    try (Statement query = connection.createStatement()) {
+      query.setFetchSize(Limits.PAGE_ROWS_MAX);
+      try (ResultSet rows = query.executeQuery(sql);
+          var csv = new PrintWriter(Files.newBufferedWriter(file, StandardCharsets.UTF_8))) {
+        RowPrinter.of(Mode.CSV, csv, false).print(rows, sql, () -> isCancelled);
+        if (csv.checkError()) {
+          throw new IOException("not all rows could be written");
+        }
+      }
+    } catch (IOException e) {
+      throw new ShellError(Exit.IO, "cannot write " + file + ": " + reason(e));
+    }
+  }
+
   void importFile(Path file, String table, boolean skipsBadRows) throws SQLException {
-    var work = new Import(this, err, skipsBadRows, isForPeople);
-    String result = work.run(file, table);
+    var work = new Import(connection, err, skipsBadRows, isForPeople);
+    String result = interruptibly(() -> work.run(file, table));
     (isForPeople ? terminal : err).println((isForPeople ? "\r" : "") + result);
     err.flush();
   }
@@ -268,7 +302,8 @@ final class SqlShell implements AutoCloseable {
   void check(String table) throws SQLException {
     boolean isWell = true;
     try (Statement check = connection.createStatement();
-        ResultSet found = check.executeQuery("CHECK TABLE " + SchemaText.name(table))) {
+        ResultSet found =
+            interruptibly(() -> check.executeQuery("CHECK TABLE " + SchemaText.name(table)))) {
       while (found.next()) {
         isWell &= found.getString(2).endsWith("all well");
         out.println(

@@ -1,6 +1,8 @@
 package meridian.shell.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
@@ -11,22 +13,28 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.jdbc.MeridianDriver;
 import meridian.shell.ClusterCommands;
 import meridian.shell.Exit;
+import meridian.shell.ShellError;
 import meridian.shell.Style;
+import meridian.sql.catalog.TableDefinition;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SqlShellTest {
-  private final Database database =
-      Meridian.connect(InMemoryTransport.ofTwoRegions(), Options.defaults());
+  private final InMemoryTransport transport =
+      new InMemoryTransport(new FakeStore(100, "m"), "oregon");
+  private final Database database = Meridian.connect(transport, Options.defaults());
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private SqlShell shell;
@@ -251,5 +259,47 @@ class SqlShellTest {
   void marksThePlaceOfASyntaxErrorInItsLine() {
     assertEquals(Exit.USAGE, shell.run("select id\nfrom city\nwhere '\\' = = 1"));
     assertTrue(err.toString().contains("\n  where '\\' = = 1\n              ^"), err::toString);
+  }
+
+  @Test
+  void aTableThatIsCopiedToAFileComesBackTheSame(@TempDir Path folder) {
+    String before = run("select * from city");
+    Path file = folder.resolve("city.csv");
+    run("\\copy city to " + file + "\ndelete from city;\n.import --csv " + file + " city");
+    assertEquals(before, run("select * from city"));
+  }
+
+  @Test
+  void anImportThatAnotherHasOvertakenStops(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("n.csv"), "id\n");
+    var city = (TableDefinition) Commands.named(shell.session().catalog(), "city");
+    var late = new ImportProgress(shell.session(), city, file);
+    new ImportProgress(shell.session(), city, file).advance(() -> 5);
+    assertThrows(ShellError.class, () -> late.advance(() -> shell.run("delete from city")));
+    assertTrue(run("select count(*) n from city").endsWith("3\n"));
+  }
+
+  @Test
+  void anImportGoesOnAfterCtrlC(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(5_010));
+    run("create table numbers(n int)");
+    var commits = new AtomicInteger();
+    transport.lose(
+        0,
+        request -> {
+          boolean isSecond =
+              request instanceof ClientMessage.Commit commit
+                  && commit.writes().size() == 11
+                  && commits.incrementAndGet() == 1;
+          if (isSecond) {
+            shell.cancel();
+          }
+          return isSecond;
+        },
+        reply -> false);
+    assertNotEquals(Exit.OK, shell.run(".import " + file + " numbers"));
+    assertTrue(err.toString().contains("at least 5000 rows are in"), err::toString);
+    run(".import " + file + " numbers");
+    assertTrue(run("select count(*) n from numbers").endsWith("5010\n"));
   }
 }

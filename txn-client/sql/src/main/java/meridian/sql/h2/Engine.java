@@ -51,9 +51,11 @@ public final class Engine implements AutoCloseable {
 
   private Optional<Run> run = Optional.empty();
   private long runId;
+  private final List<Runnable> afterRun = new ArrayList<>();
   private boolean isAltering;
   private boolean isConverting;
   private boolean fillsLater;
+  private boolean isBulkLoad;
 
   /// While something is renamed.
   private Optional<FollowingViews> views = Optional.empty();
@@ -115,7 +117,7 @@ public final class Engine implements AutoCloseable {
 
   /// Has these definitions and no others.
   public void install(Catalog definitions) throws SQLException {
-    run = Optional.empty();
+    setRun(Optional.empty());
     sequences.clear();
     KvSchema fresh = emptySchema();
     new Installer(this, fresh, definitions, sequences).install();
@@ -181,8 +183,8 @@ public final class Engine implements AutoCloseable {
       Plan plan, ReadTransaction tx, Optional<Transaction> writer, int number, Cost cost) {
     isAltering = plan.alters();
     isConverting = plan.converts();
-    var begun = new GuessingRun(tx, writer, number, cost);
-    run = Optional.of(begun);
+    var begun = new GuessingRun(tx, writer, number, isBulkLoad, cost);
+    setRun(Optional.of(begun));
     runId = h2.database().getNextModificationDataId();
     views =
         plan.renames()
@@ -196,13 +198,19 @@ public final class Engine implements AutoCloseable {
     fillsLater = on;
   }
 
+  /// Whether statements read the whole range of their new keys to learn that these are free. That
+  /// is much cheaper where it is empty, and in conflict with all who write there meanwhile.
+  public void setBulkLoad(boolean on) {
+    isBulkLoad = on;
+  }
+
   boolean fillsLater() {
     return fillsLater;
   }
 
   /// Begins to run a query whose rows are read as they are asked for, until `end`.
   public void stream(Snapshot then) {
-    run = Optional.of(new SnapshotRun(then));
+    setRun(Optional.of(new SnapshotRun(then)));
     runId = h2.database().getNextModificationDataId();
     h2.session().setLazyQueryExecution(true);
   }
@@ -210,7 +218,7 @@ public final class Engine implements AutoCloseable {
   /// Nothing runs any more.
   public void end() {
     h2.session().setLazyQueryExecution(false);
-    run = Optional.empty();
+    setRun(Optional.empty());
     isAltering = false;
     isConverting = false;
     views = Optional.empty();
@@ -241,6 +249,17 @@ public final class Engine implements AutoCloseable {
 
   Optional<Run> run() {
     return run;
+  }
+
+  /// Has something released when this run is over.
+  void afterRun(Runnable release) {
+    afterRun.add(release);
+  }
+
+  private void setRun(Optional<Run> next) {
+    afterRun.forEach(Runnable::run);
+    afterRun.clear();
+    run = next;
   }
 
   long runId() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.client.Known;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
@@ -51,11 +52,20 @@ public final class GuessingRun implements Run {
   /// The stamps of the tables that the statement uses, as they have to be.
   private final Map<Key, Long> stamps = new LinkedHashMap<>();
 
+  private final FreeKeys free = new FreeKeys();
+  private final boolean isBulkLoad;
+
+  /// How often something was guessed, the same again included.
+  private long timesGuessed;
+
   private boolean isGivenUp;
   private boolean isChecking;
 
   /// @param number of the run, from 1
-  GuessingRun(ReadTransaction tx, Optional<Transaction> writer, int number, Cost cost) {
+  /// @param isBulkLoad see [Engine#setBulkLoad]
+  GuessingRun(
+      ReadTransaction tx, Optional<Transaction> writer, int number, boolean isBulkLoad, Cost cost) {
+    this.isBulkLoad = isBulkLoad;
     this.tx = tx;
     this.writer = writer;
     this.cost = cost;
@@ -70,10 +80,25 @@ public final class GuessingRun implements Run {
   ///
   /// @return whether all of it is as guessed, so that the run's result stands
   public boolean confirm() {
-    if (!guesses.isEmpty() || stamps.keySet().stream().anyMatch(key -> !isKnown(key))) {
-      fetch(List.copyOf(guesses));
+    List<FreeKeys.Span> spans = free.spans(isBulkLoad);
+    var wanted = new ArrayList<>(guesses);
+    spans.forEach(span -> wanted.add(span.wanted()));
+    if (!wanted.isEmpty() || stamps.keySet().stream().anyMatch(key -> !isKnown(key))) {
+      fetch(wanted);
     }
-    return !isGivenUp && guesses.stream().allMatch(guess -> tx.wasEmpty(guess.range()));
+    // Where a range of several keys holds a row, each key has to be read by itself.
+    List<FreeKeys.Span> taken = spans.stream().filter(span -> !wasEmpty(span.wanted())).toList();
+    List<Wanted> doubtful =
+        taken.stream().flatMap(span -> span.keys().stream()).map(Wanted::key).toList();
+    if (doubtful.size() > taken.size()) {
+      fetch(doubtful);
+    }
+    return !isGivenUp
+        && Stream.concat(guesses.stream(), doubtful.stream()).allMatch(this::wasEmpty);
+  }
+
+  private boolean wasEmpty(Wanted wanted) {
+    return tx.wasEmpty(wanted.range());
   }
 
   /// Whether somebody has changed the definition of a table that the statement uses. To be asked
@@ -101,10 +126,11 @@ public final class GuessingRun implements Run {
   }
 
   @Override
-  public boolean isTaken(Key key) {
+  public boolean isTaken(KvIndex index, Key key) {
     if (!isKnown(key)) {
       if (mayGuess) {
-        guess(Wanted.key(key), Limits.TXN_KEYS_MAX); // no more than can be written
+        free.add(index, key);
+        timesGuessed++;
         return !tx.own(Wanted.key(key).range(), false).isEmpty();
       }
       fetch(List.of(Wanted.key(key)));
@@ -156,12 +182,12 @@ public final class GuessingRun implements Run {
   /// what they want to read; but the run is over then, even if it had guessed right.
   @Override
   public void check(Runnable constraint) {
-    int guessed = guesses.size();
+    long guessed = timesGuessed;
     isChecking = true;
     try {
       constraint.run();
     } catch (DbException failed) {
-      if (guesses.size() == guessed || failed.getErrorCode() == ErrorCode.STATEMENT_WAS_CANCELED) {
+      if (timesGuessed == guessed || failed.getErrorCode() == ErrorCode.STATEMENT_WAS_CANCELED) {
         throw failed;
       }
       isGivenUp = true;
@@ -184,6 +210,7 @@ public final class GuessingRun implements Run {
 
   private void guess(Wanted wanted, int most) {
     guesses.add(wanted);
+    timesGuessed++;
     if (guesses.size() >= most) {
       isGivenUp = true;
       throw DbException.get(ErrorCode.STATEMENT_WAS_CANCELED);

@@ -99,7 +99,7 @@ final class KvIndex extends Index {
   public void add(SessionLocal session, Row row) {
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
-    if (needsUniqueCheck(row) && kv.isTaken(key)) {
+    if (needsUniqueCheck(row) && kv.isTaken(this, key)) {
       throw duplicate(row);
     }
     kv.run().put(key, Value.wrap(suffix));

@@ -125,8 +125,8 @@ final class KvTable extends TableBase {
   }
 
   /// Whether there is a key that is most probably not there.
-  boolean isTaken(Key key) {
-    return isNew() ? !run().own(Wanted.key(key)).rows().isEmpty() : run().isTaken(key);
+  boolean isTaken(KvIndex index, Key key) {
+    return isNew() ? !run().own(Wanted.key(key)).rows().isEmpty() : run().isTaken(index, key);
   }
 
   /// Has a copy take over the rows as they are.
@@ -138,8 +138,8 @@ final class KvTable extends TableBase {
     return engine.session();
   }
 
-  long runId() {
-    return engine.runId();
+  void afterRun(Runnable release) {
+    engine.afterRun(release);
   }
 
   double lookUps(int filter) {

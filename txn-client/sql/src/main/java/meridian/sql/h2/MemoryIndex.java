@@ -1,8 +1,10 @@
 package meridian.sql.h2;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
@@ -21,17 +23,25 @@ import org.jspecify.annotations.Nullable;
 
 /// All rows of a table by one column, in memory, for one run of one statement: what a join reads
 /// once instead of looking up many keys.
+///
+/// The planner may take a huge table for a small one. So where the store has an index on the
+/// column, that answers until there have been enough look-ups to pay for reading the table, and for
+/// good if the table does not fit into memory.
 final class MemoryIndex extends Index {
   /// What H2's planner takes a row to cost that is looked up by its key, 230, is five times what
   /// one costs that is read with its neighbours.
   private static final double COST_OF_ROW = 46;
 
+  /// So many rows are read in any case, and so many more with each look-up.
+  private static final int ROWS_AT_FIRST = 20_000;
+
+  private static final int ROWS_A_LOOK_UP = 100;
+
+  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
   private final KvTable kv;
   private final Column column;
-  private NavigableMap<Value, List<Row>> rows = new TreeMap<>();
-
-  /// The run that has read them.
-  private long runId = -1;
+  private Optional<Loaded> loaded = Optional.empty();
 
   MemoryIndex(KvTable table, Column column) {
     super(
@@ -48,28 +58,78 @@ final class MemoryIndex extends Index {
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
-    if (runId != kv.runId()) {
-      rows = read(session);
-      runId = kv.runId();
+    if (loaded.isEmpty()) {
+      loaded = Optional.of(new Loaded());
+      kv.afterRun(() -> loaded = Optional.empty()); // H2 keeps plans, and this with them
+    }
+    Loaded table = loaded.get();
+    if (!table.readOn()) {
+      return table.stored.orElseThrow(this::tooLarge).find(session, first, last, false);
     }
     Value from = first == null ? null : first.getValue(column.getColumnId());
     Value to = last == null ? null : last.getValue(column.getColumnId());
-    if (from != null && from.equals(to)) {
-      return new Rows(rows.getOrDefault(from, List.of()));
-    }
-    var found = new ArrayList<Row>();
-    (from == null ? rows : rows.tailMap(from, true)).values().forEach(found::addAll);
-    return new Rows(found); // H2 looks at each row again
+    // H2 looks at each row again.
+    return new Rows(from != null && from.equals(to) ? table.with(from) : table.rows);
   }
 
-  private NavigableMap<Value, List<Row>> read(SessionLocal session) {
-    var read = new TreeMap<Value, List<Row>>(session);
-    for (Cursor all = kv.scan().all(); all.next(); ) {
-      // NULL is looked for as well, by IS NULL and by IS NOT DISTINCT FROM.
-      Value value = all.get().getValue(column.getColumnId());
-      read.computeIfAbsent(value, any -> new ArrayList<>(1)).add(all.get());
+  private DbException tooLarge() {
+    return DbException.fromUser(
+        "53200",
+        "table %s does not fit into the %d MiB that a join may use: create an index on %s, or give Java more memory (-Xmx)"
+            .formatted(kv.getName(), BYTES_MAX >> 20, column.getName()));
+  }
+
+  /// What one run has read of the table.
+  private final class Loaded {
+    private final Cursor all = kv.scan().all();
+    private final Optional<KvIndex> stored =
+        kv.namedIndexes().stream()
+            .filter(index -> index.isFilled() && index.isFirstColumn(column))
+            .findFirst();
+    private final List<Row> rows = new ArrayList<>();
+    private final Map<Value, List<Row>> hashed = new HashMap<>();
+    private final Map<Value, List<Row>> sorted = new TreeMap<>(kv.session());
+    private long rowsMax = ROWS_AT_FIRST + kv.estimate().rows();
+    private long bytes;
+    private boolean isWhole;
+
+    /// Reads as much as one more look-up pays for.
+    ///
+    /// @return whether all rows are here
+    boolean readOn() {
+      rowsMax += ROWS_A_LOOK_UP;
+      while (!isWhole && bytes < BYTES_MAX && (stored.isEmpty() || rows.size() < rowsMax)) {
+        isWhole = !all.next();
+        if (!isWhole) {
+          rows.add(all.get());
+          bytes += all.get().getMemory();
+        }
+      }
+      return isWhole;
     }
-    return read;
+
+    /// NULL is looked for as well, by IS NULL and by IS NOT DISTINCT FROM.
+    List<Row> with(Value value) {
+      Map<Value, List<Row>> byValue = isHashable(value) ? hashed : sorted;
+      if (byValue.isEmpty()) {
+        for (Row row : rows) {
+          byValue
+              .computeIfAbsent(row.getValue(column.getColumnId()), any -> new ArrayList<>(1))
+              .add(row);
+        }
+      }
+      return byValue.getOrDefault(value, List.of());
+    }
+  }
+
+  /// Whether `equals` says what SQL says. Of 1 and 1.0 it does not.
+  private boolean isHashable(Value value) {
+    int type = value.getValueType();
+    return type == column.getType().getValueType()
+        && (type == Value.INTEGER
+            || type == Value.BIGINT
+            || type == Value.VARCHAR
+            || type == Value.UUID);
   }
 
   private static final class Rows implements Cursor {

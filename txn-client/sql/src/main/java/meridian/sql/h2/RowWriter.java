@@ -23,7 +23,7 @@ final class RowWriter {
     if (table.primary().isEmpty()) {
       do { // the first number is free, but for a strange chance
         row.setKey(engine.nextRowNumber());
-      } while (table.isTaken(format.key(format.suffix(row))));
+      } while (table.isTaken(table.scan(), format.key(format.suffix(row))));
     }
     store(session, row);
   }
@@ -31,7 +31,7 @@ final class RowWriter {
   private void store(SessionLocal session, Row row) {
     Key key = format.key(format.suffix(row));
     if (table.primary().isPresent()) {
-      if (table.isTaken(key)) {
+      if (table.isTaken(table.scan(), key)) {
         throw table.primary().get().duplicate(row);
       }
       row.setKey(format.identity(row));
@@ -71,7 +71,7 @@ final class RowWriter {
         boolean isMoved = !Arrays.equals(format.suffix(old), format.suffix(changed));
         if (isAdding) {
           Key key = format.key(format.suffix(changed));
-          if (isMoved && table.isTaken(key)) {
+          if (isMoved && table.isTaken(table.scan(), key)) {
             throw table.primary().orElseThrow().duplicate(changed);
           }
           table.run().put(key, format.encode(changed));

@@ -16,8 +16,8 @@ sealed interface Run permits GuessingRun, SnapshotRun {
   /// for the answer. A check of a constraint need not: the run can go on as if it held.
   boolean isFirst(Object reader);
 
-  /// Whether a key has a value; most probably not.
-  boolean isTaken(Key key);
+  /// Whether a key of an index has a value; most probably not.
+  boolean isTaken(KvIndex index, Key key);
 
   /// The next rows of a range.
   ///

@@ -30,7 +30,7 @@ final class SnapshotRun implements Run {
   }
 
   @Override
-  public boolean isTaken(Key key) {
+  public boolean isTaken(KvIndex index, Key key) {
     return then.get(key).isPresent();
   }
 
