@@ -53,7 +53,7 @@ final class SqlBench {
       try (LocalCluster cluster = LocalCluster.start(Optional.empty(), isWide, true);
           Database kv = Meridian.connect(cluster.endpoints());
           Connection sql = MeridianDriver.connect(kv)) {
-        single(kv, sql, isWide ? 9 : 1_000, isWide ? ", between regions" : "");
+        single(kv, sql, isWide ? 15 : 400, isWide ? ", between regions" : "");
         if (!isWide) {
           imports(kv, sql, false);
           imports(kv, sql, true);

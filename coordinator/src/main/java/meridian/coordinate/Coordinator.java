@@ -30,7 +30,7 @@ public final class Coordinator implements Node {
   private final RegionId region;
   private final IntSupplier language;
   private final Gate gate;
-  private final BiFunction<ClientMessage.OfProcedures, NodeId, Optional<ClientMessage.Reply>>
+  private final BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>>
       procedures;
   private final Hlc hlc;
   private final Router router;
@@ -71,7 +71,7 @@ public final class Coordinator implements Node {
 
   /// @param language the last version of which every server can run programs, 0 for none
   /// @param gate which requests of whom are refused
-  /// @param procedures answers what is asked of procedures, unless it does so later by itself
+  /// @param procedures answers what is asked of procedures and rights, unless it does so later
   public Coordinator(
       NodeId self,
       RegionId region,
@@ -81,7 +81,7 @@ public final class Coordinator implements Node {
       ClockBound bound,
       IntSupplier language,
       Gate gate,
-      BiFunction<ClientMessage.OfProcedures, NodeId, Optional<ClientMessage.Reply>> procedures) {
+      BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {
     this.region = region;
     this.procedures = procedures;
     this.language = language;
@@ -186,6 +186,7 @@ public final class Coordinator implements Node {
                   region,
                   router.map().epoch(),
                   language.getAsInt() > 0 && !client.equals(NodeId.DIRECTORY_CLIENT),
+                  true,
                   true));
       case ClientMessage.Read m -> fetches.on(m, client, now, out);
       case ClientMessage.Commit m -> commits.on(m, client, now, out);
@@ -198,7 +199,7 @@ public final class Coordinator implements Node {
         }
       }
       case ClientMessage.KeepSnapshot m -> keeper.on(m, client, now, out);
-      case ClientMessage.OfProcedures m ->
+      case ClientMessage.OfDirectory m ->
           procedures.apply(m, client).ifPresent(reply -> out.send(client, reply));
     }
   }

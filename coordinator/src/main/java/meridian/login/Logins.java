@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.model.NodeId;
@@ -101,6 +102,13 @@ public final class Logins implements Authenticator, Gate {
     Optional<String> complaint =
         stream == null ? Rights.complaint(User.NOBODY, request) : stream.complaint(request);
     return complaint.map(why -> new Refusal(ClientMessage.Code.INVALID_ARGUMENT, why));
+  }
+
+  /// Notes an event under the user of a client, even if that has gone by then.
+  Consumer<JsonObject> auditOf(NodeId client, String event) {
+    Optional<Stream> stream = Optional.ofNullable(loggedIn.get(client));
+    return more ->
+        stream.ifPresent(of -> audit.note(event, of.caller.user().name(), of.address, more));
   }
 
   /// Whether this node has not heard for so long who the users are that it lets nobody in.

@@ -3,6 +3,7 @@ package meridian.rights;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.model.AccessChange;
 import meridian.model.KeyRange;
 import meridian.model.Write;
 import meridian.program.Footprint;
@@ -34,6 +35,7 @@ public final class Rights {
       case ClientMessage.ListProcedures m -> Optional.empty();
       case ClientMessage.CreateProcedure m -> complaintUnlessAdmin(user);
       case ClientMessage.RemoveProcedure m -> complaintUnlessAdmin(user);
+      case ClientMessage.ChangeAccess m -> complaint(user, m);
     };
   }
 
@@ -42,6 +44,22 @@ public final class Rights {
         ? Optional.empty()
         : Optional.of(
             "user %s may call procedures, and not change them: ask an administrator"
+                .formatted(user.name()));
+  }
+
+  /// Users may see their own rights. The rest needs the right to administer each prefix.
+  private static Optional<String> complaint(User user, ClientMessage.ChangeAccess request) {
+    boolean isOwn = request.name().equals(user.name());
+    boolean mayEach =
+        request.changes().stream()
+            .allMatch(
+                one ->
+                    (isOwn && one.equals(AccessChange.none(one.prefix())))
+                        || user.may(Right.ADMIN, KeyRange.prefix(one.prefix())));
+    return user.isAdmin() || (mayEach && !request.changes().isEmpty())
+        ? Optional.empty()
+        : Optional.of(
+            "user %s may not see or change these rights: ask an administrator"
                 .formatted(user.name()));
   }
 

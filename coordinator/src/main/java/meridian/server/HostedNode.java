@@ -284,7 +284,7 @@ public final class HostedNode {
         config.cluster().clocks(),
         () -> language(features),
         people.logins(),
-        people.procedures()::on);
+        people::answer);
   }
 
   /// The last version of the language of programs that all servers know.

@@ -6,16 +6,19 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import meridian.login.AccessDesk;
 import meridian.login.Audit;
 import meridian.login.Logins;
 import meridian.login.UserChanges;
 import meridian.login.UserStore;
+import meridian.model.NodeId;
 import meridian.procedure.ProcedureDesk;
 import meridian.rights.Grant;
 import meridian.rights.Users;
 import meridian.runtime.Features;
 import meridian.runtime.grpc.NodeServer;
 import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
 
 /// The users of a cluster and the procedures that it keeps for them, as one of its nodes knows
 /// them. They are made before the node that they ask, since it asks them in turn.
@@ -26,12 +29,15 @@ final class People implements AutoCloseable {
   private final Logins logins;
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
   private final ProcedureDesk procedures;
+  private final AccessDesk access;
 
   People(Vertx vertx, Features features, RightsConfig config) {
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new Audit(config.audit());
     this.logins = new Logins(vertx, store, audit, config.staleAfter());
+    this.access =
+        new AccessDesk(store, logins, (client, reply) -> overseer.join().wish(client, reply));
     this.procedures =
         new ProcedureDesk(
             store::database,
@@ -58,8 +64,12 @@ final class People implements AutoCloseable {
     return logins;
   }
 
-  ProcedureDesk procedures() {
-    return procedures;
+  /// @return the answer, if it can be told at once
+  Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request, NodeId client) {
+    return switch (request) {
+      case ClientMessage.OfProcedures m -> procedures.on(m, client);
+      case ClientMessage.ChangeAccess m -> access.on(m, client);
+    };
   }
 
   /// Makes a change, waits until it is committed, and from then on lets in users only.

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.model.Access;
+import meridian.model.AccessChange;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
@@ -48,6 +50,7 @@ class EveryRequestTest {
           new ClientMessage.KeepSnapshot(1, Timestamp.ZERO),
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
+          new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),
           new ClientMessage.CreateProcedure(1, Procedure.parse("f() { add \"a\" 1 }")),
           new ClientMessage.RemoveProcedure(1, "f", 0));
 

@@ -17,6 +17,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -34,6 +39,7 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.PermanentException;
+import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.net.HostPort;
@@ -308,5 +314,67 @@ class AccessTest {
     assertTrue(http("/healthz", bearer, "").body().contains("oregon"));
     assertEquals(401, http("/upgrade/finish", bearer, "{}").statusCode());
     admin("root", "status").ok();
+  }
+
+  @Test
+  void grantAndRevokeDecideWhichTablesAUserReaches() throws Exception {
+    admin("root", "role add analyst").ok();
+    Path password = Files.writeString(folder.resolve("password"), "p@ss: $1+word");
+    admin("root", "user add sam --role analyst --password-file " + password).ok();
+    String url =
+        "jdbc:meridian://127.0.0.1:%d?ca=%s&cert=%s&key=%s"
+            .formatted(
+                node.server().port(),
+                folder.resolve("ca.crt"),
+                folder.resolve("app.crt"),
+                folder.resolve("app.key"));
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create table town(id serial primary key, name text unique)");
+      sql(root, "create table pay(n int)");
+      sql(root, "grant select on town to sam");
+      try (Connection sam = DriverManager.getConnection(url, "sam", "p@ss: $1+word")) {
+        String insert = "insert into town(name) values ('Ghent')";
+        assertEquals("", sql(sam, "select * from town"));
+        refusedSql("42501 user sam may not write town", sam, insert);
+        refusedSql("42501 user sam may not read pay", sam, "select * from pay");
+        refusedSql("42501", sam, "grant all on pay to sam");
+        refusedSql("42501", sam, "show grants for root");
+
+        sql(root, "grant all on town to sam");
+        sql(root, "grant select on all tables to analyst");
+        sql(sam, insert);
+        assertEquals("town ALL;pay SELECT;", sql(sam, "show grants for sam"));
+        refusedSql("42501 user sam may not change definitions", sam, "drop table town");
+        refusedSql("0LP01 sam would keep", root, "revoke all on town from sam");
+        refusedSql("0LP01 there is no user", root, "grant all on town to nobody");
+        refusedSql("0A000", root, "grant insert on pay to sam");
+
+        sql(root, "revoke all on schema main from analyst");
+        sql(root, "revoke insert, update, delete on town from sam");
+        assertEquals("1 Ghent;", sql(sam, "select * from town"));
+        refusedSql("42501", sam, "delete from town");
+        assertEquals("town SELECT;", sql(root, "show grants for sam"));
+      }
+    }
+  }
+
+  /// The first two columns of each row.
+  private static String sql(Connection connection, String text) throws SQLException {
+    var rows = new StringBuilder();
+    try (Statement statement = connection.createStatement()) {
+      if (statement.execute(text)) {
+        for (ResultSet row = statement.getResultSet(); row.next(); ) {
+          rows.append(row.getString(1) + " " + row.getString(2) + ";");
+        }
+      }
+    }
+    return rows.toString();
+  }
+
+  private static void refusedSql(String start, Connection connection, String text) {
+    SQLException error = assertThrows(SQLException.class, () -> sql(connection, text));
+    String said = error.getSQLState() + " " + error.getMessage();
+    assertTrue(said.startsWith(start), said);
   }
 }

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import meridian.model.Access;
+import meridian.model.AccessChange;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -209,6 +211,15 @@ public final class Database implements AutoCloseable {
   /// The procedures that the cluster keeps.
   public Procedures procedures() {
     return new Procedures(driver, micros(options.timeout()));
+  }
+
+  /// Changes what a user or a role may do, all at once or not at all. For administrators.
+  ///
+  /// @return what holds now, for the prefix of each change
+  public List<Access> changeAccess(String name, List<AccessChange> changes) {
+    long micros = micros(options.timeout());
+    return driver.await(
+        done -> driver.enter(session -> session.changeAccess(name, changes, micros, done)));
   }
 
   /// Begins a transaction to be ended by hand, within a minute.

@@ -2,6 +2,8 @@ package meridian.txn;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.model.Access;
+import meridian.model.AccessChange;
 import meridian.model.Isolation;
 import meridian.model.KeyRange;
 import meridian.model.Message;
@@ -122,9 +124,27 @@ public sealed interface ClientMessage extends Message {
   /// kept for a while. Not answered; said again every few seconds.
   record KeepSnapshot(long id, Timestamp at) implements Request {}
 
+  /// Concerns what the directory keeps.
+  sealed interface OfDirectory extends Request {}
+
+  /// Changes what a user or a role may do, all at once. Only a coordinator that has said so in its
+  /// Welcome knows this message.
+  record ChangeAccess(long id, String name, List<AccessChange> changes) implements OfDirectory {
+    public ChangeAccess {
+      changes = List.copyOf(changes);
+    }
+  }
+
+  /// Answers ChangeAccess with what holds now, for each of its prefixes.
+  record AccessChanged(long id, List<Access> now) implements Reply {
+    public AccessChanged {
+      now = List.copyOf(now);
+    }
+  }
+
   /// Concerns procedures that the cluster keeps. Only a coordinator that has said so in its Welcome
   /// knows these messages.
-  sealed interface OfProcedures extends Request {}
+  sealed interface OfProcedures extends OfDirectory {}
 
   /// Wants a procedure.
   ///
@@ -158,14 +178,27 @@ public sealed interface ClientMessage extends Message {
   ///   ids
   /// @param runsPrograms whether it takes programs
   /// @param knowsProcedures whether it knows what concerns procedures
+  /// @param knowsAccess whether it knows ChangeAccess
   record Welcome(
       long id,
       Timestamp clock,
       RegionId region,
       long mapEpoch,
       boolean runsPrograms,
-      boolean knowsProcedures)
+      boolean knowsProcedures,
+      boolean knowsAccess)
       implements Reply {
+    /// Of a coordinator that does not know ChangeAccess.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures) {
+      this(id, clock, region, mapEpoch, runsPrograms, knowsProcedures, false);
+    }
+
     /// Of a coordinator that takes no programs and knows no procedures.
     public Welcome(long id, Timestamp clock, RegionId region, long mapEpoch) {
       this(id, clock, region, mapEpoch, false, false);

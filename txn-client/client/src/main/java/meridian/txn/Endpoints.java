@@ -37,6 +37,7 @@ final class Endpoints {
     private Optional<RegionId> region = Optional.empty();
     private boolean runsPrograms;
     private boolean knowsProcedures;
+    private boolean knowsAccess;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -113,6 +114,7 @@ final class Endpoints {
     endpoint.region = Optional.of(welcome.region());
     endpoint.runsPrograms = welcome.runsPrograms();
     endpoint.knowsProcedures = welcome.knowsProcedures();
+    endpoint.knowsAccess = welcome.knowsAccess();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
@@ -180,11 +182,10 @@ final class Endpoints {
         : endpoints.stream().anyMatch(endpoint -> endpoint.runsPrograms);
   }
 
-  /// Whether whoever would be asked now, if there is anybody, does not know what concerns
-  /// procedures.
-  boolean lackProcedures(long nowMicros) {
+  /// Whether whoever would be asked now, if there is anybody, does not know such a request.
+  boolean lack(ClientMessage.Request request, long nowMicros) {
     OptionalInt chosen = choose(nowMicros);
-    return chosen.isPresent() && !endpoints.get(chosen.getAsInt()).knowsProcedures;
+    return chosen.isPresent() && !knows(chosen.getAsInt(), request);
   }
 
   /// Whether an endpoint knows such a request.
@@ -192,6 +193,7 @@ final class Endpoints {
     return switch (request) {
       case ClientMessage.Execute execute -> endpoints.get(index).runsPrograms;
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
+      case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
       case ClientMessage.Hello hello -> true;
       case ClientMessage.Read read -> true;
       case ClientMessage.Commit commit -> true;

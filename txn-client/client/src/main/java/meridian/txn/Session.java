@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import meridian.model.Access;
+import meridian.model.AccessChange;
 import meridian.model.Digest;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -118,6 +120,7 @@ public final class Session {
       case ClientMessage.Refused refused -> learn(refused.clock());
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
+      case ClientMessage.AccessChanged changed -> {}
     }
     requests.onReply(endpoint, reply);
   }
@@ -157,6 +160,26 @@ public final class Session {
   /// Whether a program would be run by whom it would be sent to now, and not here.
   public boolean runsPrograms() {
     return requests.endpoints().runPrograms(timers.nowMicros());
+  }
+
+  /// Changes what a user or a role may do.
+  public void changeAccess(
+      String name,
+      List<AccessChange> changes,
+      long timeoutMicros,
+      Consumer<Answer<List<Access>>> done) {
+    new Questions(this, requests, "takes no grants from clients")
+        .ask(
+            id -> new ClientMessage.ChangeAccess(id, name, changes),
+            timeoutMicros,
+            new Questions.Asked<>(
+                true,
+                reply ->
+                    reply instanceof ClientMessage.AccessChanged changed
+                        ? Optional.of(changed.now())
+                        : Optional.empty(),
+                now -> {},
+                done));
   }
 
   /// The procedures that the cluster keeps. To call one is to find and to execute it.

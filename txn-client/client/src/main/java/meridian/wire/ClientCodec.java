@@ -4,6 +4,8 @@ import meridian.model.Limits;
 import meridian.model.RegionId;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
+import meridian.txn.ClientMessage.AccessChanged;
+import meridian.txn.ClientMessage.ChangeAccess;
 import meridian.txn.ClientMessage.Code;
 import meridian.txn.ClientMessage.Commit;
 import meridian.txn.ClientMessage.CreateProcedure;
@@ -56,6 +58,8 @@ public final class ClientCodec {
       case RemoveProcedure remove -> out.message(14, remove, ProcedureCodec::remove);
       case ProcedureFound found -> out.message(15, found, ProcedureCodec::found);
       case ProceduresListed listed -> out.message(16, listed, ProcedureCodec::listed);
+      case ChangeAccess change -> out.message(17, change, AccessCodec::request);
+      case AccessChanged changed -> out.message(18, changed, AccessCodec::reply);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
       case ReadDone done -> out.message(6, done, ClientCodec::readDone);
       case Ended ended -> out.message(7, ended, ClientCodec::ended);
@@ -82,6 +86,8 @@ public final class ClientCodec {
       case 14 -> in.message(14, ProcedureCodec::remove);
       case 15 -> in.message(15, ProcedureCodec::found);
       case 16 -> in.message(16, ProcedureCodec::listed);
+      case 17 -> in.message(17, AccessCodec::request);
+      case 18 -> in.message(18, AccessCodec::reply);
       default -> throw ModelCodec.unknownCase(in);
     };
   }
@@ -188,6 +194,7 @@ public final class ClientCodec {
     out.number(4, welcome.mapEpoch());
     out.flag(5, welcome.runsPrograms());
     out.flag(6, welcome.knowsProcedures());
+    out.flag(7, welcome.knowsAccess());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -197,7 +204,8 @@ public final class ClientCodec {
         new RegionId(in.text(3)),
         in.natural(4),
         in.flag(5),
-        in.flag(6));
+        in.flag(6),
+        in.flag(7));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -1,5 +1,7 @@
 package meridian.jdbc;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
@@ -8,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Properties;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import meridian.client.Database;
 import meridian.sql.SqlSession;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Connects to `jdbc:meridian://host:port,host:port`, the coordinators to use, the nearest first.
 public final class MeridianDriver implements Driver {
   private static final String PREFIX = "jdbc:meridian:";
+  private static final Pattern LOGIN = Pattern.compile("(?<=^jdbc:meridian://)[^?]*@");
 
   static {
     try {
@@ -39,13 +43,31 @@ public final class MeridianDriver implements Driver {
     if (!acceptsURL(url)) {
       return null; // as JDBC wants it: another driver may know it
     }
-    SharedDatabase.Lease lease = SharedDatabase.lease("meridian:" + url.substring(PREFIX.length()));
+    String shown = LOGIN.matcher(url).replaceFirst(""); // tools print the address
+    String address = url.substring("jdbc:".length());
+    if (info != null && shown.equals(url)) {
+      address = withLogin(address, info);
+    }
+    SharedDatabase.Lease lease = SharedDatabase.lease(address);
     try {
-      return new ConnectionHandler(new SqlSession(lease.database()), url, lease::close).proxy();
+      return new ConnectionHandler(new SqlSession(lease.database()), shown, lease::close).proxy();
     } catch (SQLException | RuntimeException e) {
       lease.close();
       throw e;
     }
+  }
+
+  /// Pools and tools give the user and the password beside the address.
+  private static String withLogin(String address, Properties info) {
+    String user = info.getProperty("user", "");
+    String password = info.getProperty("password", "");
+    return user.isEmpty() || password.isEmpty()
+        ? address
+        : address.replaceFirst("//", "//" + encoded(user) + ":" + encoded(password) + "@");
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.sql.SqlSession;
+import meridian.sql.h2.Cost;
 import meridian.sql.h2.Plan;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class StatementHandler implements InvocationHandler {
   /// The state of what is beyond a limit of the store.
   private static final String TOO_LARGE = "54000";
+
+  private static final int PAGES_MANY = 50;
 
   private final SqlSession session;
   private final Object connection;
@@ -160,11 +163,18 @@ final class StatementHandler implements InvocationHandler {
     try {
       return run(what, work);
     } catch (SQLException tooLarge) {
-      if (!TOO_LARGE.equals(tooLarge.getSQLState())) {
+      if (!isTooLarge(tooLarge)) {
         throw tooLarge;
       }
       return cancellably(() -> session.stream(this, work)); // more than a transaction may read
     }
+  }
+
+  /// Whether a query has met a limit, or was still reading page after page when its time was up.
+  private boolean isTooLarge(SQLException error) {
+    Cost cost = session.cost();
+    return TOO_LARGE.equals(error.getSQLState())
+        || ("40001".equals(error.getSQLState()) && cost.rounds() > PAGES_MANY * cost.runs());
   }
 
   /// Shows H2's plan, and below it what it means for the store.

@@ -2,19 +2,45 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.AbortReason;
+import meridian.model.Key;
+import meridian.sql.catalog.Catalog;
 
 /// What the store's errors are called in SQL.
 public final class Errors {
+  /// Servers refuse for want of a right with the code of every wrong request. Only the text tells.
+  private static final Pattern NO_RIGHT =
+      Pattern.compile("user (\\S+) may not (\\w+) (?:\\[?0x((?:\\p{XDigit}{2})+))?");
+
   private Errors() {}
 
   /// The same error for who speaks SQL.
   public static SQLException translated(MeridianException error) {
+    return translated(error, Catalog.EMPTY);
+  }
+
+  /// @param catalog to name a table in the place of its keys
+  static SQLException translated(MeridianException error, Catalog catalog) {
+    Matcher refused = NO_RIGHT.matcher(String.valueOf(error.getMessage()));
+    if (error instanceof PermanentException && refused.find()) {
+      String why =
+          refused.group(3) == null
+              ? error.getMessage()
+              : Privileges.refusal(
+                  refused.group(1),
+                  refused.group(2),
+                  Key.wrap(HexFormat.of().parseHex(refused.group(3))),
+                  catalog);
+      return new SQLException(why, "42501", error);
+    }
     return switch (error) {
       case RetriableException overtaken ->
           new SQLTransactionRollbackException(overtaken.getMessage(), "40001", overtaken);

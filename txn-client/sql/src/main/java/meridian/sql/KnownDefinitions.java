@@ -154,7 +154,7 @@ final class KnownDefinitions {
 
   /// What an error of the store is in SQL. A conflict names the table that it is about.
   SQLException translated(MeridianException error) {
-    SQLException plain = Errors.translated(error);
+    SQLException plain = Errors.translated(error, catalog());
     return error
         .key()
         .flatMap(Keys::tableOf)

@@ -12,6 +12,7 @@ import meridian.client.ReadOptions;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Keys;
+import meridian.sql.dialect.Grant;
 import meridian.sql.dialect.Words;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
@@ -182,6 +183,10 @@ public final class SqlSession implements AutoCloseable {
       case CHECK_TABLE -> {
         return Optional.of(upkeep.check(Words.tablesToCheck(plan.sql())));
       }
+      case GRANT -> privileges().change(Grant.parse(plan.sql()));
+      case SHOW_GRANTS -> {
+        return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
+      }
       case SHOW_READS -> {
         return Optional.of("SELECT '" + single.reads().text() + "' AS READS");
       }
@@ -207,6 +212,14 @@ public final class SqlSession implements AutoCloseable {
           throw new IllegalArgumentException(plan.kind() + " is for H2");
     }
     return Optional.empty();
+  }
+
+  private Privileges privileges() throws SQLException {
+    if (transaction.isOpen()) {
+      throw new SQLException(
+          "rights are no part of a transaction: COMMIT or ROLLBACK first", "25001");
+    }
+    return new Privileges(kv, catalog());
   }
 
   /// What the last statement has cost.

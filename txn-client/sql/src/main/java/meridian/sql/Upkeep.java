@@ -53,7 +53,7 @@ public final class Upkeep {
     return "SELECT * FROM (VALUES " + String.join(", ", problems) + ") AS checked(place, finding)";
   }
 
-  private static String literal(String text) {
+  static String literal(String text) {
     return "'" + text.replace("'", "''") + "'";
   }
 
@@ -70,7 +70,7 @@ public final class Upkeep {
       definitions.install(kv.read(then.reads(), Catalog::read));
       work.run(then, definitions);
     } catch (MeridianException failed) {
-      throw Errors.translated(failed);
+      throw Errors.translated(failed, engine.catalog());
     } catch (IllegalArgumentException damaged) {
       throw new SQLException(
           "the store holds something that is no row: " + damaged.getMessage(), "XX001", damaged);
@@ -107,7 +107,7 @@ public final class Upkeep {
       try {
         kv.put(Keys.counter(sequence.number()), Value.number(taken));
       } catch (MeridianException failed) {
-        throw Errors.translated(failed);
+        throw Errors.translated(failed, engine.catalog());
       }
     }
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.JarURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,12 +20,16 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Test;
 
 /// SQLite's own tests, sqllogictest. An answer that is not theirs has to be plain H2's, or it is
 /// wrong.
 ///
-/// `-Dlogic.files=test/index/in/100/slt_good_0.test,...` runs those, to their end.
+/// `-Dlogic.files=test/index/in/100/slt_good_0.test,...` runs those, to their end. A folder stands
+/// for all files in it, so `test/` is the whole suite. `-Dlogic.list=true` prints each query that
+/// H2 refuses or answers otherwise.
 class LogicTest {
   private static final List<String> SELECTION =
       List.of(
@@ -53,7 +58,7 @@ class LogicTest {
   @Test
   void givesNoWrongAnswer() throws Exception {
     String named = System.getProperty("logic.files", "");
-    List<String> files = named.isEmpty() ? SELECTION : List.of(named.split(","));
+    List<String> files = named.isEmpty() ? SELECTION : startingWith(named.split(","));
     int most = named.isEmpty() ? QUERIES_EACH : Integer.MAX_VALUE;
     int right = 0;
     for (String file : files) {
@@ -68,6 +73,16 @@ class LogicTest {
       }
     }
     assertTrue(right > 0, "nothing was tested");
+  }
+
+  private static List<String> startingWith(String... prefixes) throws IOException {
+    var suite =
+        (JarURLConnection) LogicTest.class.getResource("/test/select1.test").openConnection();
+    return suite.getJarFile().stream()
+        .map(ZipEntry::getName)
+        .filter(name -> name.endsWith(".test") && Stream.of(prefixes).anyMatch(name::startsWith))
+        .sorted()
+        .toList();
   }
 
   /// One of their files, on a fresh store.
@@ -154,6 +169,9 @@ class LogicTest {
         right++;
       } else if (answer.equals(answer(plain, sql, types, sort))) {
         asH2++;
+        if (Boolean.getBoolean("logic.list")) {
+          System.out.println(Local.state(plain, sql) + " " + sql);
+        }
       } else {
         wrong.add(sql + "\n" + answer + "\nnot\n" + expected);
       }

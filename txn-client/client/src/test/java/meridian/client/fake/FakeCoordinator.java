@@ -92,6 +92,8 @@ public final class FakeCoordinator {
       case KeepSnapshot keep -> new Welcome(keep.id(), clock, region, store.map().epoch());
       case Commit commit -> commit(commit, clock);
       case Execute execute -> store.execute(execute, clock);
+      case ClientMessage.ChangeAccess change ->
+          throw new IllegalStateException("it was not offered");
       case OfProcedures any -> store.procedures().answer(any);
       case Resolve resolve -> {
         Outcome outcome = store.fence(resolve.token().txn());

@@ -18,6 +18,11 @@ public final class Keys {
 
   private Keys() {}
 
+  /// All keys of SQL begin with this.
+  public static Key root() {
+    return Key.of(ROOT);
+  }
+
   /// All that is known of a table begins with this.
   public static byte[] table(long number) {
     return of(number).toBytes();
@@ -50,6 +55,12 @@ public final class Keys {
   /// What a tool keeps beside the tables, for itself.
   public static Key note(String name) {
     return Key.wrap(of(-2).text(name).toBytes());
+  }
+
+  /// The notes about a table begin with this: their names begin with its number and a blank.
+  public static Key notesOf(long table) {
+    byte[] whole = note(table + " ").unsafeBytes();
+    return Key.wrap(Arrays.copyOf(whole, whole.length - 1)); // without the end of the text
   }
 
   static Key definition(long number) {

@@ -41,6 +41,15 @@ public final class Words {
     }
   }
 
+  String oneOf(String... words) throws SQLException {
+    for (String word : words) {
+      if (take(word)) {
+        return word;
+      }
+    }
+    throw expected(String.join(" or ", words));
+  }
+
   void expectEnd() throws SQLException {
     take(";");
     if (at < tokens.size()) {
@@ -81,7 +90,7 @@ public final class Words {
     return at < tokens.size() && tokens.get(at).word().matches("\"[^\"]*\"");
   }
 
-  SQLException expected(String what) {
+  private SQLException expected(String what) {
     int position = at < tokens.size() ? tokens.get(at).start() : sql.length();
     return new SQLException(
         "syntax error at character %d: expected %s; write %s".formatted(position + 1, what, usage),

@@ -38,6 +38,10 @@ public final class GuessingRun implements Run {
 
   private static final int GUESSES_MAX = 20_000;
 
+  /// The client limits the bytes that a transaction reads, but a small row takes far more memory
+  /// than it has bytes. This allows a kilobyte of heap for each.
+  private static final long ROWS_MAX = Runtime.getRuntime().maxMemory() / 1_024;
+
   private final ReadTransaction tx;
 
   /// The same, where it may write.
@@ -58,6 +62,7 @@ public final class GuessingRun implements Run {
   /// How often something was guessed, the same again included.
   private long timesGuessed;
 
+  private long rowsFetched;
   private boolean isGivenUp;
   private boolean isChecking;
 
@@ -146,7 +151,15 @@ public final class GuessingRun implements Run {
     }
     if (waits || !mayGuess) {
       fetch(List.of(wanted));
-      return tx.known(wanted);
+      Known fetched = tx.known(wanted);
+      rowsFetched += fetched.rows().size();
+      if (rowsFetched > ROWS_MAX) {
+        throw DbException.fromUser(
+            "54000",
+            "the statement reads more than the %d rows that a transaction can keep in this memory: split it, or give Java more (-Xmx)"
+                .formatted(ROWS_MAX));
+      }
+      return fetched;
     }
     guess(wanted, isChecking ? Limits.TXN_KEYS_MAX : guessesMax);
     return new Known(tx.own(wanted.range(), wanted.reverse()), true);

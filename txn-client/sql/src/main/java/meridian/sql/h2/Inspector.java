@@ -42,12 +42,26 @@ final class Inspector {
 
   private static final Pattern READS = Pattern.compile("(?is)\\s*(SET|SHOW)\\s+READS\\b.*");
 
+  private static final Pattern GRANT =
+      Pattern.compile("(?is)\\s*(GRANT|REVOKE|(SHOW)\\s+GRANTS)\\b.*");
+
+  private static final Pattern USERS =
+      Pattern.compile("(?is)\\s*(CREATE|ALTER|DROP)\\s+(USER|ROLE)\\b.*");
+
   static Plan inspect(Engine engine, String written) throws SQLException {
     String bare = Dialect.withoutComments(written);
     Matcher reads = READS.matcher(bare);
     if (reads.matches()) {
       boolean isShown = reads.group(1).equalsIgnoreCase("SHOW");
       return Plan.own(bare, isShown ? Kind.SHOW_READS : Kind.SET_READS);
+    }
+    Matcher grant = GRANT.matcher(bare);
+    if (grant.matches()) {
+      return Plan.own(bare, grant.group(2) == null ? Kind.GRANT : Kind.SHOW_GRANTS);
+    }
+    if (USERS.matcher(bare).matches()) {
+      throw new SQLException(
+          "users and roles belong to the cluster: see `meridian admin user --help`", "0A000");
     }
     if (CHECK_TABLE.matcher(bare).matches()) {
       return Plan.own(bare, Kind.CHECK_TABLE);

@@ -43,6 +43,9 @@ public record Plan(
     /// Says how queries read from now on, or shows it.
     SET_READS,
     SHOW_READS,
+    /// Gives or takes rights, or shows them.
+    GRANT,
+    SHOW_GRANTS,
     /// Has a sequence begin anew.
     RESTART_SEQUENCE,
     /// Changes how the connection behaves, and nothing else.
@@ -63,6 +66,8 @@ public record Plan(
             AUTOCOMMIT_OFF,
             CHECK_TABLE,
             SET_READS,
+            GRANT,
+            SHOW_GRANTS,
             SHOW_READS,
             RESTART_SEQUENCE ->
             false;

@@ -1,0 +1,111 @@
+package meridian.txn;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import meridian.model.AbortReason;
+import meridian.model.AbortReason.Kind;
+import meridian.txn.ClientMessage.OfDirectory;
+import meridian.txn.ClientMessage.Refused;
+import meridian.txn.ClientMessage.Reply;
+
+/// Asks a coordinator about what the directory keeps.
+final class Questions {
+  private final Session session;
+  private final Requests requests;
+  private final String lack;
+
+  /// @param lack what to say of a release that does not know the question
+  Questions(Session session, Requests requests, String lack) {
+    this.session = session;
+    this.requests = requests;
+    this.lack = lack;
+  }
+
+  /// Who wants an answer.
+  ///
+  /// @param changes whether something is to be changed, and may be without an answer
+  /// @param read the answer, if it is of the right kind
+  /// @param first told of it before
+  record Asked<T>(
+      boolean changes,
+      Function<Reply, Optional<T>> read,
+      Consumer<T> first,
+      Consumer<Answer<T>> done) {
+    void answer(Reply reply) {
+      Optional<T> answer = read.apply(reply);
+      answer.ifPresent(first);
+      done.accept(
+          answer
+              .<Answer<T>>map(Answer.Ok::new)
+              .orElseGet(() -> failed(new InvalidRequest("it was answered with " + reply))));
+    }
+
+    void fail(RuntimeException why) {
+      done.accept(failed(why));
+    }
+
+    /// @param inDoubt whether it may be done nevertheless
+    void fail(AttemptOver why, boolean inDoubt) {
+      fail(
+          inDoubt && changes
+              ? new InvalidRequest(
+                  "nobody has said in time whether it is done: look, or do it again ("
+                      + why.reason().detail()
+                      + ")")
+              : why);
+    }
+
+    private static <T> Answer<T> failed(RuntimeException why) {
+      return new Answer.Failed<>(why);
+    }
+  }
+
+  <T> void ask(LongFunction<OfDirectory> request, long timeoutMicros, Asked<T> asked) {
+    long deadlineMicros = requests.timers().nowMicros() + timeoutMicros;
+    session.connect(
+        deadlineMicros,
+        () -> {
+          if (requests.endpoints().lack(request.apply(0), requests.timers().nowMicros())) {
+            asked.fail(
+                new InvalidRequest(
+                    "the coordinator runs a release that " + lack + ": upgrade all servers"));
+          } else {
+            requests.ask(new Question<>(request, asked), deadlineMicros, deadlineMicros);
+          }
+        },
+        () -> asked.fail(late("no coordinator could be reached in time")));
+  }
+
+  private static AttemptOver late(String why) {
+    return new AttemptOver(AbortReason.of(Kind.DEADLINE, why));
+  }
+
+  private record Question<T>(LongFunction<OfDirectory> request, Asked<T> asked)
+      implements Exchange.Asker {
+    @Override
+    public ClientMessage.Request request(long number, long timeoutMicros) {
+      return request.apply(number);
+    }
+
+    @Override
+    public void onReply(int endpoint, Reply reply) {
+      asked.answer(reply);
+    }
+
+    @Override
+    public void onRefused(Refused refused, boolean inDoubt) {
+      if (refused.code() == ClientMessage.Code.INVALID_ARGUMENT && !inDoubt) {
+        asked.fail(new InvalidRequest(refused.message()));
+      } else {
+        asked.fail(late(refused.message()), inDoubt);
+      }
+    }
+
+    @Override
+    public void onExpired(boolean inDoubt) {
+      asked.fail(late("no coordinator has answered"), inDoubt);
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.model.Access;
+import meridian.model.AccessChange;
+import meridian.model.Key;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Keys;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.dialect.Grant;
+import meridian.sql.h2.Engine;
+
+/// Rights on tables, as rights on the prefixes of their keys. SQL runs in the client, so only the
+/// servers can enforce them.
+final class Privileges {
+  private static final Key DEFINITIONS = Key.wrap(Keys.table(0));
+
+  private final Database kv;
+  private final Catalog catalog;
+
+  /// @param catalog committed: the number of a table that is rolled back goes to another
+  Privileges(Database kv, Catalog catalog) {
+    this.kv = kv;
+    this.catalog = catalog;
+  }
+
+  void change(Grant grant) throws SQLException {
+    var changes = new ArrayList<AccessChange>();
+    for (Key prefix : prefixes(grant.target())) {
+      changes.add(
+          grant.isRevoke()
+              ? AccessChange.atMost(prefix, grant.access())
+              : AccessChange.atLeast(prefix, grant.access()));
+    }
+    if (!grant.isRevoke()) {
+      changes.add(AccessChange.atLeast(DEFINITIONS, Access.READ));
+    }
+    send(grant.grantee(), changes);
+  }
+
+  /// What a user or a role may do, whichever way that was granted, as a query for H2.
+  String show(String name) throws SQLException {
+    var objects = new LinkedHashMap<Key, String>();
+    objects.put(Keys.root(), "SCHEMA " + Engine.SCHEMA);
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+      if (!(one instanceof Definition.Sequence sequence && sequence.isOfColumn())) {
+        prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
+      }
+    }
+    Iterator<Access> held =
+        send(name, objects.keySet().stream().map(AccessChange::none).toList()).iterator();
+    var rows = new ArrayList<String>();
+    for (String object : objects.values()) {
+      String privilege =
+          switch (held.next()) {
+            case NONE -> "";
+            case READ -> "SELECT";
+            case WRITE -> "ALL";
+          };
+      rows.add("(%s, '%s')".formatted(Upkeep.literal(object), privilege));
+    }
+    return "SELECT * FROM (VALUES %s) AS grants(name, privilege) WHERE privilege <> ''"
+        .formatted(String.join(", ", rows));
+  }
+
+  private List<Access> send(String name, List<AccessChange> changes) throws SQLException {
+    try {
+      return kv.changeAccess(name, changes);
+    } catch (MeridianException failed) {
+      SQLException error = Errors.translated(failed);
+      throw error.getSQLState().equals("54000")
+          ? new SQLException(failed.getMessage(), "0LP01", failed)
+          : error;
+    }
+  }
+
+  private List<Key> prefixes(Grant.Target target) throws SQLException {
+    return switch (target) {
+      case Grant.Target.Schema() -> List.of(Keys.root());
+      case Grant.Target.AllTables() ->
+          catalog.all(TableDefinition.class).stream()
+              .flatMap(table -> prefixes(table).stream())
+              .toList();
+      case Grant.Target.Named(List<String> names) -> {
+        var all = new ArrayList<Key>();
+        for (String name : names) {
+          List<Key> own =
+              prefixes(
+                  catalog
+                      .named(name)
+                      .orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
+          if (own.isEmpty()) {
+            throw new SQLException(
+                name + " has no rights of its own: name the tables that it reads", "0A000");
+          }
+          all.addAll(own);
+        }
+        yield all;
+      }
+    };
+  }
+
+  /// Its own keys first. Who inserts into a table also takes numbers, and notes how far an import
+  /// is.
+  private static List<Key> prefixes(Definition.Named named) {
+    return switch (named) {
+      case TableDefinition table -> {
+        var all =
+            new ArrayList<>(
+                List.of(Key.wrap(Keys.table(table.number())), Keys.notesOf(table.number())));
+        for (ColumnDefinition column : table.columns()) {
+          if (column.filling() instanceof Filling.Identity(long sequence, boolean isAlways)) {
+            all.add(Keys.counter(sequence));
+          }
+        }
+        yield all;
+      }
+      case Definition.Sequence sequence -> List.of(Keys.counter(sequence.number()));
+      case ViewDefinition view -> List.of();
+      case Definition.Unknown unknown -> List.of();
+    };
+  }
+
+  /// What a user is told whom a server has refused a key.
+  ///
+  /// @param verb `read` or `write`
+  static String refusal(String user, String verb, Key key, Catalog catalog) {
+    boolean reads = verb.equals("read");
+    String remedy = ": an administrator can GRANT " + (reads ? "SELECT" : "ALL") + " ON ";
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+      boolean isOfColumn = one instanceof Definition.Sequence sequence && sequence.isOfColumn();
+      if (!isOfColumn && prefixes(one).stream().anyMatch(key::startsWith)) {
+        return "user " + user + " may not " + verb + " " + one.name() + remedy + one.name();
+      }
+    }
+    return reads && key.startsWith(DEFINITIONS)
+        ? "user " + user + " may not read any table" + remedy + "some"
+        : "user "
+            + user
+            + " may not change definitions: an administrator can GRANT ALL ON SCHEMA main";
+  }
+}

@@ -1,0 +1,93 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.TreeSet;
+import meridian.model.Access;
+
+/// A GRANT or a REVOKE.
+///
+/// @param access what a GRANT gives, or what a REVOKE leaves
+/// @param grantee a user or a role
+public record Grant(boolean isRevoke, Access access, Target target, String grantee) {
+  private static final String USAGE =
+      "GRANT SELECT | ALL ON table, ... | ALL TABLES | SCHEMA main TO name, or REVOKE ... FROM name";
+  private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE");
+
+  /// What it is about.
+  public sealed interface Target {
+    /// Tables and sequences.
+    record Named(List<String> names) implements Target {}
+
+    /// Those that there are now.
+    record AllTables() implements Target {}
+
+    /// Later tables too, and the definitions.
+    record Schema() implements Target {}
+  }
+
+  public static Grant parse(String sql) throws SQLException {
+    var words = new Words(sql, USAGE);
+    boolean isRevoke = words.take("REVOKE");
+    if (!isRevoke) {
+      words.expect("GRANT");
+    }
+    Access access = access(words, isRevoke);
+    words.expect("ON");
+    Target target = target(words);
+    words.expect(isRevoke ? "FROM" : "TO");
+    String grantee = words.name();
+    words.expectEnd();
+    return new Grant(isRevoke, access, target, grantee);
+  }
+
+  /// The name in `SHOW GRANTS FOR name`.
+  public static String shownFor(String sql) throws SQLException {
+    var words = new Words(sql, "SHOW GRANTS FOR name");
+    words.expect("SHOW");
+    words.expect("GRANTS");
+    words.expect("FOR");
+    String name = words.name();
+    words.expectEnd();
+    return name;
+  }
+
+  private static Access access(Words words, boolean isRevoke) throws SQLException {
+    if (words.take("ALL")) {
+      words.take("PRIVILEGES");
+      return isRevoke ? Access.NONE : Access.WRITE;
+    }
+    var named = new TreeSet<String>();
+    do {
+      named.add(words.oneOf("SELECT", "INSERT", "UPDATE", "DELETE"));
+    } while (words.take(","));
+    boolean reads = named.remove("SELECT");
+    if (!named.isEmpty() && !named.containsAll(WRITES)) {
+      throw new SQLException(
+          "the store has one right for INSERT, UPDATE and DELETE: name all three, or ALL", "0A000");
+    }
+    if (isRevoke) {
+      return reads ? Access.NONE : Access.READ;
+    }
+    return named.isEmpty() ? Access.READ : Access.WRITE;
+  }
+
+  private static Target target(Words words) throws SQLException {
+    if (words.take("SCHEMA")) {
+      words.expect("MAIN");
+      return new Target.Schema();
+    }
+    if (words.take("ALL")) {
+      words.expect("TABLES");
+      if (words.take("IN")) {
+        words.expect("SCHEMA");
+        words.expect("MAIN");
+      }
+      return new Target.AllTables();
+    }
+    if (!words.take("TABLE")) {
+      words.take("SEQUENCE");
+    }
+    return new Target.Named(words.tables());
+  }
+}
