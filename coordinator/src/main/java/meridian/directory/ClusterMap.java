@@ -111,6 +111,12 @@ public record ClusterMap(
   /// The same with one more node, which gets the next number. Who asks again since the answer was
   /// lost has one already.
   public ClusterMap joined(RegionId region, HostPort address, long disk) throws Refused {
+    return joined(region, address, disk, NodeId.NONE);
+  }
+
+  /// @param wanted its number, or `NodeId.NONE` for the next
+  public ClusterMap joined(RegionId region, HostPort address, long disk, NodeId wanted)
+      throws Refused {
     if (ofDisk(disk).isPresent()) {
       return this;
     }
@@ -123,7 +129,11 @@ public record ClusterMap(
           "%s is at %s: give the new server another address, or retire %s first"
               .formatted(there.get().id(), address, there.get().id()));
     }
-    long number = nodes.lastKey().number() + 1;
+    if (nodes.containsKey(wanted)) {
+      throw new Refused(
+          "the number of %s is taken for good: give the new server another".formatted(wanted));
+    }
+    long number = wanted.isServer() ? wanted.number() : nodes.lastKey().number() + 1;
     if (number > NodeId.SERVER_MAX) {
       throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " numbers of nodes");
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
+import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
 import picocli.CommandLine.Command;
@@ -100,6 +101,12 @@ public final class CertCommand implements Runnable {
       @Option(names = "--region", paramLabel = "REGION", description = "Where the node stands.")
           Optional<String> region,
       @Option(
+              names = "--node",
+              paramLabel = "N",
+              description =
+                  "Without --cluster: good only for the server that joins with this number.")
+          Optional<Long> number,
+      @Option(
               names = "--host",
               split = ",",
               paramLabel = "HOST",
@@ -124,6 +131,11 @@ public final class CertCommand implements Runnable {
       throw new ParameterException(
           spec.commandLine(), "want --cluster FILE, or --region REGION --host HOST NAME");
     }
+    if (number.isPresent() && !(isOne && new NodeId(number.get()).isServer())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--node wants a number from 1 to " + NodeId.SERVER_MAX + ", --region and a NAME");
+    }
     for (String host : named) {
       HostPort.complaintAbout(host)
           .ifPresent(
@@ -135,8 +147,7 @@ public final class CertCommand implements Runnable {
         () -> {
           Authority authority = Authority.open(folder);
           if (isOne) {
-            authority.signNode(
-                name.get(), region.get(), Optional.empty(), named, Validity.ofDays(days));
+            authority.signNode(name.get(), region.get(), number, named, Validity.ofDays(days));
             say(name.get(), "a node in " + region.get());
             return;
           }

@@ -22,6 +22,7 @@ import meridian.net.HostPort;
 import meridian.node.Room;
 import meridian.runtime.DiskStatus;
 import meridian.runtime.PeerStatus;
+import meridian.runtime.grpc.PortGuard;
 import meridian.runtime.grpc.TlsPort;
 import meridian.tls.Certificates;
 
@@ -73,10 +74,11 @@ final class Health {
             .map(ours -> new TlsPort(ours, ClientAuth.REQUEST, name, () -> {}));
     HttpServerOptions plain = new HttpServerOptions();
     HttpServer server =
-        vertx
-            .createHttpServer(tls.map(port -> port.secured(plain)).orElse(plain))
-            .connectionHandler(connection -> connection.exceptionHandler(reset -> {}))
-            .requestHandler(request -> admit(request, vertx, node, operations));
+        new PortGuard(PortGuard.Bounds.OF_HEALTH, name, () -> {})
+            .server(
+                vertx,
+                tls.map(port -> port.secured(plain)).orElse(plain),
+                request -> admit(request, vertx, node, operations));
     try {
       server
           .listen(address.port(), address.host())

@@ -179,7 +179,7 @@ public final class HostedNode {
     NodeServer server =
         listen(
             vertx,
-            setup(self, config, services, features, people),
+            setup(self, config, services, features, people, map),
             overseer,
             Optional.of(disk),
             wan,
@@ -264,7 +264,7 @@ public final class HostedNode {
     NodeServer server =
         listen(
             vertx,
-            setup(self, config, services, features, people),
+            setup(self, config, services, features, people, map),
             overseer,
             Optional.empty(),
             wan,
@@ -334,7 +334,12 @@ public final class HostedNode {
   }
 
   private static NodeServer.Setup setup(
-      NodeId self, NodeConfig config, List<Service> services, Features features, People people) {
+      NodeId self,
+      NodeConfig config,
+      List<Service> services,
+      Features features,
+      People people,
+      MapKeeper map) {
     return new NodeServer.Setup(
         self,
         config.region(),
@@ -345,7 +350,8 @@ public final class HostedNode {
         features,
         NodeDriver.Settings.DEFAULT,
         config.tls().certificates(),
-        people.logins());
+        people.logins(),
+        BoundNumbers.of(config, map));
   }
 
   /// How far the others are, as far as anybody knows before the first message.

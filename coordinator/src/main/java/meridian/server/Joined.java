@@ -4,11 +4,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import meridian.cert.NodeKey;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
@@ -18,6 +19,7 @@ import meridian.runtime.grpc.JoinCall;
 import meridian.runtime.grpc.NodeServer;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.tls.Certificates;
+import meridian.tls.Credentials;
 import meridian.tls.TlsFiles;
 
 /// A server that was not among the first of its cluster: what it was told when it joined, which it
@@ -31,6 +33,7 @@ record Joined(Cluster.Member self, String clusterFile) {
 
   private static final String FILE = "JOINED";
   private static final String DISK = "disk";
+  private static final String KEY = "key";
 
   /// What the directory of a server says that has joined.
   static Optional<Joined> of(Path data) {
@@ -48,6 +51,13 @@ record Joined(Cluster.Member self, String clusterFile) {
                     json.getString("cluster")));
   }
 
+  /// The key that a server has joined with, unless an earlier release did that.
+  static Optional<NodeKey> key(Path data) {
+    return DataDirectory.kept(data, FILE)
+        .map(text -> new JsonObject(text).getString(KEY))
+        .map(NodeKey::of);
+  }
+
   /// Has a server join, if it was told to and has not yet.
   ///
   /// @throws BadConfig if it was told something wrong
@@ -56,11 +66,13 @@ record Joined(Cluster.Member self, String clusterFile) {
     List<String> complaints = new ArrayList<>();
     Section top =
         new Section(
-            told.merged(List.of(JOIN, REGION, "data", "listen", TlsConfig.FILES)), complaints);
+            told.merged(List.of(JOIN, REGION, "node", "data", "listen", TlsConfig.FILES)),
+            complaints);
     if (!top.has(JOIN)) {
       return;
     }
-    Optional<HostPort> server = top.address(JOIN);
+    List<HostPort> servers = servers(top);
+    NodeId number = top.number("node", 1, NodeId.SERVER_MAX).map(NodeId::new).orElse(NodeId.NONE);
     Optional<String> region = top.required(REGION, "a new server wants the region it stands in");
     Optional<Path> data = top.path("data", "a server wants a data directory");
     Optional<HostPort> listen = top.address("listen");
@@ -74,61 +86,78 @@ record Joined(Cluster.Member self, String clusterFile) {
       throw new BadConfig(complaints);
     }
     if (of(data.orElseThrow()).isEmpty()) {
-      join(
-          server.orElseThrow(),
-          new RegionId(region.orElseThrow()),
-          listen.get(),
-          data.get(),
-          files);
+      join(servers, number, new RegionId(region.orElseThrow()), listen.get(), data.get(), files);
+    }
+  }
+
+  private static List<HostPort> servers(Section top) {
+    try {
+      return Stream.of(top.text(JOIN, "").split(",", -1))
+          .map(String::strip)
+          .map(HostPort::parse)
+          .toList();
+    } catch (IllegalArgumentException wrong) {
+      top.complain(JOIN, String.valueOf(wrong.getMessage()));
+      return List.of();
     }
   }
 
   private static void join(
-      HostPort server, RegionId region, HostPort listen, Path data, TlsFiles files)
+      List<HostPort> servers,
+      NodeId number,
+      RegionId region,
+      HostPort listen,
+      Path data,
+      TlsFiles files)
       throws IOException {
     Logging.toStandardError();
-    long disk =
-        DataDirectory.kept(data, FILE)
-            .map(text -> new JsonObject(text).getLong(DISK))
-            .orElseGet(() -> new SecureRandom().nextLong() | 1);
+    JsonObject kept =
+        DataDirectory.kept(data, FILE).map(JsonObject::new).orElseGet(Joined::newDisk);
     // Before it asks: the answer may be lost.
-    DataDirectory.keep(data, FILE, new JsonObject().put(DISK, disk).encode());
+    DataDirectory.keepSecret(data, FILE, kept.encode());
+    var wanted =
+        new NodeAdmission.Request(region, listen.host(), listen.port(), kept.getLong(DISK));
+    NodeAdmission.Granted granted = ask(servers, wanted, number, files);
+    kept.put("node", granted.node().toString())
+        .put("region", region.name())
+        .put("host", listen.host())
+        .put("port", listen.port())
+        .put("cluster", granted.clusterFile());
+    DataDirectory.keepSecret(data, FILE, kept.encodePrettily());
+  }
+
+  private static JsonObject newDisk() {
+    NodeKey key = NodeKey.generate();
+    return JsonObject.of(DISK, key.fingerprint(), KEY, key.secret());
+  }
+
+  /// Asks one server after the other, until one lets it in.
+  private static NodeAdmission.Granted ask(
+      List<HostPort> servers, NodeAdmission.Request wanted, NodeId number, TlsFiles files)
+      throws IOException {
+    Optional<Credentials> certificates =
+        files.isNone() ? Optional.empty() : Optional.of(Certificates.open(files).current());
+    List<String> refusals = new ArrayList<>();
     Vertx vertx = NodeServer.vertx(1);
     try {
-      NodeAdmission.Granted granted =
-          JoinCall.ask(
-                  vertx,
-                  server,
-                  new NodeAdmission.Request(region, listen.host(), listen.port(), disk),
-                  files.isNone()
-                      ? Optional.empty()
-                      : Optional.of(Certificates.open(files).current()))
+      for (HostPort server : servers) {
+        try {
+          return JoinCall.ask(vertx, server, wanted, number, certificates)
               .toCompletionStage()
               .toCompletableFuture()
               .join();
-      DataDirectory.keep(
-          data,
-          FILE,
-          new JsonObject()
-              .put(DISK, disk)
-              .put("node", granted.node().toString())
-              .put("region", region.name())
-              .put("host", listen.host())
-              .put("port", listen.port())
-              .put("cluster", granted.clusterFile())
-              .encodePrettily());
-    } catch (CompletionException refused) {
-      throw new IOException(
-          "%s does not let this server join: %s"
-              .formatted(
-                  server,
-                  Optional.ofNullable(refused.getCause())
-                      .map(Throwable::getMessage)
-                      .orElse("it gives no reason")),
-          refused);
+        } catch (CompletionException refused) {
+          String why =
+              Optional.ofNullable(refused.getCause())
+                  .map(Throwable::getMessage)
+                  .orElse("it gives no reason");
+          refusals.add("%s does not let this server join: %s".formatted(server, why));
+        }
+      }
     } finally {
       vertx.close();
     }
+    throw new IOException(String.join("; ", refusals));
   }
 
   NodeId node() {

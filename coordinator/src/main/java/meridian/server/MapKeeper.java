@@ -258,7 +258,7 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
   }
 
   @Override
-  public Future<Granted> admit(Request wanted) {
+  public Future<Granted> admit(Request wanted, NodeId number) {
     HostPort address = new HostPort(wanted.host(), wanted.port());
     Optional<String> wrong = HostPort.complaintAbout(wanted.host());
     if (wrong.isPresent()) {
@@ -270,7 +270,9 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
                 vertx.executeBlocking(
                     () -> {
                       ClusterMap joined =
-                          change(before -> before.joined(wanted.region(), address, wanted.disk()));
+                          change(
+                              before ->
+                                  before.joined(wanted.region(), address, wanted.disk(), number));
                       NodeId id = joined.ofDisk(wanted.disk()).orElseThrow().id();
                       note("%s joins in %s at %s".formatted(id, wanted.region(), address));
                       return new Granted(id, config.cluster().toYaml());

@@ -165,6 +165,11 @@ public record NodeConfig(
     private Optional<ClusterFile> cluster(Joined joined) {
       top.text(Joined.JOIN, "");
       top.text(Joined.REGION, "");
+      long number = joined.node().number();
+      if (top.number("node", number, 1, NodeId.SERVER_MAX) != number) {
+        top.complain(
+            "node", "this data directory has joined as node " + number + ": say that, or nothing");
+      }
       if (top.has("cluster")) {
         return cluster();
       }

@@ -48,8 +48,8 @@ public final class ServerCommand implements Callable<Integer> {
       names = "--join",
       paramLabel = "HOST:PORT",
       description =
-          "Where any running server listens: this one joins its cluster. It wants --region, --listen"
-              + " and --data, and gets a number.")
+          "Where a running server listens, or several with commas: this one joins their cluster. It wants"
+              + " --region, --listen and --data, and gets the next number or that of --node.")
   private Optional<String> join = Optional.empty();
 
   @Option(names = "--region", paramLabel = "NAME", description = "Where a new server stands.")

@@ -46,7 +46,7 @@ public enum Meter {
   BAD_FRAMES,
   /// Streams refused because the two do not belong together.
   STREAMS_REFUSED,
-  /// Connections refused before anything was said: no certificate that is trusted, or no TLS.
+  /// Connections refused for their certificate, for lack of TLS, or to keep a limit of the port.
   CONNECTIONS_REFUSED,
   /// Streams opened, by either side.
   STREAMS_OPENED,

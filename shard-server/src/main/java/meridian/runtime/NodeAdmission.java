@@ -20,8 +20,10 @@ public interface NodeAdmission {
 
   /// Where nobody can join.
   NodeAdmission CLOSED =
-      request -> Future.failedFuture("this process is no server: name one of the servers");
+      (request, number) ->
+          Future.failedFuture("this process is no server: name one of the servers");
 
+  /// @param number that it wants, or `NodeId.NONE` for the next
   /// @return fails with a message for people if it cannot join
-  Future<Granted> admit(Request request);
+  Future<Granted> admit(Request request, NodeId number);
 }

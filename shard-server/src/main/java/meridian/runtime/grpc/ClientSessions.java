@@ -1,5 +1,7 @@
 package meridian.runtime.grpc;
 
+import io.netty.channel.ChannelFutureListener;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -13,7 +15,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.node.Stamp;
@@ -120,22 +124,37 @@ final class ClientSessions {
     }
     // A password takes a while, and not on this thread.
     request.pause();
+    // A login may wait for long, and must not keep what a closed connection had sent.
+    var waiting = new AtomicReference<>(Optional.of(request));
+    ChannelFutureListener forget = closed -> waiting.set(Optional.empty());
+    PortGuard.channel(request.connection()).closeFuture().addListener(forget);
     login.onComplete(
         known ->
             loop.runOnContext(
-                now -> {
-                  if (known.succeeded()) {
-                    new Session(request, known.result());
-                    request.resume();
-                  } else {
-                    meters.add(Meter.STREAMS_REFUSED, 1);
-                    GrpcStatus status =
-                        known.cause() instanceof Authenticator.NotLetIn
-                            ? GrpcStatus.UNAUTHENTICATED
-                            : GrpcStatus.UNAVAILABLE;
-                    FrameStream.refuse(request, status, String.valueOf(known.cause().getMessage()));
-                  }
-                }));
+                now ->
+                    Objects.requireNonNull(waiting.get())
+                        .ifPresent(
+                            open -> {
+                              PortGuard.channel(open.connection())
+                                  .closeFuture()
+                                  .removeListener(forget);
+                              goOn(open, known);
+                            })));
+  }
+
+  private void goOn(
+      GrpcServerRequest<Buffer, Buffer> request, AsyncResult<Authenticator.Login> login) {
+    if (login.succeeded()) {
+      new Session(request, login.result());
+      request.resume();
+    } else {
+      meters.add(Meter.STREAMS_REFUSED, 1);
+      GrpcStatus status =
+          login.cause() instanceof Authenticator.NotLetIn
+              ? GrpcStatus.UNAUTHENTICATED
+              : GrpcStatus.UNAVAILABLE;
+      FrameStream.refuse(request, status, String.valueOf(login.cause().getMessage()));
+    }
   }
 
   /// Whether this client has a stream; then the message leaves on it at the next flush.

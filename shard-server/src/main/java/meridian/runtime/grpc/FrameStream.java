@@ -40,6 +40,9 @@ final class FrameStream {
 
   private static final String UNCOMPRESSED = "identity";
 
+  /// What gRPC sends before each frame: a flag and a length.
+  private static final int PREFIX_BYTES = 5;
+
   private final GrpcWriteStream<Buffer> out;
   private final HttpConnection connection;
 
@@ -276,6 +279,7 @@ final class FrameStream {
       return;
     }
     byte[] frame = message.payload().getBytes();
+    PortGuard.taken(connection, PREFIX_BYTES + frame.length);
     meters.add(Meter.FRAMES_RECEIVED, 1);
     meters.add(Meter.BYTES_RECEIVED, frame.length);
     try {

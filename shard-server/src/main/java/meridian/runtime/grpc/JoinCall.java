@@ -24,21 +24,25 @@ public final class JoinCall {
 
   private final Promise<NodeAdmission.Granted> answer = Promise.promise();
   private final NodeAdmission.Request wanted;
+  private final NodeId number;
 
-  private JoinCall(NodeAdmission.Request wanted) {
+  private JoinCall(NodeAdmission.Request wanted, NodeId number) {
     this.wanted = wanted;
+    this.number = number;
   }
 
   /// @param server where any running one listens
+  /// @param number that the new one wants, or `NodeId.NONE` for the next
   /// @return fails with a message for people if it cannot be
   public static Future<NodeAdmission.Granted> ask(
       Vertx vertx,
       HostPort server,
       NodeAdmission.Request wanted,
+      NodeId number,
       Optional<Credentials> certificates) {
     Dial dial =
         new Dial(vertx, Services.grpcClientOptions(), Services.clientOptions(), certificates);
-    JoinCall call = new JoinCall(wanted);
+    JoinCall call = new JoinCall(wanted, number);
     dial.client()
         .request(
             SocketAddress.inetSocketAddress(server.port(), server.urlHost()), Services.PEER_CALLED)
@@ -56,7 +60,7 @@ public final class JoinCall {
             request, Peers.backlog(), new Meters(), this::read, why -> answer.tryFail(why));
     var hello =
         new PeerFrame.Hello(
-            PeerFrame.PROTOCOL, NodeId.NONE, 0, wanted.region(), Features.greetingOfNewcomer());
+            PeerFrame.PROTOCOL, number, 0, wanted.region(), Features.greetingOfNewcomer(), "");
     stream.offer(PeerFrame.ofJoin(hello, wanted));
   }
 

@@ -36,6 +36,7 @@ import meridian.runtime.LocalTransport;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
+import meridian.runtime.NodeClaims;
 import meridian.runtime.NodeClock;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Outbox;
@@ -56,6 +57,7 @@ public final class NodeServer {
   /// @param services more gRPC services on the same port
   /// @param certificates for TLS with everybody; nothing for plain text
   /// @param authenticator who decides which clients are let in
+  /// @param claims who decides whether a server has the number that it says
   public record Setup(
       NodeId self,
       RegionId region,
@@ -66,7 +68,8 @@ public final class NodeServer {
       Features features,
       NodeDriver.Settings driver,
       Optional<Certificates> certificates,
-      Authenticator authenticator) {
+      Authenticator authenticator,
+      NodeClaims claims) {
     public Setup {
       services = List.copyOf(services);
     }
@@ -91,7 +94,8 @@ public final class NodeServer {
           features,
           driver,
           Optional.empty(),
-          Authenticator.NONE);
+          Authenticator.NONE,
+          NodeClaims.UNCHECKED);
     }
   }
 
@@ -161,7 +165,12 @@ public final class NodeServer {
     this.setup = setup;
     var hello =
         new PeerFrame.Hello(
-            PeerFrame.PROTOCOL, setup.self, setup.cluster, setup.region, setup.features.greeting());
+            PeerFrame.PROTOCOL,
+            setup.self,
+            setup.cluster,
+            setup.region,
+            setup.features.greeting(),
+            "");
     peers =
         new Peers(
             hello,
@@ -171,7 +180,8 @@ public final class NodeServer {
             meters,
             this::deliverFromNode,
             this::measured,
-            setup.certificates);
+            setup.certificates,
+            setup.claims);
     clients =
         new ClientSessions(
             setup.self,
@@ -209,9 +219,8 @@ public final class NodeServer {
     tls = setup.certificates.map(ours -> new TlsPort(ours, ClientAuth.REQUIRED, name, counter));
     HttpServerOptions plain = Services.serverOptions();
     server =
-        loop.owner()
-            .createHttpServer(tls.map(port -> port.secured(plain)).orElse(plain))
-            .requestHandler(grpc);
+        new PortGuard(PortGuard.Bounds.OF_NODE, name, counter)
+            .server(loop.owner(), tls.map(port -> port.secured(plain)).orElse(plain), grpc);
     Refusals refusals = new Refusals(name, counter);
     server.invalidRequestHandler(
         request -> {

@@ -60,11 +60,17 @@ record PeerFrame(
   /// Who speaks, and what both must agree on before anything else is said.
   ///
   /// @param cluster a hash of the cluster file
+  /// @param proof that the certificate of this connection is the node's; see `NodeClaims`
   record Hello(
-      int protocol, NodeId node, long cluster, RegionId region, Features.Greeting features) {
+      int protocol,
+      NodeId node,
+      long cluster,
+      RegionId region,
+      Features.Greeting features,
+      String proof) {
     /// The same with what the node uses by now.
-    Hello with(Features.Greeting now) {
-      return new Hello(protocol, node, cluster, region, now);
+    Hello with(Features.Greeting now, String proofNow) {
+      return new Hello(protocol, node, cluster, region, now, proofNow);
     }
   }
 
@@ -167,6 +173,7 @@ record PeerFrame(
     out.text(5, Features.join(hello.features().known()));
     out.text(6, Features.join(hello.features().inUse()));
     out.flag(7, hello.features().isNew());
+    out.text(8, hello.proof());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
@@ -175,6 +182,7 @@ record PeerFrame(
         ModelCodec.node(in, 2),
         in.fixed(3),
         new RegionId(in.text(4)),
-        new Features.Greeting(Features.split(in.text(5)), Features.split(in.text(6)), in.flag(7)));
+        new Features.Greeting(Features.split(in.text(5)), Features.split(in.text(6)), in.flag(7)),
+        in.text(8));
   }
 }

@@ -17,12 +17,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.ObjLongConsumer;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.model.RegionId;
 import meridian.node.Stamp;
 import meridian.runtime.Cluster;
 import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
+import meridian.runtime.NodeClaims;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
 import meridian.tls.Certificates;
@@ -52,6 +54,7 @@ final class Peers {
   private final Delivery delivery;
   private final ObjLongConsumer<NodeId> measured;
   private final Optional<Certificates> certificates;
+  private final NodeClaims claims;
 
   private final Map<NodeId, PeerLink> dialled = new HashMap<>();
   private final Map<NodeId, PeerLink> accepted = new HashMap<>();
@@ -73,7 +76,8 @@ final class Peers {
       Meters meters,
       Delivery delivery,
       ObjLongConsumer<NodeId> measured,
-      Optional<Certificates> certificates) {
+      Optional<Certificates> certificates,
+      NodeClaims claims) {
     this.us = us;
     this.features = features;
     this.loop = loop;
@@ -82,6 +86,7 @@ final class Peers {
     this.delivery = delivery;
     this.measured = measured;
     this.certificates = certificates;
+    this.claims = claims;
   }
 
   void start() {
@@ -91,7 +96,12 @@ final class Peers {
 
   /// How this node greets others now.
   PeerFrame.Hello hello() {
-    return us.with(features.greeting());
+    String proof =
+        certificates
+            .flatMap(ours -> ours.current().own())
+            .map(own -> claims.proof(own.chain().getFirst()))
+            .orElse("");
+    return us.with(features.greeting(), proof);
   }
 
   /// Before any message that needs them.
@@ -203,22 +213,23 @@ final class Peers {
           frame.hello().isEmpty()
               ? Optional.of("the first frame must say who speaks")
               : joins
-                  ? complaintAboutCertificate(frame.hello().get(), stream.certificate())
+                  ? complaintAboutCertificate(
+                      frame.hello().get().node(), frame.join().get().region(), stream.certificate())
                   : complaintAbout(frame.hello().get(), stream.certificate());
       if (complaint.isPresent()) {
         LOG.log(Level.WARNING, "{0} refused a stream: {1}", us.node(), complaint.get());
         stream.refuse(GrpcStatus.FAILED_PRECONDITION, complaint.get());
       } else if (joins) {
-        admit(frame.join().orElseThrow());
+        admit(frame.join().orElseThrow(), frame.hello().orElseThrow().node());
       } else {
         stream.offer(PeerFrame.ofHello(hello()));
         link = Optional.of(opened(accepted, frame.hello().orElseThrow(), stream));
       }
     }
 
-    private void admit(NodeAdmission.Request wanted) {
+    private void admit(NodeAdmission.Request wanted, NodeId number) {
       admission
-          .admit(wanted)
+          .admit(wanted, number)
           .onComplete(
               answer ->
                   loop.runOnContext(
@@ -238,18 +249,27 @@ final class Peers {
   ///
   /// @param shown his certificate, over TLS
   Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
-    return complaintAboutCertificate(them, shown).or(() -> complaintAbout(them));
+    return complaintAboutCertificate(them.node(), them.region(), shown)
+        .or(() -> complaintAbout(them))
+        .or(
+            () ->
+                shown
+                    .flatMap(its -> claims.complaint(them.node(), them.region(), its, them.proof()))
+                    .map(what -> refusal(them.node(), what)));
+  }
+
+  private static String refusal(NodeId node, String what) {
+    return "%s cannot take part: its certificate %s".formatted(node, what);
   }
 
   private Optional<String> complaintAboutCertificate(
-      PeerFrame.Hello them, Optional<X509Certificate> shown) {
+      NodeId node, RegionId region, Optional<X509Certificate> shown) {
     return certificates
         .flatMap(
             ours ->
                 ours.membership()
-                    .complaintAboutNode(
-                        shown.orElseThrow(), them.region().name(), them.node().number()))
-        .map(what -> "%s cannot take part: its certificate %s".formatted(them.node(), what));
+                    .complaintAboutNode(shown.orElseThrow(), region.name(), node.number()))
+        .map(what -> refusal(node, what));
   }
 
   private Optional<String> complaintAbout(PeerFrame.Hello them) {

@@ -131,6 +131,24 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /// The same, in a file that only its owner may read.
+  public static void keepSecret(Path where, String name, String text) {
+    Path unfinished = where.resolve(name + UNFINISHED);
+    try {
+      made(where);
+      Files.deleteIfExists(unfinished);
+      if (where.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        Files.createFile(
+            unfinished,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      }
+    } catch (IOException failure) {
+      throw new StoreUnusable(
+          unfinished + " cannot be made (" + failure + "). Check its disk.", failure);
+    }
+    keep(where, name, text);
+  }
+
   /// What was kept under a name, if anything was.
   public static Optional<String> kept(Path where, String name) {
     Path file = where.resolve(name);

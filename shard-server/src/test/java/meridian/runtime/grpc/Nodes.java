@@ -21,6 +21,7 @@ import meridian.runtime.Authenticator;
 import meridian.runtime.Cluster;
 import meridian.runtime.Features;
 import meridian.runtime.Meter;
+import meridian.runtime.NodeClaims;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.tls.Certificates;
@@ -81,7 +82,8 @@ final class Nodes implements AutoCloseable {
             Features.ofCoordinator(),
             NodeDriver.Settings.DEFAULT,
             certificates,
-            Authenticator.NONE);
+            Authenticator.NONE,
+            NodeClaims.UNCHECKED);
     return started(NodeServer.start(vertx, setup, probe, Optional.empty(), wan, fatal::add));
   }
 

@@ -1,0 +1,85 @@
+package meridian.cert;
+
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.crypto.params.Ed25519PublicKeyParameters;
+import org.bouncycastle.crypto.signers.Ed25519Signer;
+import org.bouncycastle.jcajce.provider.digest.SHA256;
+
+/// The key that a server makes before it joins, and keeps in its data directory. The server's row
+/// has its fingerprint. With it the server signs the key of its certificate, so that a certificate
+/// can be renewed while the server, or the whole cluster, is down.
+public final class NodeKey {
+  private static final int KEY_BYTES = Ed25519PrivateKeyParameters.KEY_SIZE;
+  private static final int PROOF_BYTES = KEY_BYTES + Ed25519PrivateKeyParameters.SIGNATURE_SIZE;
+
+  private final Ed25519PrivateKeyParameters key;
+
+  private NodeKey(Ed25519PrivateKeyParameters key) {
+    this.key = key;
+  }
+
+  public static NodeKey generate() {
+    return new NodeKey(new Ed25519PrivateKeyParameters(new SecureRandom()));
+  }
+
+  /// Reads what `secret` has returned.
+  public static NodeKey of(String secret) {
+    return new NodeKey(new Ed25519PrivateKeyParameters(HexFormat.of().parseHex(secret)));
+  }
+
+  public String secret() {
+    return HexFormat.of().formatHex(key.getEncoded());
+  }
+
+  /// Serves as the number of the server's disk, which all releases keep in its row.
+  public long fingerprint() {
+    return fingerprint(key.generatePublicKey());
+  }
+
+  private static long fingerprint(Ed25519PublicKeyParameters key) {
+    return ByteBuffer.wrap(new SHA256.Digest().digest(key.getEncoded())).getLong() & ~1L;
+  }
+
+  /// Whether the number of a disk is a fingerprint. Servers that joined without a key drew an odd
+  /// one, and those of the cluster file have 0.
+  public static boolean isFingerprint(long disk) {
+    return disk != 0 && disk % 2 == 0;
+  }
+
+  /// The public key, and its signature of a certificate's key.
+  public String prove(X509Certificate own) {
+    HexFormat hex = HexFormat.of();
+    return hex.formatHex(key.generatePublicKey().getEncoded())
+        + hex.formatHex(signer(key, own).generateSignature());
+  }
+
+  /// Whether the key with this fingerprint has made a proof, and for this certificate.
+  public static boolean isProven(long fingerprint, X509Certificate shown, String proof) {
+    if (proof.length() != 2 * PROOF_BYTES) {
+      return false;
+    }
+    try {
+      byte[] bytes = HexFormat.of().parseHex(proof);
+      var signing = new Ed25519PublicKeyParameters(bytes, 0);
+      return fingerprint(signing) == fingerprint
+          && signer(signing, shown)
+              .verifySignature(Arrays.copyOfRange(bytes, KEY_BYTES, PROOF_BYTES));
+    } catch (IllegalArgumentException noKey) {
+      return false;
+    }
+  }
+
+  private static Ed25519Signer signer(AsymmetricKeyParameter key, X509Certificate certificate) {
+    byte[] signed = certificate.getPublicKey().getEncoded();
+    Ed25519Signer signer = new Ed25519Signer();
+    signer.init(key.isPrivate(), key);
+    signer.update(signed, 0, signed.length);
+    return signer;
+  }
+}

@@ -1,0 +1,136 @@
+package meridian.runtime.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import io.vertx.grpc.server.GrpcServer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import meridian.runtime.Meters;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Each limit of a port holds, and a client that keeps them is served throughout.
+class PortGuardTest {
+  private static final int MIB = 1 << 20;
+  private static final int NEVER = 600_000;
+
+  private final Vertx vertx = NodeServer.vertx(1);
+  private final AtomicInteger refused = new AtomicInteger();
+  private final AtomicInteger requests = new AtomicInteger();
+  private final Semaphore heard = new Semaphore(0);
+  private final List<RawConnection> opened = new ArrayList<>();
+  private int port;
+  private RawStream client;
+
+  private void start(int connections, int idleMillis) throws Exception {
+    GrpcServer grpc = GrpcServer.server(vertx, Services.grpcServerOptions());
+    grpc.callHandler(
+        Services.STORE_SERVED,
+        request -> {
+          requests.incrementAndGet();
+          FrameStream.called(
+              request, Peers.backlog(), new Meters(), frame -> heard.release(), why -> {});
+        });
+    port =
+        new PortGuard(
+                new PortGuard.Bounds(connections, 4 * MIB, idleMillis),
+                "n1",
+                refused::incrementAndGet)
+            .server(vertx, Services.serverOptions(), grpc)
+            .listen(0, Nodes.HOST)
+            .await()
+            .actualPort();
+    client = RawStream.open(vertx, port, RawStream.STORE);
+    clientIsHeard(1);
+  }
+
+  private void clientIsHeard(int bytes) throws InterruptedException {
+    client.send(new byte[bytes]);
+    assertTrue(heard.tryAcquire(20, TimeUnit.SECONDS));
+  }
+
+  private RawConnection connect() throws IOException {
+    opened.add(new RawConnection(port));
+    return opened.getLast();
+  }
+
+  @AfterEach
+  void theClientIsStillServed() throws Exception {
+    try {
+      clientIsHeard(1);
+    } finally {
+      for (RawConnection each : opened) {
+        each.close();
+      }
+      vertx.close().await();
+    }
+  }
+
+  @Test
+  void unfinishedMessagesShareOneBoundAndWholeOnesDoNotCount() throws Exception {
+    start(100, NEVER);
+    for (int i = 0; i < 10; i++) {
+      clientIsHeard(MIB);
+    }
+    assertEquals(0, refused.get());
+    for (int i = 0; i < 10; i++) {
+      RawConnection slow = connect().greet();
+      slow.open(1, 0);
+      slow.sendUnfinished(1, MIB);
+    }
+    Nodes.await(() -> refused.get() == 7);
+    opened.getFirst().awaitEnd();
+  }
+
+  @Test
+  void theOldestConnectionWithoutASessionMakesRoom() throws Exception {
+    start(3, NEVER);
+    for (int i = 0; i < 3; i++) {
+      connect().greet();
+    }
+    opened.getFirst().awaitEnd();
+    assertEquals(1, refused.get());
+  }
+
+  @Test
+  void streamsHeadersAndResetsHaveLimits() throws Exception {
+    start(100, NEVER);
+    RawConnection many = connect().greet();
+    for (int i = 0; i <= PortGuard.STREAMS_MAX; i++) {
+      many.open(2 * i + 1, 0);
+    }
+    assertEquals(2 * PortGuard.STREAMS_MAX + 1, many.await(RawConnection.RESET));
+
+    RawConnection wordy = connect().greet();
+    wordy.open(1, PortGuard.HEADER_BYTES_MAX);
+    wordy.await(RawConnection.HEADERS);
+    assertEquals(1 + PortGuard.STREAMS_MAX, requests.get());
+
+    RawConnection restless = connect().greet();
+    for (int i = 0; i <= PortGuard.RESETS_MAX; i++) {
+      restless.open(2 * i + 1, 0);
+      restless.send(RawConnection.RESET, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
+    }
+    restless.await(RawConnection.GO_AWAY);
+  }
+
+  @Test
+  void silentAndHalfOpenConnectionsAreClosedAndAnIdleSessionStays() throws Exception {
+    start(100, 3_000);
+    connect();
+    connect().greet();
+    RawConnection vanished = connect().greet();
+    vanished.open(1, 0);
+    vanished.send(RawConnection.DATA, 0, 1, new byte[] {0, 0, 0, 0, 1, 0});
+    assertTrue(heard.tryAcquire(20, TimeUnit.SECONDS));
+    for (RawConnection each : opened) {
+      each.awaitEnd();
+    }
+  }
+}
