@@ -24,7 +24,10 @@ public final class Watched<T> implements AutoCloseable {
     /// @param changes how many there have been
     T read(ReadTransaction tx, long changes);
 
-    void write(Transaction tx, T before, T after);
+    /// Only `change` needs it. Whoever writes rows in another way adds to the counter with them.
+    default void write(Transaction tx, T before, T after) {
+      throw new UnsupportedOperationException("these rows are only watched");
+    }
   }
 
   /// A change, which may be refused.
@@ -108,7 +111,8 @@ public final class Watched<T> implements AutoCloseable {
     return counted.map(value -> value.asNumber().orElseThrow()).orElse(0L);
   }
 
-  private T look() {
+  /// Asks the directory now.
+  public T look() {
     Database from = database();
     long askedNanos = System.nanoTime();
     long changes = changes(from.get(counter));

@@ -3,7 +3,6 @@ package meridian.procedure;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -32,19 +31,11 @@ public final class ProcedureDesk implements AutoCloseable {
   private static final int WAITING_MAX = 100;
 
   private static final long RETRY_MICROS = 100_000;
-  private static final long LOOK_MILLIS = 500;
-
-  /// So long after a client has last asked for a procedure nobody looks any more whether there is a
-  /// newer one.
-  private static final long INTEREST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final ProcedureStore store;
   private final BooleanSupplier isAllowed;
   private final BiConsumer<NodeId, Reply> answers;
   private final Semaphore places = new Semaphore(WAITING_MAX);
-  private final Thread watch =
-      Thread.ofVirtual().name("meridian-procedures").unstarted(this::watch);
-  private volatile long askedNanos = System.nanoTime() - INTEREST_NANOS;
 
   /// @param directory reaches the directory's keys
   /// @param isAllowed whether all servers know that the directory has procedures
@@ -54,7 +45,6 @@ public final class ProcedureDesk implements AutoCloseable {
     this.store = new ProcedureStore(directory);
     this.isAllowed = isAllowed;
     this.answers = answers;
-    watch.start();
   }
 
   /// A client that may do so asks something.
@@ -69,7 +59,6 @@ public final class ProcedureDesk implements AutoCloseable {
               + " upgrade finish`");
     }
     if (request instanceof FindProcedure find) {
-      askedNanos = System.nanoTime();
       Optional<Reply> known =
           store.known(find.name(), find.version()).map(one -> new ProcedureFound(find.id(), one));
       if (known.isPresent()) {
@@ -119,24 +108,8 @@ public final class ProcedureDesk implements AutoCloseable {
     return new Refused(request.id(), code, why, RETRY_MICROS, Timestamp.ZERO);
   }
 
-  private void watch() {
-    while (true) {
-      try {
-        Thread.sleep(LOOK_MILLIS);
-        if (System.nanoTime() - askedNanos < INTEREST_NANOS) {
-          store.look();
-        }
-      } catch (InterruptedException closed) {
-        return;
-      } catch (RuntimeException unreachable) {
-        // What is known here is too old soon, and then who asks is told why.
-        LOG.log(Level.DEBUG, "the directory does not answer: {0}", unreachable.toString());
-      }
-    }
-  }
-
   @Override
   public void close() {
-    watch.interrupt();
+    store.close();
   }
 }

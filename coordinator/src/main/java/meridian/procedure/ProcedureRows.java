@@ -17,7 +17,7 @@ import meridian.wire.ProcedureCodec;
 /// be listed; and for each name the last version that there ever was, for good.
 final class ProcedureRows {
   /// Counts the changes, so that a look costs one key.
-  private static final Key CHANGES = Key.tuple("procedures");
+  static final Key CHANGES = Key.tuple("procedures");
 
   private static final String WHOLE = "procedure";
   private static final String SIGNATURE = "procedure-signature";

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.directory.Watched;
 import meridian.model.Limits;
 import meridian.program.Procedure;
 import meridian.program.Signature;
@@ -18,76 +19,77 @@ import meridian.wire.ProcedureCodec;
 ///
 /// Methods that are not said to answer at once wait for the directory, and throw a
 /// [meridian.client.MeridianException] if that cannot be reached.
-final class ProcedureStore {
+final class ProcedureStore implements AutoCloseable {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int KNOWN_MAX = 1_000;
+
+  /// So long after a client has last asked for a procedure, the node stops looking for changes.
+  private static final long INTEREST_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// @param version 0 for the newest
   private record Wanted(String name, int version) {}
 
   /// What a procedure was when so many changes had been made.
-  private record Found(Optional<Procedure> procedure, long changes) {}
+  private record Found(Optional<Procedure> procedure, long changes, long askedNanos) {}
 
   private final Supplier<Database> directory;
-  private final Cache<Wanted, Procedure> known =
-      Caffeine.newBuilder().maximumSize(KNOWN_MAX).build();
-
-  /// How many changes what is known comes after, and since when that is so at least.
-  private long changes = -1;
-
-  private long lookedNanos;
+  private final Watched<Long> changes;
+  private final Cache<Wanted, Found> known = Caffeine.newBuilder().maximumSize(KNOWN_MAX).build();
+  private volatile long wantedNanos = System.nanoTime() - INTEREST_NANOS;
 
   ProcedureStore(Supplier<Database> directory) {
     this.directory = directory;
+    this.changes =
+        new Watched<>(
+            ProcedureRows.CHANGES,
+            (tx, count) -> count,
+            directory,
+            () -> System.nanoTime() - wantedNanos < INTEREST_NANOS,
+            count -> {});
+    changes.start();
   }
 
   /// A procedure, if it is known here; at once.
   ///
   /// @param version 0 for the newest
-  synchronized Optional<Procedure> known(String name, int version) {
-    return changes >= 0 && System.nanoTime() - lookedNanos < FRESH_NANOS
-        ? Optional.ofNullable(known.getIfPresent(new Wanted(name, version)))
-        : Optional.empty();
+  Optional<Procedure> known(String name, int version) {
+    wantedNanos = System.nanoTime();
+    return Optional.ofNullable(known.getIfPresent(new Wanted(name, version)))
+        .filter(this::isFresh)
+        .flatMap(Found::procedure);
   }
 
-  /// Sees whether what is known here still is so.
-  void look() {
-    long beganNanos = System.nanoTime();
-    take(directory.get().read(ReadOptions.STRICT, ProcedureRows::changes), beganNanos);
+  /// Whether it was read or confirmed lately, and no later change is known.
+  private boolean isFresh(Found found) {
+    boolean isRecent =
+        System.nanoTime() - found.askedNanos() < FRESH_NANOS
+            || changes.sinceHeard().filter(age -> age.toNanos() < FRESH_NANOS).isPresent();
+    return isRecent && found.changes() >= changes.current().orElse(0L);
   }
 
   /// A procedure as it is now.
   Procedure find(String name, int version) throws BadChange {
     checkName(name, version);
-    long beganNanos = System.nanoTime();
+    long askedNanos = System.nanoTime();
     Found found =
         directory
             .get()
             .read(
                 ReadOptions.STRICT,
-                tx -> new Found(ProcedureRows.find(tx, name, version), ProcedureRows.changes(tx)));
+                tx ->
+                    new Found(
+                        ProcedureRows.find(tx, name, version),
+                        ProcedureRows.changes(tx),
+                        askedNanos));
     Procedure procedure = found.procedure().orElseThrow(() -> unknown(name, version));
-    remember(new Wanted(name, version), procedure, found.changes(), beganNanos);
+    // Threads may ask at the same time, and what was read later counts.
+    known
+        .asMap()
+        .merge(
+            new Wanted(name, version),
+            found,
+            (old, now) -> now.changes() >= old.changes() ? now : old);
     return procedure;
-  }
-
-  private synchronized void remember(
-      Wanted wanted, Procedure procedure, long changesThen, long beganNanos) {
-    take(changesThen, beganNanos);
-    if (changesThen == changes) {
-      known.put(wanted, procedure);
-    }
-  }
-
-  /// Threads may look at the same time, and what was read later counts.
-  private synchronized void take(long changesThen, long beganNanos) {
-    if (changesThen > changes) {
-      known.invalidateAll();
-      changes = changesThen;
-      lookedNanos = beganNanos;
-    } else if (changesThen == changes) {
-      lookedNanos = Math.max(lookedNanos, beganNanos);
-    }
   }
 
   List<Signature> list() {
@@ -119,7 +121,7 @@ final class ProcedureStore {
                   }
                   return ProcedureRows.add(tx, procedure);
                 });
-    look();
+    changes.look();
     return kept;
   }
 
@@ -144,7 +146,7 @@ final class ProcedureStore {
                   kept.forEach(one -> ProcedureRows.remove(tx, one));
                   return kept;
                 });
-    look();
+    changes.look();
     return gone;
   }
 
@@ -161,6 +163,11 @@ final class ProcedureStore {
             ? "there is no procedure '%s': create it, or list those that there are".formatted(name)
             : "there is no version %d of a procedure '%s': list those that there are"
                 .formatted(version, name));
+  }
+
+  @Override
+  public void close() {
+    changes.close();
   }
 
   /// What cannot be done, and why.
