@@ -1,6 +1,7 @@
 package meridian;
 
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /// `meridian quick-start`: does a little of what servers, clients and shells do. The launcher has
@@ -9,9 +10,9 @@ import picocli.CommandLine.Command;
     name = "quick-start",
     description = {
       "Has servers start in half the time, from the next start on.",
-      "It takes some seconds, in which the JVM learns what a server needs, and 60 MB beside the"
-          + " libraries. Run it once after unpacking a release or while building a container image,"
-          + " and again after changing the JDK. A source checkout does so by itself."
+      "The JVM learns what a server loads and which code is hot, and keeps that in 70 MB beside the"
+          + " libraries. The first start of a server does this by itself. Run it beforehand where that"
+          + " start must be quick, may not write there, or has MERIDIAN_JAVA_OPTS."
     },
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = Main.USAGE)
@@ -23,11 +24,20 @@ final class QuickStart implements Callable<Integer> {
       "create table t(id int primary key, n int); insert into t values (1, 1);"
           + " select * from t a join t b on a.id = b.n; update t set n = 2;\n.tables";
 
+  /// Under load the JVM notes which methods are hot, and later compiles those without profiling
+  /// them again.
+  private static final String LOAD =
+      "bench --embedded --workload put,transfer --keys 2000 --warm-up 0 --seconds 3 --no-wide-area";
+
   @Override
   public Integer call() {
-    int code =
-        Main.commandLine()
-            .execute("dev", "--secure", "--ephemeral", "--no-delay", "--execute", WORK);
-    return code != 0 ? code : Main.commandLine().execute("sql", "--dev", "--command", TABLES);
+    return Stream.of(
+            new String[] {"dev", "--secure", "--ephemeral", "--no-delay", "--execute", WORK},
+            new String[] {"sql", "--dev", "--command", TABLES},
+            LOAD.split(" ", -1))
+        .map(arguments -> Main.commandLine().execute(arguments))
+        .filter(code -> code != 0)
+        .findFirst()
+        .orElse(0);
   }
 }

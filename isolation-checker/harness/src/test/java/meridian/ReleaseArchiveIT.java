@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.Version;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +25,7 @@ class ReleaseArchiveIT {
 
   /// Where this very JVM lives is the right one for the launcher, too.
   private static final Map<String, String> JAVA =
-      Map.of("MERIDIAN_JAVA_HOME", System.getProperty("java.home"));
+      Map.of("MERIDIAN_JAVA_HOME", System.getProperty("java.home"), "MERIDIAN_QUICK_START", "off");
 
   @TempDir private static Path folder;
 
@@ -117,9 +118,16 @@ class ReleaseArchiveIT {
 
   /// A script would go on with what is not there.
   @Test
-  void endsWithAnErrorWhereItsOutputIsLost() throws Exception {
+  void endsWithAnErrorWhereItsOutputIsLost(@TempDir Path inputs) throws Exception {
+    Path history =
+        Files.writeString(
+            inputs.resolve("history.edn"),
+            """
+        {:type :invoke, :f :txn, :process 0, :value [[:w 1 1]]}
+        {:type :ok, :f :txn, :process 0, :value [[:w 1 1]]}
+        """);
     String meridian = "./" + TOP + "/meridian ";
-    for (String command : List.of("--version", "shell --help", "simulate --seeds 1..1")) {
+    for (String command : List.of("--version", "shell --help", "check " + history)) {
       Ran lost = run(JAVA, "sh", "-c", meridian + command + " > /dev/full");
       assertEquals(74, lost.exitCode(), command);
       assertTrue(lost.output().contains("No space left on device"), lost::output);
@@ -139,12 +147,15 @@ class ReleaseArchiveIT {
   @Test
   void startsWithWhatItHasKeptUnlessThatDoesNotFit() throws Exception {
     String meridian = "./" + TOP + "/meridian";
-    assertEquals(new Ran(0, ""), run(JAVA, meridian, "quick-start"));
     Path kept = folder.resolve(TOP + "/lib/kept.aot");
-    assertTrue(Files.size(kept) > 0);
     String[] dev = {meridian, "dev", "--ephemeral", "--no-delay", "-o", "csv", "-e", "get a"};
-    Ran quick = run(JAVA, dev);
-    assertEquals(0, quick.exitCode(), quick::output);
+    var usual = new TreeMap<>(JAVA);
+    usual.remove("MERIDIAN_QUICK_START");
+    Ran first = run(usual, dev);
+    assertEquals(0, first.exitCode(), first::output);
+    assertTrue(Files.size(kept) > 0);
+    assertTrue(first.output().startsWith("meridian: making a cache"), first::output);
+    Ran quick = new Ran(0, first.output().lines().skip(1).collect(Collectors.joining("\n")));
     var otherwise = new TreeMap<>(JAVA);
     otherwise.put("MERIDIAN_JAVA_OPTS", "-XX:-UseCompactObjectHeaders");
     assertEquals(quick, run(otherwise, dev));

@@ -58,7 +58,7 @@ class TypedTest {
   }
 
   /// From the module's folder or the project's.
-  private static Path script() {
+  static Path script() {
     Path above = Path.of("../../meridian");
     return Files.isRegularFile(above) ? above : Path.of("meridian");
   }

@@ -1,0 +1,103 @@
+package meridian;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// When the launcher of a release makes its cache. A script stands in for Java, and notes each
+/// call.
+@Timeout(60)
+class LauncherCacheTest {
+  private static final String JAVA =
+      """
+      #!/bin/sh
+      for word; do
+        case $word in
+          -XX:AOTCacheOutput=*) echo trains >>calls; : >"${word#*=}"; exec ${TRAINING:-true} ;;
+          -XX:AOTCache=*) echo quick >>calls; exit ;;
+        esac
+      done
+      echo plain >>calls
+      """;
+
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void unpack() throws IOException {
+    Files.createDirectories(folder.resolve("lib"));
+    Files.createDirectories(folder.resolve("jdk/bin"));
+    Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+    assertTrue(
+        Files.writeString(folder.resolve("jdk/bin/java"), JAVA).toFile().setExecutable(true));
+    Files.copy(TypedTest.script(), folder.resolve("meridian"));
+  }
+
+  @Test
+  void theFirstServerMakesItOnceForEachJdk() throws Exception {
+    assertEquals("trains quick", calls("", "server"));
+    assertEquals("quick", calls("", "server"));
+    Files.writeString(folder.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
+    assertEquals("trains quick", calls("", "server"));
+  }
+
+  @Test
+  void helpShellsAndThoseWhoDeclineDoNotWaitForIt() throws Exception {
+    assertEquals("plain", calls("", "server --help"));
+    assertEquals("plain", calls("", "shell"));
+    assertEquals("plain", calls("MERIDIAN_QUICK_START=off", "server"));
+    assertEquals("trains", calls("MERIDIAN_QUICK_START=off", "quick-start"));
+  }
+
+  @Test
+  void afterAFailureServersStartWithoutItForADay() throws Exception {
+    assertEquals("trains plain", calls("TRAINING=false", "server"));
+    assertEquals("plain", calls("", "server"));
+    Files.setLastModifiedTime(
+        folder.resolve("lib/kept.aot.making"),
+        FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+    assertEquals("trains quick", calls("", "server"));
+  }
+
+  @Test
+  void aSignalEndsTheTrainingTooAndTheNextStartTriesAgain() throws Exception {
+    Process launcher = start("TRAINING='sleep 100'", "server");
+    while (Files.notExists(folder.resolve("lib/kept.aot.new"))) {
+      Thread.sleep(10);
+    }
+    ProcessHandle training = launcher.children().findFirst().orElseThrow();
+    launcher.destroy();
+    assertEquals(143, launcher.waitFor());
+    assertFalse(training.isAlive());
+    assertEquals("trains quick", calls("", "server"));
+  }
+
+  private String calls(String variable, String arguments) throws Exception {
+    Files.deleteIfExists(folder.resolve("calls"));
+    assertEquals(0, start(variable, arguments).waitFor());
+    return String.join(" ", Files.readAllLines(folder.resolve("calls")));
+  }
+
+  private Process start(String variable, String arguments) throws IOException {
+    var builder =
+        new ProcessBuilder(
+            "sh",
+            "-c",
+            "exec env MERIDIAN_JAVA_HOME=jdk " + variable + " sh meridian " + arguments);
+    builder.environment().keySet().removeIf(name -> name.startsWith("MERIDIAN_"));
+    return builder
+        .directory(folder.toFile())
+        .redirectError(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+}
