@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import meridian.client.Database;
 import meridian.model.Isolation;
 
@@ -19,7 +21,12 @@ final class Shell implements AutoCloseable {
   private final Style style;
   private Format format;
   private boolean isTiming = true;
-  private boolean isOver;
+  private volatile boolean isOver;
+
+  /// Held while a command runs and its answer is printed, by the thread in `worker`.
+  private final ReentrantLock working = new ReentrantLock();
+
+  private volatile Optional<Thread> worker = Optional.empty();
 
   /// @param costs where it is said what a transaction cost: among results only if people read them
   Shell(
@@ -131,7 +138,22 @@ final class Shell implements AutoCloseable {
     interpreter.close();
   }
 
+  /// Ends the shell from another thread. A write that is under way prints its outcome token first.
+  void stop(Duration patience) {
+    isOver = true;
+    worker.ifPresent(Thread::interrupt);
+    try {
+      if (working.tryLock(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        working.unlock();
+      }
+    } catch (InterruptedException impatient) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private int runOne(List<Word> command, String where) {
+    worker = Optional.of(Thread.currentThread());
+    working.lock();
     try {
       List<String> names = cluster.commands().stream().map(ClusterCommands.Command::name).toList();
       Reply reply = carryOut(Parser.parse(command, names));
@@ -139,6 +161,11 @@ final class Shell implements AutoCloseable {
       return Exit.OK;
     } catch (RuntimeException error) {
       return fail(error, where);
+    } finally {
+      out.flush();
+      err.flush();
+      worker = Optional.empty();
+      working.unlock();
     }
   }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import meridian.client.Database;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
@@ -12,6 +13,8 @@ import org.jline.terminal.TerminalBuilder;
 /// Runs a shell the way it was called: with commands from its arguments, at a terminal, or with a
 /// script from standard input.
 public final class ShellRunner {
+  private static final Duration LAST_ANSWER = Duration.ofSeconds(2);
+
   private ShellRunner() {}
 
   /// Runs until there is nothing more to do. What is open then is rolled back; the database stays
@@ -37,10 +40,7 @@ public final class ShellRunner {
       if (!isScript) {
         return runConsole(shell, options, greeting, out);
       }
-      int code =
-          options.commands().isEmpty()
-              ? shell.runScript(standardInput(), options.keepsGoing())
-              : runCommands(shell, options);
+      int code = runScript(shell, options);
       return code == Exit.OK && shell.hasMissed() ? Exit.MISSED : code;
     } catch (IOException e) {
       err.println("error: " + e.getMessage());
@@ -55,6 +55,23 @@ public final class ShellRunner {
   @SuppressWarnings("SystemConsoleNull") // whether it is null depends on the release of the JDK
   public static boolean isTerminal() {
     return System.console() != null && System.console().isTerminal();
+  }
+
+  /// Ctrl-C and SIGTERM end the process, once the user can find out what became of the last write.
+  private static int runScript(Shell shell, ShellOptions options) throws IOException {
+    Thread hook = new Thread(() -> shell.stop(LAST_ANSWER));
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return options.commands().isEmpty()
+          ? shell.runScript(standardInput(), options.keepsGoing())
+          : runCommands(shell, options);
+    } finally {
+      try {
+        Runtime.getRuntime().removeShutdownHook(hook);
+      } catch (IllegalStateException alreadyEnding) {
+        // The hook runs now.
+      }
+    }
   }
 
   private static int runCommands(Shell shell, ShellOptions options) {

@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
@@ -51,6 +52,43 @@ class ShellTest {
     assertPrints("\"0xff00\"", "put raw '0xff00'; get raw");
     assertPrints("set", "cas c 1 nil");
     assertPrints("(no value)", "get c");
+  }
+
+  @Test
+  void aScriptThatIsStoppedDuringAWritePrintsItsTokenAndRunsNoMore() throws Exception {
+    CountDownLatch sent = new CountDownLatch(1);
+    for (int endpoint = 0; endpoint < transport.endpoints(); endpoint++) {
+      transport.lose(
+          endpoint,
+          request -> false,
+          reply -> {
+            if (reply instanceof ClientMessage.Ended) {
+              sent.countDown();
+              return true;
+            }
+            return false;
+          });
+    }
+    var errors = new PrintWriter(err);
+    shell =
+        new Shell(
+            database.withTimeout(Duration.ofSeconds(50)),
+            ClusterCommands.NONE,
+            Format.TABLE,
+            new Style(false),
+            new PrintWriter(out),
+            errors,
+            errors);
+    Thread script = Thread.ofPlatform().start(() -> shell.run("put a 1; put b 2", "", true));
+    sent.await();
+    // The client puts off an interrupt that comes before it waits.
+    while (script.getState() != Thread.State.WAITING) {
+      Thread.sleep(1);
+    }
+    shell.stop(Duration.ofSeconds(20));
+    assertTrue(err.toString().contains("outcome "), err::toString);
+    script.join();
+    assertEquals(Optional.empty(), transport.withStore(store -> store.value(Key.utf8("b"))));
   }
 
   @Test
