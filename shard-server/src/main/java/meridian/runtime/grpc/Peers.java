@@ -65,6 +65,7 @@ final class Peers {
   private final SortedMap<NodeId, PeerDialler> diallers = new TreeMap<>();
   private final SortedMap<NodeId, PeerStatus> status = new ConcurrentSkipListMap<>();
   private NodeAdmission admission = NodeAdmission.CLOSED;
+  private final RecentWarnings refusals = new RecentWarnings();
   private long pingTimer;
 
   /// @param measured told how long a node took to answer, in microseconds
@@ -217,7 +218,9 @@ final class Peers {
                       frame.hello().get().node(), frame.join().get().region(), stream.certificate())
                   : complaintAbout(frame.hello().get(), stream.certificate());
       if (complaint.isPresent()) {
-        LOG.log(Level.WARNING, "{0} refused a stream: {1}", us.node(), complaint.get());
+        Level level =
+            refusals.isNews(complaint.get(), System.nanoTime()) ? Level.WARNING : Level.DEBUG;
+        LOG.log(level, "{0} refused a stream: {1}", us.node(), complaint.get());
         stream.refuse(GrpcStatus.FAILED_PRECONDITION, complaint.get());
       } else if (joins) {
         admit(frame.join().orElseThrow(), frame.hello().orElseThrow().node());

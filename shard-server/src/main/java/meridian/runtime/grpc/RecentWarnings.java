@@ -1,0 +1,27 @@
+package meridian.runtime.grpc;
+
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+
+/// Keeps a warning from filling the log: a node that is refused dials again every second. For one
+/// thread.
+final class RecentWarnings {
+  static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(10);
+  static final int KEPT_MAX = 100;
+
+  private final SequencedMap<String, Long> loggedNanos = new LinkedHashMap<>();
+
+  /// Whether to log a warning now.
+  boolean isNews(String warning, long nowNanos) {
+    Long last = loggedNanos.get(warning);
+    if (last != null && nowNanos - last < QUIET_NANOS) {
+      return false;
+    }
+    loggedNanos.putLast(warning, nowNanos);
+    if (loggedNanos.size() > KEPT_MAX) {
+      loggedNanos.pollFirstEntry();
+    }
+    return true;
+  }
+}

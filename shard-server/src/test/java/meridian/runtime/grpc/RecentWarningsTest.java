@@ -1,0 +1,26 @@
+package meridian.runtime.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class RecentWarningsTest {
+  private final RecentWarnings warnings = new RecentWarnings();
+
+  @Test
+  void eachWarningIsRepeatedOnlyAfterAQuietTime() {
+    assertTrue(warnings.isNews("n2", 0));
+    assertTrue(warnings.isNews("n3", 1));
+    assertFalse(warnings.isNews("n2", RecentWarnings.QUIET_NANOS - 1));
+    assertTrue(warnings.isNews("n2", RecentWarnings.QUIET_NANOS));
+  }
+
+  @Test
+  void theOldestIsForgottenWhenThereAreTooMany() {
+    for (int i = 0; i <= RecentWarnings.KEPT_MAX; i++) {
+      assertTrue(warnings.isNews("n" + i, 0));
+    }
+    assertTrue(warnings.isNews("n0", 0));
+  }
+}
