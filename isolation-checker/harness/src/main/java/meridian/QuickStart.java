@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     name = "quick-start",
     description = {
       "Has servers start in half the time, from the next start on.",
-      "The JVM learns what a server loads and which code is hot, and keeps that in 70 MB beside the"
+      "The JVM learns what a server loads and which code is hot, and keeps that in 90 MB beside the"
           + " libraries. The first start of a server does this by itself. Run it beforehand where that"
           + " start must be quick, may not write there, or has MERIDIAN_JAVA_OPTS."
     },
