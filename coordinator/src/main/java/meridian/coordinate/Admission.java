@@ -4,11 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.commit.TxnStatus;
 import meridian.model.Hlc;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
@@ -49,6 +53,14 @@ final class Admission {
   /// The same of a program.
   Optional<ClientMessage.Refused> refusal(ClientMessage.Execute m, int underWay, Now now) {
     return refusal(m.id(), m.txn(), m.timeoutMicros(), m.after(), complaint(m), underWay, now)
+        .or(
+            () ->
+                moved(
+                    m.id(),
+                    m.txn(),
+                    () -> m.call().footprint().keys().stream().map(KeyRange::point),
+                    router.map(),
+                    now))
         .or(() -> noRoom(m.id(), shard -> writesTo(shard, m), now));
   }
 
@@ -116,14 +128,47 @@ final class Admission {
   }
 
   /// The same, for what the shards are known to say.
-  Optional<ClientMessage.Refused> refusal(ClientMessage.Commit m, Division division, Now now) {
+  Optional<ClientMessage.Refused> refusal(
+      ClientMessage.Commit m, Division division, ShardMap map, Now now) {
     if (division.outdated().isPresent()) {
+      ShardId shard = division.outdated().get();
+      // Where the read may be newer than this map, the same commit can succeed later.
+      boolean hasCeded =
+          map.cessions().count() > 0 && m.reads().stream().anyMatch(read -> isCeded(read, map));
       String why = " is not what it was when it was read: run the transaction again";
-      String shard = division.outdated().get().toString();
-      return Optional.of(refused(m.id(), ClientMessage.Code.UNAVAILABLE, shard + why, 0, now));
+      return Optional.of(
+          refused(
+              m.id(),
+              hasCeded ? ClientMessage.Code.TOO_OLD : ClientMessage.Code.UNAVAILABLE,
+              shard + why,
+              0,
+              now));
     }
-    return noRoom(
-        m.id(), shard -> Write.needRoom(division.writes().getOrDefault(shard, List.of())), now);
+    return moved(m.id(), m.txn(), division::keys, map, now)
+        .or(
+            () ->
+                noRoom(
+                    m.id(),
+                    shard -> Write.needRoom(division.writes().getOrDefault(shard, List.of())),
+                    now));
+  }
+
+  /// An heir gets no transaction that the shard before it may have committed (rule H6). A client
+  /// that has sent it before asks how it ended; any other sends it under a new id.
+  private Optional<ClientMessage.Refused> moved(
+      long id, TxnId txn, Supplier<Stream<KeyRange>> keys, ShardMap map, Now now) {
+    if (map.cessions().areBefore(txn.begin())
+        || keys.get().noneMatch(range -> map.hasMovedSince(range, txn.begin()))) {
+      return Optional.empty();
+    }
+    String why = "its keys have gone to another shard since it began: begin it again";
+    return Optional.of(refused(id, ClientMessage.Code.CLOCK_SKEW, why, 0, now));
+  }
+
+  /// Keys pass only to shards with higher numbers.
+  private static boolean isCeded(ClientMessage.ShardRead read, ShardMap map) {
+    return map.overlapping(read.observed().range()).stream()
+        .anyMatch(owner -> owner.id().compareTo(read.shard()) > 0);
   }
 
   private Optional<ClientMessage.Refused> noRoom(long id, Predicate<ShardId> needRoom, Now now) {
@@ -142,8 +187,16 @@ final class Admission {
   /// Why it cannot be found out how a transaction ended, if it cannot: a shard that is not there
   /// can tell nothing.
   Optional<ClientMessage.Refused> refusal(ClientMessage.Resolve m, Router router, Now now) {
+    // A shard that has refused a transaction cedes nothing before that began.
+    if (m.token()
+        .txn()
+        .begin()
+        .isAfter(hlc.peek(now.wallMicros()).plusMillis(Limits.TXN_MILLIS_MAX))) {
+      String why = "the token is of a transaction that has not begun yet: compare the clocks";
+      return Optional.of(refused(m.id(), ClientMessage.Code.CLOCK_SKEW, why, 0, now));
+    }
     return m.token().participants().stream()
-        .filter(shard -> router.replicas(shard).isEmpty())
+        .filter(shard -> router.replicas(shard).isEmpty() && !router.map().isDissolved(shard))
         .findFirst()
         .map(
             shard ->

@@ -118,7 +118,8 @@ final class Commits implements TwoPhaseCommit.Owner {
 
   private void begin(ClientMessage.Commit m, NodeId client, long due, Now now, Effects out) {
     Division division = Division.of(m, router.map(client));
-    Optional<ClientMessage.Refused> refusal = admission.refusal(m, division, now);
+    Optional<ClientMessage.Refused> refusal =
+        admission.refusal(m, division, router.map(client), now);
     if (refusal.isPresent()) {
       large.over(m.txn());
       out.send(client, refusal.get());
@@ -160,9 +161,14 @@ final class Commits implements TwoPhaseCommit.Owner {
     }
     long due = now.monotonicMicros() + Admission.bounded(m.timeoutMicros());
     large.forget(m.token().txn());
+    // A key of the directory says nothing about who owns the user's key of the same name.
+    Outcome.Token token =
+        client.equals(NodeId.DIRECTORY_CLIENT)
+            ? new Outcome.Token(m.token().txn(), List.of(ShardId.DIRECTORY), m.token().anchor())
+            : m.token();
     Awaited awaited =
         running.computeIfAbsent(
-            m.token().txn(), id -> new Awaited(TwoPhaseCommit.ofAnother(this, m.token())));
+            m.token().txn(), id -> new Awaited(TwoPhaseCommit.ofAnother(this, token)));
     await(awaited, new Waiter(client, m.id(), due), now, out);
     collector.resolve(awaited.txn, due, now, out);
   }

@@ -225,8 +225,7 @@ public final class Coordinator implements Node {
         fetches.on(m, now, out);
       }
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, now, out);
-      // An earlier release asks for the first map now and then.
-      case CoordinatorMessage.MapReply m -> {}
+      case CoordinatorMessage.MapReply m -> router.learn(m.map());
     }
   }
 

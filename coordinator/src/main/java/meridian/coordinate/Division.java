@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.ShardId;
@@ -20,7 +22,8 @@ import meridian.txn.ClientMessage;
 /// What a transaction read and writes, divided among the shards that it concerns. A shard of which
 /// nothing is validated and where nothing is written takes no part (rule S4).
 ///
-/// @param outdated a shard that has changed since it was read; then the rest says nothing
+/// @param outdated a shard that was read, and does not have those keys by the map; then the rest
+///   says nothing
 record Division(
     ClientMessage.Commit commit,
     Optional<ShardId> outdated,
@@ -32,7 +35,9 @@ record Division(
     NavigableMap<ShardId, List<Write>> writes = new TreeMap<>();
     for (ClientMessage.ShardRead read : validated(commit)) {
       boolean current =
-          map.find(read.shard()).filter(s -> s.generation() == read.generation()).isPresent();
+          map.find(read.shard())
+              .filter(s -> s.generation() == read.generation() && s.owns(read.observed().range()))
+              .isPresent();
       if (!current) {
         return new Division(commit, Optional.of(read.shard()), reads, writes);
       }
@@ -52,6 +57,13 @@ record Division(
     SortedSet<ShardId> shards = new TreeSet<>(reads.keySet());
     shards.addAll(writes.keySet());
     return List.copyOf(shards);
+  }
+
+  /// All that is validated or written.
+  Stream<KeyRange> keys() {
+    return Stream.concat(
+        validated(commit).stream().map(read -> read.observed().range()),
+        commit.writes().stream().map(write -> KeyRange.point(write.key())));
   }
 
   /// A key of one of the participants, of which there must be one.

@@ -93,7 +93,14 @@ final class Fetch {
   }
 
   /// What to ask of one shard: the next page of some ranges, by their place in the request.
-  record Question(ShardMap.Shard shard, List<Integer> places, List<Reading.Range> ranges) {}
+  record Question(ShardMap.Shard shard, List<Integer> places, List<Reading.Range> ranges) {
+    /// Whether the shard still has the keys.
+    boolean fits(ShardMap map) {
+      return map.find(shard.id())
+          .filter(now -> ranges.stream().allMatch(range -> now.owns(range.keys())))
+          .isPresent();
+    }
+  }
 
   /// What is to be asked next, one question a shard; nothing while answers are awaited or when all
   /// has been read. A range goes from shard to shard in its own order.
@@ -117,6 +124,12 @@ final class Fetch {
     outstanding = questions.size();
     asked += outstanding;
     return List.copyOf(questions.values());
+  }
+
+  /// A question is taken back, since other shards have its keys now.
+  void withdraw() {
+    outstanding--;
+    asked--;
   }
 
   /// A shard has answered a question.

@@ -209,6 +209,12 @@ final class Fetches {
   }
 
   private void ask(long id, Asked ask, Now now, Effects out) {
+    if (ask.tries > 0 && !ask.question.fits(router.map(ask.fetch.client))) {
+      asked.remove(id);
+      ask.fetch.withdraw();
+      goOn(ask.fetch, now, out);
+      return;
+    }
     asked.put(id, ask);
     ask.beganMicros = ask.tries == 0 ? now.monotonicMicros() : ask.beganMicros;
     ask.nextMicros = now.monotonicMicros() + lateness.micros();

@@ -195,7 +195,11 @@ final class LockPointReads implements TwoPhaseCommit.Owner {
     boolean isHeld =
         decision instanceof Decision.Abort abort
             && abort.reason().kind() == AbortReason.Kind.LOCK_CONFLICT;
-    if (isHeld && txn.id().attempt() + 1 < TRIES_MAX && now.monotonicMicros() < awaited.dueMicros) {
+    // After a merge one shard may have all the keys.
+    if (isHeld
+        && questions(awaited.fetch).isPresent()
+        && txn.id().attempt() + 1 < TRIES_MAX
+        && now.monotonicMicros() < awaited.dueMicros) {
       // It keeps its age, so that whoever is in the way is younger one day, and makes room.
       waiting.remove(txn.id());
       begin(

@@ -9,6 +9,7 @@ import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -60,6 +61,20 @@ final class PendingProgram {
   /// Whether one shard can run it by itself.
   boolean isOfOneShard() {
     return code.participants().size() == 1;
+  }
+
+  /// Whether a map still has its keys in the shards that it names.
+  boolean fits(ShardMap map) {
+    return map.cessions().count() == 0 || participants(call, map).equals(code.participants());
+  }
+
+  /// The shards that have the keys of a program.
+  static List<ShardId> participants(ProgramCall call, ShardMap map) {
+    return call.footprint().keys().stream()
+        .map(key -> map.owner(key).id())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   Queued queued() {

@@ -1,11 +1,10 @@
 package meridian.coordinate;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import meridian.ledger.ProgramEffects;
 import meridian.log.Decision;
@@ -114,7 +113,7 @@ final class Programs implements TwoPhaseCommit.Owner {
         out.send(client, refusal.get());
         return;
       }
-      List<ShardId> participants = participants(m);
+      List<ShardId> participants = PendingProgram.participants(m.call(), router.map());
       program = new PendingProgram(m.txn(), m.call(), code(m.call(), participants), participants);
       program.after = m.after();
       pending.put(m.txn(), program);
@@ -123,12 +122,6 @@ final class Programs implements TwoPhaseCommit.Owner {
     } else {
       await(program, new PendingProgram.Waiter(client, m.id(), due));
     }
-  }
-
-  private List<ShardId> participants(ClientMessage.Execute m) {
-    SortedSet<ShardId> shards = new TreeSet<>();
-    m.call().footprint().keys().forEach(key -> shards.add(router.map().owner(key).id()));
-    return List.copyOf(shards);
   }
 
   /// What the shards are sent. A program of one shard never goes with others.
@@ -189,7 +182,20 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   private void sendNext(Now now, Effects out) {
     for (List<Queued> batch : sequencer.next()) {
-      List<PendingProgram> programs = batch.stream().map(p -> pending.get(p.txn())).toList();
+      List<PendingProgram> programs = new ArrayList<>();
+      for (PendingProgram program : batch.stream().map(p -> pending.get(p.txn())).toList()) {
+        if (program.fits(router.map())) {
+          programs.add(program);
+        } else {
+          // The shards that had its keys may have run it (rule H6). If not, its client sends it
+          // anew.
+          sequencer.ended(List.of(program.txn()));
+          resolve(program, now, out);
+        }
+      }
+      if (programs.isEmpty()) {
+        continue;
+      }
       TxnId oldest = programs.stream().map(PendingProgram::txn).min(TxnId::compareTo).orElseThrow();
       // As old as its oldest program, and never used again (rule Q8). No client has such a number.
       TxnId id = new TxnId(oldest.begin(), ~self.number(), hlc.tick(now.wallMicros()).packed(), 0);

@@ -25,10 +25,7 @@ public final class Router {
   /// As the cluster began: votes of groups that have never changed their members are counted by it.
   private final Layout first;
 
-  private List<NodeId> directoryReplicas;
-
-  /// The shards of all users' keys.
-  private ShardMap map;
+  private Layout present;
 
   /// The key space of the directory.
   private final ShardMap directory;
@@ -53,8 +50,7 @@ public final class Router {
   ///   message; a node without one is asked last until it was measured
   public Router(Layout layout, Map<NodeId, Long> distances) {
     this.first = layout;
-    this.map = layout.map();
-    this.directoryReplicas = layout.directory();
+    this.present = layout;
     this.directory = new ShardMap(1, List.of(layout.directoryShard()));
     this.proximity = new Proximity(distances);
   }
@@ -68,34 +64,35 @@ public final class Router {
   }
 
   public ShardMap map() {
-    return map;
+    return present.map();
   }
 
   /// Where the keys lie that a client speaks of.
   ShardMap map(NodeId client) {
-    return client.equals(NodeId.DIRECTORY_CLIENT) ? directory : map;
+    return client.equals(NodeId.DIRECTORY_CLIENT) ? directory : map();
   }
 
   /// Takes a later map for the present one.
   public void learn(ShardMap newer, List<NodeId> directoryMembers) {
-    if (newer.epoch() > map.epoch()) {
-      map = newer;
-      directoryReplicas = directoryMembers;
-      byDistance.clear();
-    }
+    present = present.and(newer, directoryMembers);
+    byDistance.clear();
+  }
+
+  /// A replica tells of cessions.
+  void learn(ShardMap told) {
+    learn(told, present.directory());
+  }
+
+  /// What a vote must say of its participants to count for these (rule H8).
+  List<ShardId> division(List<ShardId> participants) {
+    return first.division(participants);
   }
 
   /// How many members a shard has in a ballot (rule N5).
   ///
   /// @param told what a replica says of it; 0 for as many as the cluster began with
   int members(ShardId shard, int told) {
-    return told > 0 ? told : firstReplicas(shard).size();
-  }
-
-  private List<NodeId> firstReplicas(ShardId shard) {
-    return shard.equals(ShardId.DIRECTORY)
-        ? first.directory()
-        : first.map().find(shard).map(ShardMap.Shard::replicas).orElse(List.of());
+    return told > 0 ? told : first.replicas(shard).size();
   }
 
   /// A node says that it has no replica of a shard: it does not lead it, whoever said so.
@@ -107,16 +104,14 @@ public final class Router {
 
   /// Everybody who holds a shard.
   SortedSet<NodeId> servers() {
-    SortedSet<NodeId> servers = new TreeSet<>(directoryReplicas);
-    map.shards().forEach(shard -> servers.addAll(shard.replicas()));
+    SortedSet<NodeId> servers = new TreeSet<>();
+    present.shards().forEach(shard -> servers.addAll(shard.replicas()));
     return servers;
   }
 
   /// The replicas of a shard; the directory's too.
   public List<NodeId> replicas(ShardId shard) {
-    return shard.equals(ShardId.DIRECTORY)
-        ? directoryReplicas
-        : map.find(shard).map(ShardMap.Shard::replicas).orElse(List.of());
+    return present.replicas(shard);
   }
 
   /// Who probably leads: the owner of the highest ballot heard of, or the first replica.
@@ -125,7 +120,9 @@ public final class Router {
         .map(Ballot::leader)
         // Members may be newer than the map.
         .filter(NodeId::isServer)
-        .orElse(replicas(shard).getFirst());
+        .or(() -> replicas(shard).stream().findFirst())
+        // The shard has just been dissolved: any server will say that it has no replica.
+        .orElse(present.directory().getFirst());
   }
 
   /// The highest ballot heard of.

@@ -9,16 +9,19 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.TxnStatus;
 import meridian.log.Ballot;
 import meridian.log.Decision;
 import meridian.model.Invariant;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
@@ -137,6 +140,29 @@ final class TwoPhaseCommit {
   /// Whether it is known to write nothing.
   boolean isReadOnly() {
     return !parts.isEmpty() && parts.values().stream().allMatch(part -> part.writes().isEmpty());
+  }
+
+  /// The shards whose word on it counts: those that owned its keys when it began (rule H6). They
+  /// are not its participants if it was divided by an old map, which a token does not show. Nobody
+  /// if they have gone.
+  List<ShardId> owners(ShardMap map) {
+    boolean isCertain =
+        !participants().isEmpty()
+            && (map.cessions().count() == 0
+                || participants().contains(ShardId.DIRECTORY)
+                || !parts.values().stream().allMatch(TxnPart::isOfClient));
+    Stream<Key> keys =
+        parts.isEmpty()
+            ? Stream.of(token.anchor())
+            : parts.values().stream().flatMap(TxnPart::keys).map(KeyRange::start);
+    List<ShardId> owners =
+        isCertain
+            ? participants()
+            : keys.flatMap(key -> map.ownerAt(key, id().begin()).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    return owners.stream().anyMatch(map::isDissolved) ? List.of() : owners;
   }
 
   // ---- votes
@@ -266,7 +292,8 @@ final class TwoPhaseCommit {
   /// The outcome that the proven votes come to, if they do (rule C3).
   Optional<Decision> tally() {
     // An only participant that is prepared proves nothing where the participants are not known.
-    if (participants().isEmpty()) {
+    // Nor does an owner that is no participant.
+    if (participants().isEmpty() || !participants().containsAll(votes.keySet())) {
       return votes.values().stream()
           .filter(TxnStatus.Settled.class::isInstance)
           .map(status -> ((TxnStatus.Settled) status).decision())

@@ -125,9 +125,16 @@ final class VoteCollector {
 
   void on(CoordinatorMessage.Status m, Now now, Effects out) {
     TwoPhaseCommit txn = running.get(m.txn());
-    if (txn != null) {
+    if (txn != null && !isOfOtherDivision(m.status(), txn)) {
       know(txn, m.shard(), m.status(), now, out);
     }
+  }
+
+  /// Whether a shard has voted on what another coordinator made of the transaction, by another map
+  /// (rule H8).
+  private boolean isOfOtherDivision(TxnStatus status, TwoPhaseCommit txn) {
+    return status instanceof TxnStatus.Prepared prepared
+        && !prepared.division().equals(router.division(txn.participants()));
   }
 
   /// Something is known of a participant; perhaps the outcome is (rule C3).
@@ -144,11 +151,15 @@ final class VoteCollector {
     Optional<Decision> tally = txn.tally();
     if (txn.isForgotten() && tally.filter(Decision.Commit.class::isInstance).isEmpty()) {
       // It may have been committed, and others may remember that: nobody is told that it was not.
-      running.remove(txn.id());
-      txn.owner.forgotten(txn, now, out);
+      forget(txn, now, out);
     } else if (tally.isPresent()) {
       decide(txn, tally.get(), now, out);
     }
+  }
+
+  private void forget(TwoPhaseCommit txn, Now now, Effects out) {
+    running.remove(txn.id());
+    txn.owner.forgotten(txn, now, out);
   }
 
   private void decide(TwoPhaseCommit txn, Decision decision, Now now, Effects out) {
@@ -276,18 +287,23 @@ final class VoteCollector {
   /// Asks again for what is missing: votes by the same PrepareTxn (rule C5), or, past the deadline
   /// and for others' transactions, by QueryOrFence (rule R1).
   private void askAgain(TwoPhaseCommit txn, Now now, Effects out) {
-    List<ShardId> asked =
-        txn.participants().isEmpty()
-            ? List.of(router.map().owner(txn.token.anchor()).id())
-            : txn.participants();
+    List<ShardId> asked = txn.owners(router.map());
+    if (asked.isEmpty()) {
+      forget(txn, now, out);
+    }
+    boolean areParticipants = asked.equals(txn.participants());
     for (ShardId shard : asked) {
-      boolean isKnown = txn.votes.containsKey(shard) && !txn.participants().isEmpty();
+      boolean isKnown = txn.votes.containsKey(shard) && areParticipants;
       if (!isKnown) {
         TxnPart part = txn.parts.get(shard);
         ParticipantMessage question =
-            txn.resolving || part == null
+            txn.resolving || part == null || !areParticipants
                 ? new ParticipantMessage.QueryOrFence(
-                    shard, txn.id(), asked, Participant.COORDINATOR)
+                    shard,
+                    txn.id(),
+                    asked,
+                    Participant.COORDINATOR,
+                    router.map().cessions().count())
                 : new ParticipantMessage.PrepareTxn(part, canvass.isFast(part, now));
         // What is large and has reached a leader is not sent to all others, too.
         boolean isWithLeader = txn.busy.remove(shard) && txn.sendMicros > 0;

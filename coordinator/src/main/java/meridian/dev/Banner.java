@@ -17,7 +17,7 @@ final class Banner {
     StringBuilder text = new StringBuilder();
     Tables tables = new Tables(cluster);
     List<Cluster.Member> members = cluster.members();
-    List<ShardMap.Shard> shards = cluster.plan().cluster().layout().map().shards();
+    List<ShardMap.Shard> shards = cluster.layout().map().shards();
     text.append(
         "Meridian %s: %d nodes, %d shards of %d replicas, files in %s%n%n"
             .formatted(

@@ -3,15 +3,19 @@ package meridian.dev;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.server.Service;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import meridian.coordinate.Patience;
+import meridian.directory.ClusterMap;
 import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -27,6 +31,7 @@ import meridian.server.NodeConfig;
 import meridian.server.NodeView;
 import meridian.server.RightsConfig;
 import meridian.server.TlsConfig;
+import meridian.shard.Layout;
 import meridian.shard.Tuning;
 
 /// A cluster of nodes in this process. Any thread may call.
@@ -43,6 +48,8 @@ public final class DevCluster implements AutoCloseable {
 
   /// Where the nodes listen. They keep their ports for as long as this lives.
   private Cluster addresses;
+
+  private Optional<ClusterMap> lastMap = Optional.empty();
 
   private final NavigableMap<NodeId, HostedNode> running = new TreeMap<>();
 
@@ -85,6 +92,41 @@ public final class DevCluster implements AutoCloseable {
     for (HostedNode node : running.values()) {
       node.join(addresses);
     }
+    for (ClusterMap.Node joined : map().nodes().values()) {
+      if (joined.disk() != 0
+          && joined.state() != ClusterMap.State.RETIRED
+          && Files.exists(folder(plan.data(), joined.id()))) {
+        add(joined);
+      }
+    }
+  }
+
+  /// Starts a node that has joined.
+  synchronized void add(ClusterMap.Node joined) throws IOException {
+    var member =
+        new Cluster.Member(
+            joined.id(), joined.region(), joined.address().host(), joined.address().port());
+    Optional<Security> security = Security.of(plan.data());
+    if (security.isPresent()) {
+      security.get().sign(member);
+    }
+    addresses =
+        new Cluster(Stream.concat(addresses.members().stream(), Stream.of(member)).toList());
+    start(member).join(addresses);
+  }
+
+  /// The newest map that a node has known.
+  synchronized ClusterMap map() {
+    lastMap =
+        Stream.concat(running.values().stream().map(node -> node.map().map()), lastMap.stream())
+            .max(Comparator.comparingLong(ClusterMap::changes));
+    return lastMap.orElseThrow();
+  }
+
+  /// The shards by that map.
+  Layout layout() {
+    ClusterMap map = map();
+    return new Layout(map.shardMap(), map.directory());
   }
 
   /// Whatever machine a cluster file names, here its node runs on this one.
@@ -127,7 +169,8 @@ public final class DevCluster implements AutoCloseable {
 
   /// The cluster file with the ports that the nodes listen on.
   public synchronized ClusterFile clusterFile() {
-    return plan.cluster().at(addresses);
+    return plan.cluster()
+        .at(new Cluster(addresses.members().subList(0, plan.cluster().nodes().size())));
   }
 
   /// All nodes, those that are down too.
@@ -218,7 +261,7 @@ public final class DevCluster implements AutoCloseable {
   }
 
   private List<ShardId> withoutLeader() {
-    return plan.cluster().layout().shards().stream()
+    return layout().shards().stream()
         .map(ShardMap.Shard::id)
         .filter(shard -> leader(shard).isEmpty())
         .toList();

@@ -35,6 +35,11 @@ final class DevCommands implements ClusterCommands {
           new Command("\\leader", "\\leader SHARD NODE", "lets another node lead a shard"),
           new Command(
               "\\pin", "\\pin SHARD NODE|none", "has a node lead a shard whatever its load"),
+          new Command("\\add", "\\add REGION", "starts one more node"),
+          new Command("\\move", "\\move SHARD FROM TO", "moves a replica to another node"),
+          new Command("\\drain", "\\drain NODE", "moves all replicas of a node to others"),
+          new Command("\\split", "\\split SHARD KEY", "gives the keys from one on to a new shard"),
+          new Command("\\merge", "\\merge SHARD SHARD", "makes one shard of two neighbours"),
           new Command("\\kill", "\\kill NODE", "crashes a node; its files stay"),
           new Command("\\restart", "\\restart NODE", "starts a killed node from its files"),
           new Command("\\pause", "\\pause NODE", "stops a node without ending it"),
@@ -50,9 +55,11 @@ final class DevCommands implements ClusterCommands {
 
   private final DevCluster cluster;
   private final Tables tables;
+  private final DevChanges changes;
 
   DevCommands(DevCluster cluster) {
     this.cluster = cluster;
+    this.changes = new DevChanges(cluster);
     this.tables = new Tables(cluster);
   }
 
@@ -71,6 +78,24 @@ final class DevCommands implements ClusterCommands {
           with(name, arguments, 2, () -> leader(shard(arguments.get(0)), node(arguments.get(1))));
       case "\\pin" ->
           with(name, arguments, 2, () -> pin(shard(arguments.get(0)), arguments.get(1)));
+      case "\\add" -> with(name, arguments, 1, () -> changes.add(arguments.get(0)));
+      case "\\move" ->
+          with(
+              name,
+              arguments,
+              3,
+              () ->
+                  changes.move(
+                      shard(arguments.get(0)), node(arguments.get(1)), node(arguments.get(2))));
+      case "\\drain" -> with(name, arguments, 1, () -> changes.drain(node(arguments.get(0))));
+      case "\\split" ->
+          with(name, arguments, 2, () -> changes.split(shard(arguments.get(0)), arguments.get(1)));
+      case "\\merge" ->
+          with(
+              name,
+              arguments,
+              2,
+              () -> changes.merge(shard(arguments.get(0)), shard(arguments.get(1))));
       case "\\kill" -> with(name, arguments, 1, () -> kill(node(arguments.get(0))));
       case "\\restart" -> with(name, arguments, 1, () -> restart(node(arguments.get(0))));
       case "\\pause" -> with(name, arguments, 1, () -> pause(node(arguments.get(0)), true));
@@ -100,10 +125,12 @@ final class DevCommands implements ClusterCommands {
   public List<String> choices(String name, List<String> argumentsSoFar) {
     Stream<String> nodes = cluster.members().stream().map(member -> member.id().toString());
     return switch (name) {
-      case "\\kill", "\\restart", "\\pause", "\\resume", "\\clock" ->
+      case "\\kill", "\\restart", "\\pause", "\\resume", "\\clock", "\\drain" ->
           argumentsSoFar.isEmpty() ? nodes.toList() : List.of();
       case "\\partition" -> Stream.concat(nodes, regions().stream().map(RegionId::name)).toList();
-      case "\\leader", "\\pin" ->
+      case "\\add" -> regions().stream().map(RegionId::name).toList();
+      case "\\split", "\\merge" -> shards().stream().map(shard -> shard.id().toString()).toList();
+      case "\\leader", "\\pin", "\\move" ->
           argumentsSoFar.isEmpty()
               ? shards().stream().map(shard -> shard.id().toString()).toList()
               : nodes.toList();
@@ -149,7 +176,7 @@ final class DevCommands implements ClusterCommands {
             .orElse("the leader of " + shard + " may go where its load is"));
   }
 
-  private static void pauseFor(long millis) {
+  static void pauseFor(long millis) {
     try {
       TimeUnit.MILLISECONDS.sleep(millis);
     } catch (InterruptedException interrupted) {
@@ -216,7 +243,7 @@ final class DevCommands implements ClusterCommands {
   // ---- what the arguments mean
 
   private List<ShardMap.Shard> shards() {
-    return cluster.plan().cluster().layout().shards();
+    return cluster.layout().shards();
   }
 
   private List<RegionId> regions() {

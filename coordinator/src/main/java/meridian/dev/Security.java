@@ -93,6 +93,13 @@ final class Security {
     }
   }
 
+  /// Makes the certificate of a node that has joined, unless it has one.
+  void sign(Cluster.Member node) throws IOException {
+    if (files("node" + node.id().number()).cert().filter(Files::exists).isEmpty()) {
+      Authority.open(folder).signNode(node, List.of(), Validity.ofDays(DAYS));
+    }
+  }
+
   /// How the port of a node is protected.
   TlsConfig tls(NodeId node) {
     Certificates own = Certificates.open(files("node" + node.number()));

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.runtime.Cluster;
 import meridian.runtime.PeerStatus;
@@ -87,7 +88,7 @@ final class Tables {
 
   /// The shards that a node leads.
   String led(NodeId node) {
-    return cluster.plan().cluster().layout().shards().stream()
+    return cluster.layout().shards().stream()
         .filter(shard -> cluster.leader(shard.id()).equals(Optional.of(node)))
         .map(shard -> shard.id().toString())
         .collect(Collectors.joining(" "));
@@ -103,14 +104,14 @@ final class Tables {
   Table shards() {
     long endNanos = System.nanoTime() + COUNT_NANOS;
     List<List<String>> rows = new ArrayList<>();
-    for (ShardMap.Shard shard : cluster.plan().cluster().layout().shards()) {
+    for (ShardMap.Shard shard : cluster.layout().shards()) {
       Optional<NodeId> leader = cluster.leader(shard.id());
       Optional<NodeView.Replica> leading =
           leader.flatMap(cluster::node).flatMap(node -> node.view().replica(shard.id()));
       rows.add(
           List.of(
               shard.id().toString(),
-              shard.range().isEmpty() ? "(shard map)" : Contents.keys(shard.range()),
+              shard.id().equals(ShardId.DIRECTORY) ? "(shard map)" : Contents.keys(shard.range()),
               leader.map(NodeId::toString).orElse("none")
                   + leading
                       .flatMap(NodeView.Replica::pinned)

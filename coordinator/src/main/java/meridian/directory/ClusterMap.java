@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.log.Configuration;
+import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -19,12 +20,12 @@ import meridian.net.HostPort;
 /// @param changes how many there have been
 /// @param nodes those that have gone among them, since a number is never used again
 /// @param shards the directory among them
-/// @param automation what the cluster does by itself
 public record ClusterMap(
     long changes,
     SortedMap<NodeId, Node> nodes,
     SortedMap<ShardId, Shard> shards,
-    Automation automation) {
+    Wishes wishes,
+    Cuts cuts) {
   /// What is to become of a node.
   public enum State {
     /// It may get replicas.
@@ -38,7 +39,11 @@ public record ClusterMap(
   }
 
   /// @param disk drawn at random by a node that has joined; 0 for those of the cluster file
-  public record Node(NodeId id, RegionId region, HostPort address, long disk, State state) {}
+  public record Node(NodeId id, RegionId region, HostPort address, long disk, State state) {
+    public Node in(State other) {
+      return new Node(id, region, address, disk, other);
+    }
+  }
 
   /// @param shard its replicas are the members
   /// @param configuration the number of the group's configuration
@@ -55,18 +60,22 @@ public record ClusterMap(
 
   /// Of a cluster that does nothing by itself.
   public ClusterMap(long changes, SortedMap<NodeId, Node> nodes, SortedMap<ShardId, Shard> shards) {
-    this(changes, nodes, shards, Automation.NONE);
+    this(changes, nodes, shards, Wishes.NONE, Cuts.FIRST);
+  }
+
+  /// What the cluster does by itself.
+  public Automation automation() {
+    return wishes.automation();
   }
 
   /// Where users' keys lie, for nodes that run.
   public ShardMap shardMap() {
-    List<ShardMap.Shard> inOrder =
+    List<ShardMap.Shard> all =
         shards.values().stream()
             .map(Shard::shard)
             .filter(shard -> !shard.id().equals(ShardId.DIRECTORY))
-            .sorted((a, b) -> a.range().start().compareTo(b.range().start()))
             .toList();
-    return new ShardMap(changes + 1, inOrder);
+    return ShardMap.of(changes + 1, all, cuts.cessions());
   }
 
   /// Who keeps the directory.
@@ -91,7 +100,7 @@ public record ClusterMap(
   public ClusterMap with(Node node) {
     SortedMap<NodeId, Node> more = new TreeMap<>(nodes);
     more.put(node.id(), node);
-    return new ClusterMap(changes, more, shards, automation);
+    return new ClusterMap(changes, more, shards, wishes, cuts);
   }
 
   /// The same with what was kept of a node. Where the first ones are reached says the cluster file.
@@ -105,7 +114,44 @@ public record ClusterMap(
 
   /// The same, which does something else by itself.
   public ClusterMap with(Automation other) {
-    return new ClusterMap(changes, nodes, shards, other);
+    return with(new Wishes(other, wishes.policies(), wishes.settings()));
+  }
+
+  public ClusterMap with(Wishes other) {
+    return new ClusterMap(changes, nodes, shards, other, cuts);
+  }
+
+  ClusterMap with(Cuts other) {
+    return new ClusterMap(changes, nodes, shards, wishes, other);
+  }
+
+  /// The same with these shards and their keys. Those that it has already keep their members.
+  ClusterMap with(ShardMap other) {
+    SortedMap<ShardId, Shard> all = new TreeMap<>(shards.headMap(new ShardId(1)));
+    for (ShardMap.Shard shard : other.all()) {
+      all.put(
+          shard.id(),
+          shard(shard.id())
+              .map(known -> new Shard(known.shard().with(shard.range()), known.configuration()))
+              .orElse(new Shard(shard, Configuration.founding(shard.replicas()).number())));
+    }
+    return new ClusterMap(
+        changes, nodes, all, wishes, new Cuts(other.cessions(), cuts.automatic(), cuts.merging()));
+  }
+
+  /// The same once a shard has applied some cessions. Only the heir's word ends a plan (rule H1).
+  public ClusterMap inherited(ShardId heir, Cessions applied) {
+    boolean isNews =
+        applied.count() > cuts.cessions().count()
+            && cuts.cessions().plan().filter(plan -> plan.heir().equals(heir)).isPresent();
+    return isNews ? with(shardMap().ceded(applied.last().orElseThrow().cutoff())) : this;
+  }
+
+  /// The same without a shard that nobody needs any more, if it is known here to have no keys.
+  public ClusterMap dissolved(ShardId id) {
+    SortedMap<ShardId, Shard> rest = new TreeMap<>(shards);
+    rest.values().removeIf(any -> any.shard().id().equals(id) && any.shard().range().isEmpty());
+    return new ClusterMap(changes, nodes, rest, wishes, cuts);
   }
 
   /// The same with one more node, which gets the next number. Who asks again since the answer was
@@ -147,17 +193,13 @@ public record ClusterMap(
 
   /// The same with other members of a shard, unless it knows of later ones.
   public ClusterMap with(ShardId id, Configuration settled) {
-    Shard before = Invariant.present(shards.get(id), "there is no %s", id);
-    if (before.configuration() >= settled.number()) {
+    Shard before = shards.get(id);
+    if (before == null || before.configuration() >= settled.number()) {
       return this;
     }
-    ShardMap.Shard shard = before.shard();
+
     SortedMap<ShardId, Shard> changed = new TreeMap<>(shards);
-    changed.put(
-        id,
-        new Shard(
-            new ShardMap.Shard(id, shard.range(), shard.generation(), settled.members()),
-            settled.number()));
-    return new ClusterMap(changes, nodes, changed, automation);
+    changed.put(id, new Shard(before.shard().with(settled.members()), settled.number()));
+    return new ClusterMap(changes, nodes, changed, wishes, cuts);
   }
 }

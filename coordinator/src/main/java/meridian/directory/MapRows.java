@@ -5,9 +5,14 @@ import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.client.Wanted;
 import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -18,25 +23,49 @@ import meridian.model.Value;
 import meridian.net.HostPort;
 
 /// How the map is kept: a row for each node and for each shard that is not as the cluster file
-/// says, as JSON. Later releases add fields; those that are there keep their meaning.
+/// says, as JSON; one for the cuts; one for each policy and each setting. Later releases add
+/// fields; those that are there keep their meaning.
 public final class MapRows implements Watched.Rows<ClusterMap> {
   /// Counts the changes.
   public static final Key CHANGES = Key.tuple("map");
 
   private static final String NODE = "node";
   private static final String SHARD = "shard";
+  private static final String POLICY = "policy";
+  private static final String SETTING = "setting";
+  private static final Key CUTS = Key.tuple("cuts");
   private static final Key AUTOMATION = Key.tuple("automation");
 
-  private final ClusterMap first;
+  private final Supplier<ClusterMap> first;
 
   /// @param first as the cluster file says
-  public MapRows(ClusterMap first) {
+  public MapRows(Supplier<ClusterMap> first) {
     this.first = first;
   }
 
   @Override
   public ClusterMap read(ReadTransaction tx, long changes) {
-    ClusterMap map = new ClusterMap(changes, first.nodes(), first.shards());
+    // In one round: the directory may be far.
+    tx.readAhead(
+        Stream.concat(
+                Stream.of(NODE, SHARD, POLICY, SETTING).map(Key::tuple),
+                Stream.of(CUTS, AUTOMATION))
+            .map(prefix -> new Wanted(KeyRange.prefix(prefix), 0, false))
+            .toList());
+    ClusterMap begun = first.get();
+    ClusterMap bare =
+        new ClusterMap(changes, begun.nodes(), begun.shards()).with(begun.automation());
+    ClusterMap map =
+        tx.get(CUTS).map(row -> MapJson.withCuts(bare, new JsonObject(row.toUtf8()))).orElse(bare);
+    for (var row : tx.scan(KeyRange.prefix(Key.tuple(POLICY))).stream().toList()) {
+      Policy policy = MapJson.policy(new JsonObject(row.value().toUtf8()));
+      map = map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
+    }
+    for (var row : tx.scan(KeyRange.prefix(Key.tuple(SETTING))).stream().toList()) {
+      map =
+          map.with(
+              map.wishes().with(Map.of((String) row.key().toTuple().get(1), row.value().toUtf8())));
+    }
     for (var row : tx.scan(KeyRange.prefix(Key.tuple(NODE))).stream().toList()) {
       map = map.withKept(node(row.value()));
     }
@@ -55,35 +84,63 @@ public final class MapRows implements Watched.Rows<ClusterMap> {
     if (!after.automation().equals(before.automation())) {
       tx.put(AUTOMATION, Value.utf8(encode(after.automation()).encode()));
     }
-    after
-        .nodes()
-        .forEach(
-            (id, node) -> {
-              if (!before.node(id).equals(Optional.of(node))) {
-                tx.put(Key.tuple(NODE, id.number()), encode(node));
-              }
-            });
-    after
-        .shards()
-        .forEach(
-            (id, shard) -> {
-              if (!shard.equals(before.shards().get(id))) {
-                tx.put(Key.tuple(SHARD, (long) id.number()), encode(shard));
-              }
-            });
+    if (!after.cuts().equals(before.cuts()) || after.shards().size() != before.shards().size()) {
+      tx.put(CUTS, Value.utf8(MapJson.cuts(after).encode()));
+    }
+    write(tx, before.nodes(), after.nodes(), id -> Key.tuple(NODE, id.number()), MapRows::encode);
+    write(
+        tx,
+        before.shards(),
+        after.shards(),
+        id -> Key.tuple(SHARD, (long) id.number()),
+        MapRows::encode);
+    write(
+        tx,
+        before.wishes().policies(),
+        after.wishes().policies(),
+        prefix -> Key.tuple(POLICY, MapJson.hex(prefix)),
+        policy -> Value.utf8(MapJson.encode(policy).encode()));
+    write(
+        tx,
+        before.wishes().settings(),
+        after.wishes().settings(),
+        name -> Key.tuple(SETTING, name),
+        Value::utf8);
+  }
+
+  private static <K, V> void write(
+      Transaction tx,
+      Map<K, V> before,
+      Map<K, V> after,
+      Function<K, Key> key,
+      Function<V, Value> row) {
+    before.keySet().stream().filter(name -> !after.containsKey(name)).map(key).forEach(tx::delete);
+    after.forEach(
+        (name, value) -> {
+          if (!value.equals(before.get(name))) {
+            tx.put(key.apply(name), row.apply(value));
+          }
+        });
   }
 
   /// What a cluster does by itself, as JSON.
   public static JsonObject encode(Automation automation) {
     return new JsonObject()
         .put("replaceAfterMillis", automation.replaceAfter().toMillis())
-        .put("balances", automation.balances());
+        .put("balances", automation.balances())
+        .put("splitBytes", automation.splitBytes())
+        .put("splitLoad", automation.splitLoad())
+        .put("mergeAfterMillis", automation.mergeAfter().toMillis());
   }
 
   /// Reads what `encode` wrote.
   public static Automation automation(JsonObject json) {
     return new Automation(
-        Duration.ofMillis(json.getLong("replaceAfterMillis")), json.getBoolean("balances"));
+        Duration.ofMillis(json.getLong("replaceAfterMillis")),
+        json.getBoolean("balances"),
+        json.getLong("splitBytes", 0L),
+        json.getLong("splitLoad", 0L),
+        Duration.ofMillis(json.getLong("mergeAfterMillis", 0L)));
   }
 
   private static Value encode(ClusterMap.Node node) {

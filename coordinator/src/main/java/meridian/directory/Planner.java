@@ -10,6 +10,7 @@ import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -28,11 +29,25 @@ public final class Planner {
 
   private static final int REPLICAS_MAX = 9;
 
+  /// A lost majority may have gone on through some configurations that no survivor knows, but not
+  /// so many.
+  private static final int CONFIGURATIONS_UNKNOWN_MAX = 1_000;
+
+  /// Round trips that differ by less count as equal.
+  private static final long NEAR_MICROS = 20_000;
+
   private final ClusterMap map;
   private final Predicate<NodeId> isUp;
+  private final Reports reports;
 
   /// @param isUp whether a node answers whoever asks
   public Planner(ClusterMap map, Predicate<NodeId> isUp) {
+    this(map, isUp, Reports.NONE);
+  }
+
+  /// One that knows sizes, loads and distances.
+  public Planner(ClusterMap map, Predicate<NodeId> isUp, Reports reports) {
+    this.reports = reports;
     this.map = map;
     this.isUp = isUp;
   }
@@ -88,7 +103,10 @@ public final class Planner {
   private NodeId successor(
       ClusterMap planned, Shard shard, List<NodeId> members, List<NodeId> leaving) throws Refused {
     List<NodeId> staying = members.stream().filter(any -> !leaving.contains(any)).toList();
-    return best(planned, staying, any -> !leaving.contains(any) && !members.contains(any))
+    return best(
+            planned,
+            staying,
+            allowed(shard).and(any -> !leaving.contains(any) && !members.contains(any)))
         .orElseThrow(
             () ->
                 new Refused(
@@ -98,7 +116,7 @@ public final class Planner {
 
   /// One replica of a node goes to whoever has fewest, if anybody can take it.
   Optional<Order> relieve(Shard shard, NodeId node) {
-    return best(map, others(shard, node), any -> !any.equals(node))
+    return best(map, others(shard, node), allowed(shard).and(any -> !any.equals(node)))
         .flatMap(next -> possible(shard, replaced(shard.members(), node, next)));
   }
 
@@ -109,22 +127,23 @@ public final class Planner {
       return Optional.empty();
     }
     NodeId crowded = mostSuperfluous(shard.members());
-    return best(map, others(shard, crowded), any -> !any.equals(crowded))
+    return best(map, others(shard, crowded), allowed(shard).and(any -> !any.equals(crowded)))
         .map(next -> replaced(shard.members(), crowded, next))
         .filter(this::survivesRegions)
         .flatMap(next -> possible(shard, next));
   }
 
-  /// A node's replica of a shard goes to a node of the same region that has two fewer at least.
+  /// A node's replica of a shard goes to a node of the same region that has no more to bear than
+  /// this one even then.
   Optional<Order> ease(Shard shard, Node node) {
     if (!shard.members().contains(node.id())) {
       return Optional.empty();
     }
-    long fewer = map.replicasOf(node.id()) - 2;
+    double less = weight(map, node.id()) - 2 * reports.weight(shard.shard());
     return best(
             map,
             others(shard, node.id()),
-            any -> region(any).equals(node.region()) && map.replicasOf(any) <= fewer)
+            any -> region(any).equals(node.region()) && weight(map, any) <= less)
         .flatMap(next -> possible(shard, replaced(shard.members(), node.id(), next)));
   }
 
@@ -143,11 +162,7 @@ public final class Planner {
   /// A shard is to have so many replicas.
   public List<Order> replicas(ShardId id, int count) throws Refused {
     Shard shard = shard(id);
-    if (count < 1 || count > REPLICAS_MAX || count % 2 == 0) {
-      throw new Refused(
-          "%d replicas: want an odd number up to %d, since an even one survives no more failures"
-              .formatted(count, REPLICAS_MAX));
-    }
+    checkCount(count);
     List<NodeId> members = new ArrayList<>(shard.members());
     while (members.size() < count) {
       members.add(
@@ -164,6 +179,136 @@ public final class Planner {
     return members.equals(shard.members()) ? List.of() : List.of(checked(shard, members));
   }
 
+  private static void checkCount(int count) throws Refused {
+    if (count < 1 || count > REPLICAS_MAX || count % 2 == 0) {
+      throw new Refused(
+          "%d replicas: want an odd number up to %d, since an even one survives no more failures"
+              .formatted(count, REPLICAS_MAX));
+    }
+  }
+
+  /// The configuration in which the members that answer go on without a majority that is lost (rule
+  /// N9).
+  public Configuration rebuild(ShardId id) throws Refused {
+    Shard shard = shard(id);
+    List<NodeId> left = shard.members().stream().filter(isUp).toList();
+    if (left.size() >= shard.shard().majority()) {
+      throw new Refused(
+          "a majority of %s answers: `meridian admin replace` loses nothing".formatted(id));
+    }
+    if (left.isEmpty()) {
+      throw new Refused(
+          "no replica of %s answers: start one of %s, or restore a backup into a new cluster"
+              .formatted(id, names(shard.members())));
+    }
+    return new Configuration(shard.configuration() + CONFIGURATIONS_UNKNOWN_MAX, left, List.of());
+  }
+
+  // ---- policies
+
+  /// Refuses a policy that the nodes which are up cannot meet.
+  public void check(Policy policy) throws Refused {
+    checkCount(policy.replicas());
+    Cutter.checkLength(policy.prefix());
+    List<RegionId> there =
+        map.nodes().values().stream()
+            .filter(node -> node.state() != State.RETIRED)
+            .map(Node::region)
+            .distinct()
+            .toList();
+    for (RegionId region : policy.regions()) {
+      if (!there.contains(region)) {
+        throw new Refused(
+            "no server is in '%s', only in %s: is it misspelt?".formatted(region, there));
+      }
+    }
+    Optional<String> complaint = complaint(policy, fitted(policy, List.of()));
+    if (complaint.isPresent()) {
+      throw new Refused(
+          "the servers that are up cannot meet the policy, which %s: let more join, or ask for less"
+              .formatted(complaint.get()));
+    }
+  }
+
+  /// A shard comes to meet its policy, if it does not and can.
+  Optional<Order> conform(Shard shard) {
+    return policy(shard)
+        .filter(policy -> complaint(policy, shard.members()).isPresent())
+        .flatMap(policy -> meeting(policy, shard.members()))
+        .flatMap(next -> possible(shard, next));
+  }
+
+  /// Whether the keys of a policy have shards of their own, with the replicas that it wants.
+  public boolean isMet(Policy policy) {
+    return policy.cuts().allMatch(cut -> map.shardMap().owner(cut).range().start().equals(cut))
+        && map.shards().values().stream()
+            .filter(shard -> policy(shard).equals(Optional.of(policy)))
+            .allMatch(shard -> unmet(shard).isEmpty());
+  }
+
+  /// What a shard does not meet of its policy, if anything.
+  public Optional<String> unmet(Shard shard) {
+    return policy(shard).flatMap(policy -> complaint(policy, shard.members()));
+  }
+
+  /// The members of a new heir: those of the shard before it, unless a policy wants others. Whoever
+  /// is the first of fewest shards comes first, and so leads.
+  List<NodeId> founders(Shard from, KeyRange keys) throws Refused {
+    List<NodeId> members =
+        map.wishes()
+            .policy(keys)
+            .flatMap(policy -> meeting(policy, from.members()))
+            .orElse(from.members());
+    checkMajority(from.shard().id(), from.members());
+    checkMajority(from.shard().id(), members);
+    return members.stream()
+        .sorted(
+            Comparator.<NodeId, Boolean>comparing(node -> !isUp.test(node))
+                .thenComparingLong(this::firstOf))
+        .toList();
+  }
+
+  private long firstOf(NodeId node) {
+    return map.shardMap().shards().stream()
+        .filter(shard -> shard.replicas().getFirst().equals(node))
+        .count();
+  }
+
+  private Optional<List<NodeId>> meeting(Policy policy, List<NodeId> present) {
+    return Optional.of(fitted(policy, present)).filter(next -> complaint(policy, next).isEmpty());
+  }
+
+  /// As near to a policy as can be, with as many of the present members as it allows.
+  private List<NodeId> fitted(Policy policy, List<NodeId> present) {
+    List<NodeId> members = new ArrayList<>();
+    for (NodeId node : present) {
+      boolean isCrowded =
+          policy.survivesRegion() && inRegion(members, region(node)) >= policy.replicas() / 2;
+      if (policy.allows(region(node)) && !isCrowded) {
+        members.add(node);
+      }
+    }
+    while (members.size() > policy.replicas()) {
+      members.remove(mostSuperfluous(members));
+    }
+    for (int lacking = policy.replicas() - members.size(); lacking > 0; lacking--) {
+      best(map, members, node -> policy.allows(region(node))).ifPresent(members::add);
+    }
+    return members;
+  }
+
+  private Optional<Policy> policy(Shard shard) {
+    return map.wishes().policy(shard.shard().range());
+  }
+
+  private Predicate<NodeId> allowed(Shard shard) {
+    return node -> policy(shard).map(policy -> policy.allows(region(node))).orElse(true);
+  }
+
+  private Optional<String> complaint(Policy policy, List<NodeId> members) {
+    return policy.complaint(members.stream().map(this::region).toList());
+  }
+
   /// Why a node cannot be gone for good, if it cannot.
   public Optional<String> complaintAboutRetiring(NodeId node) {
     long replicas = map.replicasOf(node);
@@ -176,15 +321,37 @@ public final class Planner {
 
   // ---- choosing
 
-  /// Whom to give a replica: a region that has none, then whoever has fewest.
+  /// Whom to give a replica: a region that has none, then who is nearest to the other members, then
+  /// who has least to bear.
   private Optional<NodeId> best(ClusterMap planned, List<NodeId> others, Predicate<NodeId> may) {
     return map.nodes().values().stream()
         .filter(node -> node.state() == State.IN && isUp.test(node.id()) && may.test(node.id()))
         .filter(node -> !others.contains(node.id()))
         .min(
             Comparator.<Node>comparingLong(node -> inRegion(others, node.region()))
-                .thenComparingLong(node -> planned.replicasOf(node.id())))
+                .thenComparingLong(node -> farness(node.region(), others))
+                .thenComparingDouble(node -> weight(planned, node.id())))
         .map(Node::id);
+  }
+
+  /// How far a region is from the nearest of some members, as they have measured it: a vote waits
+  /// for that.
+  private long farness(RegionId region, List<NodeId> members) {
+    return members.stream()
+        .flatMap(member -> reports.distances().from(member).entrySet().stream())
+        .filter(
+            to -> map.node(to.getKey()).filter(node -> node.region().equals(region)).isPresent())
+        .mapToLong(to -> to.getValue() / NEAR_MICROS)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /// How much a node has to bear.
+  double weight(ClusterMap planned, NodeId node) {
+    return planned.shards().values().stream()
+        .filter(shard -> shard.members().contains(node))
+        .mapToDouble(shard -> reports.weight(shard.shard()))
+        .sum();
   }
 
   /// The dead first, then whose region has most.
@@ -207,7 +374,7 @@ public final class Planner {
 
   // ---- refusing
 
-  private Shard shard(ShardId id) throws Refused {
+  Shard shard(ShardId id) throws Refused {
     return map.shard(id)
         .orElseThrow(
             () ->
@@ -240,15 +407,17 @@ public final class Planner {
 
   private Order checked(Shard shard, List<NodeId> next) throws Refused {
     ShardId id = shard.shard().id();
-    for (List<NodeId> members : List.of(shard.members(), next)) {
-      List<NodeId> down = members.stream().filter(isUp.negate()).toList();
-      if (members.size() - down.size() < Configuration.majority(members)) {
-        throw new Refused(
-            "%s of %s's members %s do not answer: too few are left to change it"
-                .formatted(names(down), id, names(members)));
-      }
+    checkMajority(id, shard.members());
+    checkMajority(id, next);
+    Optional<String> broken = policy(shard).flatMap(policy -> complaint(policy, next));
+    if (broken.isPresent() && unmet(shard).isEmpty()) {
+      throw new Refused(
+          "the policy of %s %s: change that with `meridian admin policy`"
+              .formatted(id, broken.get()));
     }
-    if (survivesRegions(shard.members()) && !survivesRegions(next)) {
+    // Only a policy that the shard does not meet yet may cost it that.
+    boolean isConforming = unmet(shard).isPresent() && broken.isEmpty();
+    if (!isConforming && survivesRegions(shard.members()) && !survivesRegions(next)) {
       throw new Refused(
           "%s survives the loss of any region, and would not with %s: it needs one in another region"
               .formatted(id, names(next)));
@@ -256,13 +425,17 @@ public final class Planner {
     return new Order(id, shard.configuration(), next);
   }
 
+  void checkMajority(ShardId id, List<NodeId> members) throws Refused {
+    List<NodeId> down = members.stream().filter(isUp.negate()).toList();
+    if (members.size() - down.size() < Configuration.majority(members)) {
+      throw new Refused(
+          "%s of %s's members %s do not answer: too few are left to change it"
+              .formatted(names(down), id, names(members)));
+    }
+  }
+
   private boolean survivesRegions(List<NodeId> members) {
-    return members.stream()
-        .map(this::region)
-        .distinct()
-        .allMatch(
-            region ->
-                members.size() - inRegion(members, region) >= Configuration.majority(members));
+    return Policy.survivesRegion(members.stream().map(this::region).toList());
   }
 
   private static String names(List<NodeId> nodes) {

@@ -26,14 +26,16 @@ public final class Steward {
   ///
   /// @param isUp whether a node answers
   /// @param nowMillis of a clock that never goes back
-  public Optional<Step> next(ClusterMap map, Predicate<NodeId> isUp, long nowMillis) {
+  public Optional<Step> next(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
     silentSince.keySet().removeIf(isUp);
     map.nodes().keySet().stream()
         .filter(isUp.negate())
         .forEach(node -> silentSince.putIfAbsent(node, nowMillis));
-    Planner planner = new Planner(map, isUp);
+    Planner planner = new Planner(map, isUp, reports);
     return drained(map, planner)
         .or(() -> replaced(map, planner, nowMillis))
+        .or(() -> conformed(map, planner))
         .or(() -> map.automation().balances() ? balanced(map, planner) : Optional.empty());
   }
 
@@ -62,6 +64,19 @@ public final class Steward {
             .findFirst();
   }
 
+  private static Optional<Step> conformed(ClusterMap map, Planner planner) {
+    return map.shards().values().stream()
+        .flatMap(
+            shard ->
+                planner
+                    .conform(shard)
+                    .map(
+                        order ->
+                            new Step(order, "its policy " + planner.unmet(shard).orElseThrow()))
+                    .stream())
+        .findFirst();
+  }
+
   /// The first replica of a node that somebody else can take.
   private static Optional<Step> relieved(ClusterMap map, Planner planner, NodeId node, String why) {
     return map.shards().values().stream()
@@ -71,8 +86,7 @@ public final class Steward {
         .findFirst();
   }
 
-  /// Spreads a shard over more regions, or else evens out how many replicas nodes of one region
-  /// have.
+  /// Spreads a shard over more regions, or else evens out what nodes of one region have to bear.
   private static Optional<Step> balanced(ClusterMap map, Planner planner) {
     for (Shard shard : map.shards().values()) {
       Optional<Order> spread = planner.spread(shard);
@@ -83,19 +97,13 @@ public final class Steward {
     }
     List<Node> fullestFirst =
         map.nodes().values().stream()
-            .sorted(Comparator.comparingLong((Node node) -> -map.replicasOf(node.id())))
+            .sorted(Comparator.comparingDouble((Node node) -> -planner.weight(map, node.id())))
             .toList();
     for (Node node : fullestFirst) {
       for (Shard shard : map.shards().values()) {
         Optional<Order> eased = planner.ease(shard, node);
         if (eased.isPresent()) {
-          return Optional.of(
-              new Step(
-                  eased.get(),
-                  node.id()
-                      + " has "
-                      + map.replicasOf(node.id())
-                      + " replicas, others have fewer"));
+          return Optional.of(new Step(eased.get(), node.id() + " has more to bear than others"));
         }
       }
     }

@@ -32,7 +32,12 @@ import picocli.CommandLine.Spec;
       ReplicaCommands.Drain.class,
       ReplicaCommands.Replicas.class,
       ReplicaCommands.Cancel.class,
-      ReplicaCommands.Retire.class
+      ReplicaCommands.Retire.class,
+      ShardCommands.Split.class,
+      ShardCommands.Merge.class,
+      ShardCommands.Policies.class,
+      ShardCommands.Settings.class,
+      ShardCommands.Rebuild.class
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class AdminCommand implements Runnable {

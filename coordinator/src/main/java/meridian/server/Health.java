@@ -92,6 +92,28 @@ final class Health {
     return new Health(server);
   }
 
+  /// Has the port of clients answer `meridian admin`, too, for the same people as the health
+  /// address. A web page that somebody has open gets nothing there.
+  static void answerOperators(Vertx vertx, HostedNode node) {
+    Operations operations = new Operations(vertx, node);
+    node.server()
+        .operators(
+            request -> {
+              if (request.headers().contains("origin")) {
+                return false;
+              }
+              if (operations.concerns(request)) {
+                admit(request, vertx, node, operations);
+                return true;
+              }
+              boolean isStatus = SHARDS.equals(request.path());
+              if (isStatus) {
+                operations.whenLoggedIn(request, user -> admit(request, vertx, node, operations));
+              }
+              return isStatus;
+            });
+  }
+
   int port() {
     return server.actualPort();
   }

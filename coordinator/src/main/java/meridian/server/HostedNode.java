@@ -70,6 +70,7 @@ public final class HostedNode {
   private final Overseer overseer;
   private final People people;
   private final MapKeeper map;
+  private final Optional<Upkeep> upkeep;
   private final List<AutoCloseable> stores;
   private final List<String> logDamages;
   private final Optional<StoredBytes> stored;
@@ -93,6 +94,8 @@ public final class HostedNode {
     this.stores = stores;
     this.logDamages = logDamages;
     this.stored = stored;
+    this.upkeep = stored.map(disk -> new Upkeep(this, new Survey(this, disk, overseer.traffic())));
+    upkeep.ifPresent(Upkeep::start);
   }
 
   /// Opens, listens and begins to step; other nodes are dialled once `join` says where they are.
@@ -106,9 +109,12 @@ public final class HostedNode {
       throws IOException {
     List<AutoCloseable> stores = new ArrayList<>();
     try {
-      return config.node().isPresent()
-          ? server(vertx, config, config.node().get(), wan, services, fatal, stores)
-          : coordinator(vertx, config, wan, services, fatal);
+      HostedNode node =
+          config.node().isPresent()
+              ? server(vertx, config, config.node().get(), wan, services, fatal, stores)
+              : coordinator(vertx, config, wan, services, fatal);
+      Health.answerOperators(vertx, node);
+      return node;
     } catch (IOException | RuntimeException failure) {
       close(stores);
       throw failure;
@@ -469,7 +475,7 @@ public final class HostedNode {
   }
 
   /// The cluster's map, as this node knows it.
-  MapKeeper map() {
+  public MapKeeper map() {
     return map;
   }
 
@@ -513,6 +519,7 @@ public final class HostedNode {
 
   /// Stops at once, as a crash would, and lets go of the files.
   public void crash() {
+    upkeep.ifPresent(Upkeep::close);
     people.close();
     map.close();
     try {

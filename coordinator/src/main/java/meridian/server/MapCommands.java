@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.directory.Automation;
 import meridian.directory.MapRows;
+import meridian.storage.cells.StoredBytes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Spec;
 /// The commands of `meridian admin` that show nodes, shards and what has happened to them, and say
 /// what a cluster does by itself. [ReplicaCommands] move replicas.
 final class MapCommands {
-  private static final String AT = "The health address of any server.";
+  private static final String AT = "Any server: its health address, or where clients connect.";
 
   private MapCommands() {}
 
@@ -36,6 +38,9 @@ final class MapCommands {
     @Option(names = "--at", required = true, paramLabel = "HOST:PORT", description = AT)
     String at = "";
 
+    @Option(names = "--format", paramLabel = "table|json|csv", description = "table, if not said.")
+    private String format = "table";
+
     /// @throws IOException if the server says no, or nothing
     JsonObject map() throws IOException, InterruptedException {
       return new JsonObject(admin.call(at).fetch(MapOperations.MAP));
@@ -44,6 +49,9 @@ final class MapCommands {
     @Override
     public final Integer call() throws InterruptedException {
       try {
+        if (!List.of("table", "json", "csv").contains(format)) {
+          throw new IllegalArgumentException("--format wants table, json or csv");
+        }
         return run();
       } catch (IllegalArgumentException wrong) {
         throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -57,12 +65,48 @@ final class MapCommands {
     }
 
     abstract int run() throws IOException, InterruptedException;
+
+    /// What the map says of a shard, if it has it.
+    Optional<JsonObject> shard(String name) throws IOException, InterruptedException {
+      return rows(map(), "shards").stream()
+          .filter(any -> any.getString("shard").equals(name))
+          .findFirst();
+    }
+
+    /// Prints a result that is one sentence.
+    void say(String result) {
+      show(JsonObject.of("result", result).encode(), List.of(List.of(result)));
+    }
+
+    /// Whether JSON is wanted, and not a table.
+    boolean isJson() {
+      return format.equals("json");
+    }
+
+    boolean isCsv() {
+      return format.equals("csv");
+    }
+
+    /// Prints a result in the format that is wanted.
+    ///
+    /// @param table its first row has the titles
+    void show(String json, List<List<String>> table) {
+      PrintWriter out = spec.commandLine().getOut();
+      switch (format) {
+        case "json" -> out.println(json);
+        case "csv" ->
+            table.forEach(
+                row ->
+                    out.println(
+                        row.stream().map(MapCommands::cell).collect(Collectors.joining(","))));
+        default -> print(table, out);
+      }
+      out.flush();
+    }
   }
 
   /// One that shows something.
   abstract static class Listing extends Base {
-    @Option(names = "--format", paramLabel = "table|json", description = "table, if not said.")
-    private String format = "table";
 
     /// A table whose first row has the titles.
     abstract List<List<String>> table(JsonObject map);
@@ -71,19 +115,27 @@ final class MapCommands {
 
     @Override
     int run() throws IOException, InterruptedException {
-      PrintWriter out = spec.commandLine().getOut();
       JsonObject map = map();
-      switch (format) {
-        case "json" -> out.println(map.getJsonArray(key()).encodePrettily());
-        case "table" -> print(table(map), out);
-        default -> throw new IllegalArgumentException("--format wants table or json");
-      }
+      show(map.getJsonArray(key()).encodePrettily(), table(map));
       return ExitCode.OK;
     }
   }
 
+  /// In quotes, and nothing that a spreadsheet would take for a formula.
+  private static String cell(String text) {
+    return '"' + (text.matches("(?s)[-=+@].*") ? "'" : "") + text.replace("\"", "\"\"") + '"';
+  }
+
+  private static String bytes(long count) {
+    return Contents.amount(new StoredBytes.Amount(count, true));
+  }
+
+  private static JsonObject copies(JsonObject shard) {
+    return shard.getJsonObject("copies", new JsonObject());
+  }
+
   private static void print(List<List<String>> rows, PrintWriter out) {
-    int columns = rows.getFirst().size();
+    int columns = rows.isEmpty() ? 0 : rows.getFirst().size();
     int[] widths =
         IntStream.range(0, columns)
             .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
@@ -122,9 +174,23 @@ final class MapCommands {
     @Override
     List<List<String>> table(JsonObject map) {
       List<List<String>> table = new ArrayList<>();
-      table.add(List.of("node", "region", "address", "state", "replicas"));
+      table.add(List.of("node", "region", "address", "state", "replicas", "bytes", "copies"));
       for (JsonObject node : rows(map, key())) {
         String state = node.getString("state");
+        String name = node.getString("node");
+        long held =
+            rows(map, "shards").stream()
+                .filter(shard -> shard.getJsonArray("members").contains(name))
+                .mapToLong(shard -> shard.getLong("bytes", 0L))
+                .sum();
+        String copying =
+            rows(map, "shards").stream()
+                .filter(shard -> copies(shard).containsKey(name))
+                .map(
+                    shard ->
+                        "%s: %d entries to go"
+                            .formatted(shard.getString("shard"), copies(shard).getLong(name)))
+                .collect(Collectors.joining(", "));
         boolean isIn = state.equals("in");
         table.add(
             List.of(
@@ -132,7 +198,9 @@ final class MapCommands {
                 node.getString("region"),
                 node.getString("host") + ":" + node.getInteger("port"),
                 isIn ? (node.getBoolean("up") ? "up" : "does not answer") : state,
-                String.valueOf(node.getLong("replicas"))));
+                String.valueOf(node.getLong("replicas")),
+                bytes(held),
+                copying));
       }
       return table;
     }
@@ -153,12 +221,26 @@ final class MapCommands {
     @Override
     List<List<String>> table(JsonObject map) {
       List<List<String>> table = new ArrayList<>();
-      table.add(List.of("shard", "keys", "replicas"));
-      rows(map, key())
-          .forEach(
-              shard ->
-                  table.add(
-                      List.of(shard.getString("shard"), shard.getString("keys"), names(shard))));
+      table.add(List.of("shard", "keys", "replicas", "leader", "bytes", "requests/s", "now"));
+      for (JsonObject shard : rows(map, key())) {
+        boolean isReported = shard.containsKey("leader");
+        Stream<String> copying =
+            copies(shard).fieldNames().stream().map(copy -> copy + " copies it");
+        String now =
+            Stream.concat(
+                    copying,
+                    Stream.of("cession", "unmet").filter(shard::containsKey).map(shard::getString))
+                .collect(Collectors.joining("; "));
+        table.add(
+            List.of(
+                shard.getString("shard"),
+                shard.getString("keys"),
+                names(shard),
+                shard.getString("leader", ""),
+                isReported ? bytes(shard.getLong("bytes")) : "",
+                isReported ? shard.getLong("load").toString() : "",
+                now));
+      }
       return table;
     }
   }
@@ -169,22 +251,15 @@ final class MapCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Events extends Base {
-    @Option(names = "--format", paramLabel = "table|json", description = "table, if not said.")
-    private String format = "table";
 
     @Override
     int run() throws IOException, InterruptedException {
       JsonArray events = new JsonArray(admin.call(at).fetch(MapOperations.EVENTS));
-      PrintWriter out = spec.commandLine().getOut();
-      switch (format) {
-        case "json" -> out.println(events.encodePrettily());
-        case "table" ->
-            events.stream()
-                .map(JsonObject.class::cast)
-                .forEach(
-                    event -> out.println(event.getString("at") + "  " + event.getString("what")));
-        default -> throw new IllegalArgumentException("--format wants table or json");
-      }
+      List<List<String>> table = new ArrayList<>(List.of(List.of("at", "what")));
+      events.stream()
+          .map(JsonObject.class::cast)
+          .forEach(event -> table.add(List.of(event.getString("at"), event.getString("what"))));
+      show(events.encodePrettily(), isCsv() ? table : table.subList(1, table.size()));
       return ExitCode.OK;
     }
   }
@@ -192,13 +267,11 @@ final class MapCommands {
   @Command(
       name = "auto",
       description = {
-        "Says what a cluster does to its replicas by itself, or shows it.",
+        "Says what a cluster does to its shards and replicas by itself, or shows it.",
         "",
-        "  meridian admin auto --replace-after 10m --balance on --at localhost:8101",
+        "  meridian admin auto --split 512MiB --replace-after 10m --balance on --at localhost:8101",
         "",
-        "Who is silent for so long loses his replicas to others, where others can take them. Balance"
-            + " moves replicas to servers of the same region that have fewer, and to regions that"
-            + " lack one."
+        "Each takes `off`."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -206,11 +279,39 @@ final class MapCommands {
     private static final String OFF = "off";
     private static final String ON = "on";
 
-    @Option(names = "--replace-after", paramLabel = "10m|off")
+    @Option(
+        names = "--replace-after",
+        paramLabel = "10m|off",
+        description = "A server that is silent for so long loses its replicas to others.")
     private Optional<String> replaceAfter = Optional.empty();
 
-    @Option(names = "--balance", paramLabel = "on|off")
+    @Option(
+        names = "--balance",
+        paramLabel = "on|off",
+        description =
+            "Move replicas to servers of the same region that have less to bear, and to regions that lack one.")
     private Optional<String> balance = Optional.empty();
+
+    @Option(
+        names = "--split",
+        paramLabel = "512MiB|off",
+        description = "Split a shard with more bytes of keys and values.")
+    private Optional<String> split = Optional.empty();
+
+    @Option(
+        names = "--split-load",
+        paramLabel = "2500|off",
+        description = "Split a shard with more requests a second.")
+    private Optional<String> splitLoad = Optional.empty();
+
+    @Option(
+        names = "--merge-after",
+        paramLabel = "10m|off",
+        description = "Undo such a split once both halves have been small and idle for so long.")
+    private Optional<String> mergeAfter = Optional.empty();
+
+    @Option(names = "--dry-run", description = "Say what would be done, and do nothing.")
+    private boolean isDry;
 
     @Override
     int run() throws IOException, InterruptedException {
@@ -218,24 +319,43 @@ final class MapCommands {
       Automation after =
           new Automation(
               replaceAfter.map(Auto::duration).orElse(before.replaceAfter()),
-              balance.map(Auto::isOn).orElse(before.balances()));
-      if (!after.equals(before)) {
-        var _ =
-            admin
-                .call(at)
-                .send(
-                    "%s?replaceAfterMillis=%d&balances=%s"
-                        .formatted(
-                            MapOperations.AUTOMATION,
-                            after.replaceAfter().toMillis(),
-                            after.balances()));
+              balance.map(Auto::isOn).orElse(before.balances()),
+              split
+                  .map(text -> text.equals(OFF) ? 0 : Section.parseBytes(text))
+                  .orElse(before.splitBytes()),
+              splitLoad.map(Auto::load).orElse(before.splitLoad()),
+              mergeAfter.map(Auto::duration).orElse(before.mergeAfter()));
+      JsonObject json = MapRows.encode(after);
+      if (!after.equals(before) && !isDry) {
+        String query =
+            json.stream()
+                .map(field -> field.getKey() + "=" + field.getValue())
+                .collect(Collectors.joining("&"));
+        var _ = admin.call(at).send(MapOperations.AUTOMATION + "?" + query);
       }
-      PrintWriter out = spec.commandLine().getOut();
-      out.println(
-          "replace-after  "
-              + (after.replaceAfter().isZero() ? OFF : after.replaceAfter().toSeconds() + "s"));
-      out.println("balance        " + (after.balances() ? ON : OFF));
+      show(
+          json.encodePrettily(),
+          List.of(
+              List.of("replace-after", shown(after.replaceAfter())),
+              List.of("balance", after.balances() ? ON : OFF),
+              List.of(
+                  "split", after.splitBytes() == 0 ? OFF : Section.shownBytes(after.splitBytes())),
+              List.of(
+                  "split-load", after.splitLoad() == 0 ? OFF : String.valueOf(after.splitLoad())),
+              List.of("merge-after", shown(after.mergeAfter()))));
       return ExitCode.OK;
+    }
+
+    private static String shown(Duration duration) {
+      return duration.isZero() ? OFF : duration.toSeconds() + "s";
+    }
+
+    private static long load(String text) {
+      if (!text.equals(OFF) && !text.matches("\\d{1,9}")) {
+        throw new IllegalArgumentException(
+            "--split-load wants requests a second or off, not '" + text + "'");
+      }
+      return text.equals(OFF) ? 0 : Long.parseLong(text);
     }
 
     private static Duration duration(String text) {

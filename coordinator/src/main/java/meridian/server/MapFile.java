@@ -4,8 +4,14 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import meridian.directory.ClusterMap;
+import meridian.directory.Cuts;
+import meridian.directory.MapJson;
 import meridian.directory.MapRows;
+import meridian.directory.Policy;
 import meridian.log.Configuration;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -44,16 +50,31 @@ final class MapFile {
                   "members",
                   new JsonArray(shard.members().stream().map(NodeId::toString).toList())));
     }
-    return new JsonObject()
-        .put("changes", map.changes())
-        .put("nodes", nodes)
-        .put("shards", shards)
-        .put("automation", MapRows.encode(map.automation()));
+    JsonObject json =
+        new JsonObject()
+            .put("changes", map.changes())
+            .put("nodes", nodes)
+            .put("shards", shards)
+            .put("automation", MapRows.encode(map.automation()))
+            .put(
+                "policies",
+                new JsonArray(
+                    map.wishes().policies().values().stream().map(MapJson::encode).toList()))
+            .put("settings", new JsonObject(new TreeMap<String, Object>(map.wishes().settings())));
+    return map.cuts().equals(Cuts.FIRST) ? json : json.put("cuts", MapJson.cuts(map));
   }
 
   /// @param first what the cluster began with; it has the keys of shards
   static ClusterMap read(JsonObject json, ClusterMap first) {
     ClusterMap map = new ClusterMap(json.getLong("changes"), first.nodes(), first.shards());
+    map = json.containsKey("cuts") ? MapJson.withCuts(map, json.getJsonObject("cuts")) : map;
+    for (Object each : json.getJsonArray("policies", new JsonArray())) {
+      Policy policy = MapJson.policy((JsonObject) each);
+      map = map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
+    }
+    for (var setting : json.getJsonObject("settings", new JsonObject())) {
+      map = map.with(map.wishes().with(Map.of(setting.getKey(), (String) setting.getValue())));
+    }
     for (Object each : json.getJsonArray("nodes")) {
       JsonObject node = (JsonObject) each;
       map =

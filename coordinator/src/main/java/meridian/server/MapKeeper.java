@@ -11,22 +11,26 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.client.MeridianException;
+import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
+import meridian.directory.Cutter;
 import meridian.directory.Events;
 import meridian.directory.MapRows;
 import meridian.directory.Planner;
 import meridian.directory.Refused;
-import meridian.directory.Steward;
+import meridian.directory.ReportRows;
+import meridian.directory.Reports;
 import meridian.directory.Watched;
+import meridian.model.Cessions;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.net.HostPort;
+import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.Cluster;
 import meridian.runtime.Features;
@@ -38,7 +42,7 @@ import meridian.storage.lmdb.DataDirectory;
 
 /// Keeps a node up to date with its cluster's map, tells the directory who the members are of the
 /// shards that this node leads, and lets new servers in.
-final class MapKeeper implements NodeAdmission, AutoCloseable {
+public final class MapKeeper implements NodeAdmission, AutoCloseable {
   /// The last map, for the next start: those of the cluster file may all have gone by then.
   private static final String MAP_FILE = "MAP";
 
@@ -49,10 +53,9 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
   private final CompletableFuture<NodeServer> node = new CompletableFuture<>();
   private final Watched<ClusterMap> store;
   private final Events events;
-  private final Steward steward = new Steward();
-
-  /// What the steward wanted last; it wants the same until that is done.
-  private Optional<Steward.Step> wanted = Optional.empty();
+  private final Features features;
+  private final ClusterMap ofFile;
+  private volatile Reports measured = Reports.NONE;
 
   private volatile Consumer<PaxosMessage> tellAll = order -> {};
   private volatile Supplier<List<NodeView.Replica>> replicas = List::of;
@@ -61,21 +64,31 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
   MapKeeper(Vertx vertx, NodeConfig config, Features features) {
     this.vertx = vertx;
     this.config = config;
-    ClusterMap first = first(config.cluster());
+    this.features = features;
+    this.ofFile = first(config.cluster());
     this.map =
         config
             .data()
             .flatMap(data -> DataDirectory.kept(data, MAP_FILE))
-            .map(text -> MapFile.read(new JsonObject(text), first))
-            .orElse(first);
+            .map(text -> MapFile.read(new JsonObject(text), ofFile))
+            .orElse(ofFile);
     this.store =
         new Watched<>(
             MapRows.CHANGES,
-            new MapRows(first),
+            new MapRows(this::first),
             () -> node.join().directory(),
-            () -> features.isInUse(Feature.CONFIGURATIONS),
+            this::isInDirectory,
             this::look);
     this.events = new Events(config.node().orElse(NodeId.NONE), store::database);
+  }
+
+  /// Whether the map may have changed since the cluster began.
+  boolean isInDirectory() {
+    return features.isInUse(Feature.CONFIGURATIONS) || features.isInUse(Feature.CESSIONS);
+  }
+
+  private ClusterMap first() {
+    return features.isInUse(Feature.AUTOMATION) ? ofFile.with(Automation.USUAL) : ofFile;
   }
 
   /// The map that a cluster begins with.
@@ -113,15 +126,75 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
   }
 
   /// The map as this node knows it.
-  ClusterMap map() {
-    return map;
+  public ClusterMap map() {
+    return map.changes() == 0 ? first() : map;
+  }
+
+  /// Plans by that map. It may wait for the directory.
+  public Planner planner() {
+    return new Planner(map(), this::isUp, reports());
+  }
+
+  /// Plans splits and merges by a map.
+  public Cutter cutter(ClusterMap present) {
+    return new Cutter(present, new Planner(present, this::isUp, measured));
+  }
+
+  /// What this node has measured itself.
+  void measured(Reports own) {
+    measured = own;
+  }
+
+  /// What all nodes have measured, as far as the directory tells.
+  Reports reports() {
+    try {
+      return isInDirectory()
+          ? ReportRows.read(store.database(), this::isUp).and(measured)
+          : measured;
+    } catch (MeridianException unreachable) {
+      return measured;
+    }
+  }
+
+  /// Tells a group to change its members; to be repeated until the map shows it.
+  public void order(Planner.Order order) {
+    tellAll.accept(new PaxosMessage.ChangeMembers(order.shard(), order.present(), order.members()));
+  }
+
+  /// Changes the map, and notes the cession that this plans.
+  public ClusterMap cut(String why, Watched.Change<ClusterMap, Refused> change) throws Refused {
+    Optional<Cessions.Plan> known = map.cuts().cessions().plan();
+    ClusterMap after = change(change);
+    after
+        .cuts()
+        .cessions()
+        .plan()
+        .filter(plan -> !known.equals(Optional.of(plan)))
+        .ifPresent(plan -> note(why + ": " + Contents.cession(plan)));
+    return after;
+  }
+
+  /// Has the cluster use what changes need, and a feature more. Not for an event loop.
+  ///
+  /// @throws Refused if some server does not know them
+  public void use(Feature feature) throws Refused {
+    // The later one first: if that is refused, nothing has changed.
+    for (Feature each : List.of(feature, Feature.CONFIGURATIONS)) {
+      Optional<String> complaint =
+          features.isInUse(each)
+              ? Optional.empty()
+              : node.join().begin(each).toCompletionStage().toCompletableFuture().join();
+      if (complaint.isPresent()) {
+        throw new Refused(complaint.get());
+      }
+    }
   }
 
   /// Changes the map.
   ///
   /// @throws Refused if that cannot be, and says why
   /// @throws meridian.client.MeridianException if the directory cannot be reached
-  ClusterMap change(Watched.Change<ClusterMap, Refused> change) throws Refused {
+  public ClusterMap change(Watched.Change<ClusterMap, Refused> change) throws Refused {
     ClusterMap changed = store.change(change);
     take(changed);
     return changed;
@@ -151,35 +224,28 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
         take(store.change(before -> before.with(replica.shard(), replica.configuration())));
         note(replica.shard() + " has its replicas on " + names(replica.configuration().members()));
       }
+      if (replica.serves()) {
+        tellCessions(replica);
+      }
     }
-    keepInOrder(now);
   }
 
-  /// Whoever leads the directory looks after the cluster.
-  private void keepInOrder(ClusterMap now) {
-    boolean isSteward =
-        replicas.get().stream()
-            .anyMatch(any -> any.shard().equals(ShardId.DIRECTORY) && any.isSettled());
-    Optional<Steward.Step> next =
-        isSteward
-            ? steward.next(now, this::isUp, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))
-            : Optional.empty();
-    next.ifPresent(
-        step -> {
-          Planner.Order order = step.order();
-          if (!next.equals(wanted)) {
-            note(
-                "%s: %s is to have its replicas on %s"
-                    .formatted(step.why(), order.shard(), names(order.members())));
-          }
-          tellAll.accept(
-              new PaxosMessage.ChangeMembers(order.shard(), order.present(), order.members()));
-        });
-    wanted = next;
+  /// An heir says that it has its keys, and a shard without keys that nobody needs it.
+  private void tellCessions(NodeView.Replica replica) {
+    ShardId shard = replica.shard();
+    Cessions applied = replica.changes().cessions();
+    ClusterMap known = map;
+    if (!known.inherited(shard, applied).equals(known)) {
+      take(store.change(before -> before.inherited(shard, applied)));
+      note(shard + " has its keys: " + Contents.keys(replica.range()));
+    } else if (replica.changes().isSpent() && !known.dissolved(shard).equals(known)) {
+      take(store.change(before -> before.dissolved(shard)));
+      note(shard + " is dissolved");
+    }
   }
 
   /// Whether a node answers this one.
-  boolean isUp(NodeId other) {
+  public boolean isUp(NodeId other) {
     PeerStatus peer = node.join().peers().get(other);
     return config.node().filter(other::equals).isPresent() || (peer != null && peer.connected());
   }
@@ -201,7 +267,7 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
     return events.last(most);
   }
 
-  private static String names(List<NodeId> nodes) {
+  static String names(List<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
   }
 
@@ -248,13 +314,20 @@ final class MapKeeper implements NodeAdmission, AutoCloseable {
                     new Cluster.Member(
                         any.id(), any.region(), any.address().host(), any.address().port()))
             .toList();
-    server.join(new Cluster(members));
+    config.node().ifPresent(self -> features.otherServers(members.size() - 1));
+    // Nodes that took any free port are dialled by whoever started them.
+    server.join(new Cluster(members.stream().filter(member -> member.port() != 0).toList()));
     server.hangUp(
         now.nodes().values().stream()
             .filter(any -> any.state() == ClusterMap.State.RETIRED)
             .map(ClusterMap.Node::id)
             .toList());
-    server.learn(now.shardMap(), now.directory());
+    Leaders leaders = LiveSettings.leaders(config.cluster().leaders(), now.wishes().settings());
+    server.learn(
+        new Input.Mapped(
+            now.shardMap(),
+            now.directory(),
+            Optional.of(new Input.Mapped.Leading(leaders.followLoad(), leaders.pins()))));
   }
 
   @Override

@@ -3,23 +3,38 @@ package meridian.server;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
 import meridian.directory.Events;
+import meridian.directory.MapJson;
+import meridian.directory.MapRows;
 import meridian.directory.Planner;
+import meridian.directory.Policy;
 import meridian.directory.Refused;
+import meridian.directory.Reports;
+import meridian.directory.Watched;
+import meridian.log.Configuration;
+import meridian.model.Cessions;
+import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.paxos.PaxosMessage;
+import meridian.storage.Feature;
 
 /// What an operator can ask of a cluster's map over HTTP. `GET /map` shows it. `POST /map/plan`
 /// tells how groups are to change for something that he wants, and why that cannot be; `POST
 /// /map/members` has a group change, and is to be repeated until the map shows it; `POST
-/// /map/state` says what is to become of a node. These wait for the directory, and so are not for
-/// an event loop.
+/// /map/state` says what is to become of a node. The other paths are for the commands of their
+/// names. These wait for the directory, and so are not for an event loop.
 final class MapOperations {
   static final String MAP = "/map";
   static final String PLAN = "/map/plan";
@@ -27,6 +42,14 @@ final class MapOperations {
   static final String STATE = "/map/state";
   static final String AUTOMATION = "/map/automation";
   static final String EVENTS = "/map/events";
+  static final String SPLIT = "/map/split";
+  static final String MERGE = "/map/merge";
+  static final String POLICY = "/map/policy";
+  static final String SETTINGS = "/map/settings";
+  static final String REBUILD = "/map/rebuild";
+
+  /// With this, an operation only tells what it would do.
+  static final String DRY = "dry";
 
   private static final int EVENTS_MAX = 100;
 
@@ -34,11 +57,6 @@ final class MapOperations {
 
   MapOperations(HostedNode node) {
     this.node = node;
-  }
-
-  /// Whether an operation only tells something.
-  static boolean isHarmless(String path) {
-    return List.of(MAP, PLAN, EVENTS).contains(path);
   }
 
   /// @return what is to be told
@@ -52,17 +70,179 @@ final class MapOperations {
       case STATE -> state(asked);
       case AUTOMATION -> automation(asked);
       case EVENTS -> events().encode();
+      case SPLIT ->
+          cut(
+              asked,
+              map ->
+                  node.map()
+                      .cutter(map)
+                      .split(MapFile.shard(text(asked, "shard")), MapJson.key(text(asked, "at"))));
+      case MERGE ->
+          cut(
+              asked,
+              map ->
+                  node.map()
+                      .cutter(map)
+                      .merge(
+                          MapFile.shard(text(asked, "shard")),
+                          MapFile.shard(text(asked, "other"))));
+      case POLICY -> policy(asked);
+      case SETTINGS -> settings(asked);
+      case REBUILD -> rebuild(asked);
       default -> throw new IllegalArgumentException("there is no " + path);
     };
   }
 
   private String show() {
-    JsonObject map = MapFile.write(node.map().map());
-    for (Object each : map.getJsonArray("nodes")) {
-      JsonObject one = (JsonObject) each;
+    ClusterMap map = node.map().map();
+    Reports reports = node.map().reports();
+    Planner planner = new Planner(map, node.map()::isUp);
+    JsonObject json =
+        MapFile.write(map)
+            .put("cessions", map.cuts().cessions().count())
+            .put("isMerging", map.cuts().merging().isPresent());
+    for (JsonObject one : MapCommands.rows(json, "nodes")) {
       one.put("up", node.map().isUp(MapFile.node(one.getString("node"))));
     }
-    return map.encodePrettily();
+    for (JsonObject one : MapCommands.rows(json, "shards")) {
+      ClusterMap.Shard shard = map.shard(MapFile.shard(one.getString("shard"))).orElseThrow();
+      reports.of(shard.shard()).ifPresent(report -> describe(report, one));
+      planner.unmet(shard).ifPresent(what -> one.put("unmet", "its policy " + what));
+      map.cuts()
+          .cessions()
+          .plan()
+          .filter(plan -> plan.from().equals(shard.shard().id()))
+          .ifPresent(plan -> one.put("cession", Contents.cession(plan)));
+    }
+    return json.put(
+            "unmetPolicies",
+            new JsonArray(
+                map.wishes().policies().values().stream()
+                    .filter(policy -> !planner.isMet(policy))
+                    .map(policy -> MapJson.hex(policy.prefix()))
+                    .toList()))
+        .encodePrettily();
+  }
+
+  private static void describe(Reports.Shard report, JsonObject shard) {
+    JsonObject copies = new JsonObject();
+    report.copies().forEach((copy, slots) -> copies.put(copy.toString(), slots));
+    shard
+        .put("leader", report.ballot().leader().toString())
+        .put("bytes", report.bytes().total())
+        .put("load", report.load().total())
+        .put("copies", copies);
+  }
+
+  /// Tries a change on the map that is known here first, so that a mistake changes nothing: not
+  /// even which releases can run the cluster.
+  private ClusterMap change(MultiMap asked, Watched.Change<ClusterMap, Refused> change)
+      throws Refused {
+    if (asked.contains(DRY) || !node.server().features().isInUse(Feature.CESSIONS)) {
+      ClusterMap known = node.map().map();
+      ClusterMap tried = change.apply(known);
+      if (asked.contains(DRY) || tried.equals(known)) {
+        return tried;
+      }
+    }
+    node.map().use(Feature.CESSIONS);
+    return node.map().cut("an operator wants it", change);
+  }
+
+  /// Tells which cession is planned, and how many there will have been once it is made.
+  private String cut(MultiMap asked, Watched.Change<ClusterMap, Refused> change) throws Refused {
+    Cessions cessions = change(asked, change).cuts().cessions();
+    return JsonObject.of(
+            "planned",
+            cessions.plan().map(Contents::cession).orElse("there is nothing to do"),
+            "cessions",
+            cessions.count() + (cessions.plan().isPresent() ? 1 : 0))
+        .encode();
+  }
+
+  private String policy(MultiMap asked) throws Refused {
+    Key prefix = MapJson.key(text(asked, "prefix"));
+    Optional<Policy> wanted =
+        asked.contains("remove")
+            ? Optional.empty()
+            : Optional.of(
+                new Policy(
+                    prefix,
+                    asked.getAll("region").stream().map(RegionId::new).toList(),
+                    Integer.parseInt(text(asked, "replicas")),
+                    Boolean.parseBoolean(text(asked, "survivesRegion"))));
+    if (wanted.isPresent()) {
+      node.map().planner().check(wanted.get());
+    }
+    change(asked, map -> map.with(map.wishes().with(prefix, wanted)));
+    if (!asked.contains(DRY)) {
+      node.map()
+          .note(
+              "an operator has %s the policy for %s"
+                  .formatted(wanted.isPresent() ? "set" : "removed", prefix));
+    }
+    return "told";
+  }
+
+  /// Changes the settings that are given as `set=NAME=VALUE`, and tells all.
+  private String settings(MultiMap asked) throws Refused {
+    SortedMap<String, String> wanted = new TreeMap<>();
+    for (String setting : asked.getAll("set")) {
+      String[] parts = setting.split("=", 2);
+      if (parts.length < 2) {
+        throw new Refused("'" + setting + "' has no value: want NAME=VALUE");
+      }
+      LiveSettings.check(parts[0], parts[1], node.map().map());
+      wanted.put(parts[0], parts[1]);
+    }
+    ClusterMap after =
+        wanted.isEmpty()
+            ? node.map().map()
+            : change(asked, map -> map.with(map.wishes().with(wanted)));
+    if (!wanted.isEmpty() && !asked.contains(DRY)) {
+      node.map().note("an operator has set " + wanted);
+    }
+    return new JsonObject(
+            new TreeMap<String, Object>(
+                LiveSettings.inForce(node.config().cluster().leaders(), after.wishes().settings())))
+        .encode();
+  }
+
+  /// Needs no directory, which may be the shard that is to be rebuilt.
+  private String rebuild(MultiMap asked) throws Refused {
+    ClusterMap map = node.map().map();
+    ShardId id = MapFile.shard(text(asked, "shard"));
+    Planner planner = new Planner(map, node.map()::isUp);
+    Configuration next = planner.rebuild(id);
+    ShardMap.Shard shard = map.shard(id).orElseThrow().shard();
+    if (!id.equals(ShardId.DIRECTORY)
+        && 2 * map.directory().stream().filter(node.map()::isUp).count()
+            <= map.directory().size()) {
+      throw new Refused("the directory has lost its majority, too: rebuild s0 first");
+    }
+    if (!asked.contains(DRY)) {
+      node.server()
+          .useWithoutAsking(Feature.CONFIGURATIONS)
+          .toCompletionStage()
+          .toCompletableFuture()
+          .join();
+      node.tellAll(
+          new PaxosMessage.Members(
+              id, shard.range(), shard.generation(), next, PaxosMessage.Wish.KNOW));
+    }
+    List<NodeId> lost = shard.replicas().stream().filter(member -> !next.isMember(member)).toList();
+    return JsonObject.of(
+            "configuration",
+            next.number(),
+            "left",
+            MapKeeper.names(next.members()),
+            "lost",
+            MapKeeper.names(lost),
+            "keys",
+            id.equals(ShardId.DIRECTORY)
+                ? "users, procedures and the map"
+                : "keys: " + Contents.keys(shard.range()))
+        .encode();
   }
 
   private JsonArray events() {
@@ -78,17 +258,22 @@ final class MapOperations {
   }
 
   private String automation(MultiMap asked) throws Refused {
-    Automation wanted =
-        new Automation(
-            Duration.ofMillis(Long.parseLong(text(asked, "replaceAfterMillis"))),
-            Boolean.parseBoolean(text(asked, "balances")));
+    // The command of the release before names only the first two.
+    JsonObject all =
+        MapRows.encode(node.map().map().automation())
+            .put("balances", Boolean.parseBoolean(text(asked, "balances")));
+    Stream.of("replaceAfterMillis", "splitBytes", "splitLoad", "mergeAfterMillis")
+        .filter(asked::contains)
+        .forEach(name -> all.put(name, Long.parseUnsignedLong(text(asked, name))));
+    Automation wanted = MapRows.automation(all);
+    node.map().use(wanted.cuts() ? Feature.CESSIONS : Feature.CONFIGURATIONS);
     node.map().change(map -> map.with(wanted));
     return "told";
   }
 
   private JsonArray plan(MultiMap asked) throws Refused {
     ClusterMap map = node.map().map();
-    Planner planner = new Planner(map, node.map()::isUp);
+    Planner planner = node.map().planner();
     String what = text(asked, "do");
     List<Planner.Order> orders =
         switch (what) {
@@ -127,12 +312,13 @@ final class MapOperations {
     return nodes;
   }
 
-  private String members(MultiMap asked) {
+  private String members(MultiMap asked) throws Refused {
     List<NodeId> members =
         Arrays.stream(text(asked, "members").split(",", -1)).map(MapFile::node).toList();
     var order =
         new PaxosMessage.ChangeMembers(
             MapFile.shard(text(asked, "shard")), Integer.parseInt(text(asked, "present")), members);
+    node.map().use(Feature.CONFIGURATIONS);
     if (asked.contains("first")) {
       node.map().note("an operator wants " + order.shard() + " on " + order.members());
     }
@@ -143,6 +329,7 @@ final class MapOperations {
   private String state(MultiMap asked) throws Refused {
     NodeId id = MapFile.node(text(asked, "node"));
     ClusterMap.State state = ClusterMap.State.valueOf(text(asked, "state"));
+    node.map().use(Feature.CONFIGURATIONS);
     node.map()
         .change(
             map -> {

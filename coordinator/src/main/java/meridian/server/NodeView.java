@@ -2,11 +2,14 @@ package meridian.server;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.coordinate.Committed;
 import meridian.coordinate.Contention;
 import meridian.coordinate.Coordinator;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
+import meridian.model.Cessions;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -74,7 +77,8 @@ public record NodeView(
       long repairsStored,
       Optional<NodeId> pinned,
       Configuration configuration,
-      boolean isSettled) {
+      boolean isSettled,
+      Changes changes) {
     public List<NodeId> members() {
       return configuration.members();
     }
@@ -99,8 +103,30 @@ public record NodeView(
           replica.damage().repairsStored(),
           replica.pinnedLeader(),
           configuration,
-          serves && paxos.ballot().configuration() == configuration.number());
+          serves && paxos.ballot().configuration() == configuration.number(),
+          new Changes(
+              replica.ledger().versions().writtenBytes(),
+              replica.ledger().versions().flushedBytes(),
+              replica.copies(),
+              replica.ledger().ownership().cessions(),
+              serves && replica.participant().isSpent()));
     }
+  }
+
+  /// What the directory has to hear of a replica.
+  ///
+  /// @param writtenBytes of keys and values since it started, and `flushedBytes` those of them on
+  ///   disk
+  /// @param copies who is to become a member, and how many slots each has to go
+  /// @param cessions as far as it has applied them
+  /// @param isSpent whether it leads a shard that may be dissolved
+  public record Changes(
+      long writtenBytes,
+      long flushedBytes,
+      SortedMap<NodeId, Long> copies,
+      Cessions cessions,
+      boolean isSpent) {
+    static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Cessions.NONE, false);
   }
 
   public Optional<Replica> replica(ShardId shard) {

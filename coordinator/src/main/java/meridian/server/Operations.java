@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -67,7 +68,9 @@ final class Operations {
     return (isPost && request.path().startsWith(LEADERS))
         || (isPost && request.path().equals(UPGRADE))
         || request.path().equals(HOT_KEYS)
-        || request.path().startsWith(MapOperations.MAP)
+        || List.of(MapOperations.MAP, MapOperations.EVENTS, MapOperations.PLAN)
+            .contains(request.path())
+        || (isPost && request.path().startsWith(MapOperations.MAP))
         || UserOperations.isList(request.path())
         || (isPost && UserOperations.isChange(request.path()));
   }
@@ -192,10 +195,8 @@ final class Operations {
   }
 
   private Future<Answer> change(String path, MultiMap asked) {
-    Future<Void> ready =
-        MapOperations.isHarmless(path) ? Future.succeededFuture() : node.map().mayChange();
-    return ready
-        .compose(may -> vertx.executeBlocking(() -> map.answer(path, asked), false))
+    return vertx
+        .executeBlocking(() -> map.answer(path, asked), false)
         .map(said -> new Answer(OK, said))
         .recover(
             wrong ->

@@ -25,6 +25,7 @@ final class Overseer implements Node {
   private final Supplier<NodeView> look;
   private final Queue<Effects.Send> wishes = new ConcurrentLinkedQueue<>();
   private final ShardNews news = new ShardNews();
+  private final Traffic traffic = new Traffic();
   private volatile NodeView view;
 
   /// When the view was taken, by the monotonic clock of whoever steps the node.
@@ -62,6 +63,11 @@ final class Overseer implements Node {
     return lookedMicros;
   }
 
+  /// What its replicas are asked for. Any thread.
+  Traffic traffic() {
+    return traffic;
+  }
+
   /// Tells a node what an operator wants. Any thread.
   void wish(NodeId node, Message wanted) {
     wishes.add(new Effects.Send(node, wanted));
@@ -70,7 +76,9 @@ final class Overseer implements Node {
   @Override
   public void step(Input input, Now now, Effects out) {
     node.step(input, now, out);
-    if (input instanceof Input.Tick) {
+    if (input instanceof Input.Deliver deliver) {
+      traffic.count(deliver.message());
+    } else if (input instanceof Input.Tick) {
       for (Effects.Send wish = wishes.poll(); wish != null; wish = wishes.poll()) {
         out.send(wish.to(), wish.message());
       }

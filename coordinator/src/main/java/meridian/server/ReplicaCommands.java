@@ -29,9 +29,6 @@ final class ReplicaCommands {
     @Option(names = "--dry-run", description = "Say what would be done, and do nothing.")
     private boolean isDry;
 
-    @Option(names = "--format", paramLabel = "table|json", description = "table, if not said.")
-    private String format = "table";
-
     @Option(names = "--no-wait", description = "Ask for it once, and do not wait until it is done.")
     private boolean isHurried;
 
@@ -45,10 +42,7 @@ final class ReplicaCommands {
     int run() throws IOException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
       JsonArray orders = new JsonArray(admin.call(at).send(MapOperations.PLAN + "?" + wanted()));
-      boolean isJson = format.equals("json");
-      if (!isJson && !format.equals("table")) {
-        throw new IllegalArgumentException("--format wants table or json");
-      }
+      boolean isJson = isJson();
       for (Object each : orders) {
         JsonObject order = (JsonObject) each;
         if (!isJson) {
@@ -109,11 +103,11 @@ final class ReplicaCommands {
 
     /// @throws IOException if somebody else has changed it meanwhile
     private boolean isDone(JsonObject order) throws IOException, InterruptedException {
-      JsonObject shard =
-          MapCommands.rows(map(), "shards").stream()
-              .filter(any -> any.getString("shard").equals(order.getString("shard")))
-              .findFirst()
-              .orElseThrow();
+      Optional<JsonObject> found = shard(order.getString("shard"));
+      if (found.isEmpty()) {
+        return true; // It has been dissolved.
+      }
+      JsonObject shard = found.get();
       boolean isChanged = shard.getInteger("configuration") > order.getInteger("present");
       if (isChanged && !shard.getJsonArray("members").equals(order.getJsonArray("members"))) {
         throw new IOException(
@@ -236,10 +230,7 @@ final class ReplicaCommands {
     int run() throws IOException, InterruptedException {
       String name = MapFile.shard(shard).toString();
       JsonObject now =
-          MapCommands.rows(map(), "shards").stream()
-              .filter(any -> any.getString("shard").equals(name))
-              .findFirst()
-              .orElseThrow(() -> new IllegalArgumentException("there is no " + name));
+          shard(name).orElseThrow(() -> new IllegalArgumentException("there is no " + name));
       var _ =
           admin
               .call(at)
@@ -250,7 +241,7 @@ final class ReplicaCommands {
                           name,
                           now.getInteger("configuration"),
                           MapCommands.names(now).replace(' ', ',')));
-      spec.commandLine().getOut().println(name + " stays on " + MapCommands.names(now));
+      say(name + " stays on " + MapCommands.names(now));
       return ExitCode.OK;
     }
   }
@@ -288,7 +279,7 @@ final class ReplicaCommands {
     @Override
     int run() throws IOException, InterruptedException {
       String path = "%s?node=%s&state=RETIRED".formatted(MapOperations.STATE, MapFile.node(node));
-      spec.commandLine().getOut().println(admin.call(at).send(path).strip());
+      say(admin.call(at).send(path).strip());
       return ExitCode.OK;
     }
   }

@@ -340,7 +340,7 @@ final class Section {
         : micros % 1_000 == 0 ? micros / 1_000 + "ms" : micros + "us";
   }
 
-  private static long parseBytes(String text) {
+  static long parseBytes(String text) {
     Matcher matcher = BYTES.matcher(text);
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
       throw new IllegalArgumentException("want a size with its unit, such as 64MiB");
@@ -349,7 +349,7 @@ final class Section {
     return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << (10 * power));
   }
 
-  private static String shownBytes(long bytes) {
+  static String shownBytes(long bytes) {
     List<String> units = List.of("B", "KiB", "MiB", "GiB", "TiB");
     int power = Math.min(units.size() - 1, Long.numberOfTrailingZeros(bytes) / 10);
     return (bytes >> (10 * power)) + units.get(power);

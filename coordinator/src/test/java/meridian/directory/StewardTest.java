@@ -51,7 +51,7 @@ class StewardTest {
   }
 
   private Optional<Step> next(ClusterMap map, long minutes) {
-    return steward.next(map, node -> !down.contains(node), minutes * MINUTE);
+    return steward.next(map, node -> !down.contains(node), Reports.NONE, minutes * MINUTE);
   }
 
   /// Carries out whatever it wants, until it wants nothing.

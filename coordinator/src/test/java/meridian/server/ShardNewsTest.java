@@ -59,7 +59,8 @@ class ShardNewsTest {
         0,
         Optional.empty(),
         Configuration.first(List.of(SELF, OTHER)),
-        false);
+        false,
+        NodeView.Changes.NONE);
   }
 
   @Test

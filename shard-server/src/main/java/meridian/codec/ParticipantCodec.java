@@ -11,8 +11,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.ParticipantMessage.CopyKeys;
 import meridian.commit.ParticipantMessage.Decided;
+import meridian.commit.ParticipantMessage.HeirReply;
 import meridian.commit.ParticipantMessage.KeepPast;
+import meridian.commit.ParticipantMessage.KeysCeded;
 import meridian.commit.ParticipantMessage.LoadReport;
 import meridian.commit.ParticipantMessage.MapRequest;
 import meridian.commit.ParticipantMessage.PinLeader;
@@ -51,6 +54,9 @@ final class ParticipantCodec {
       case LoadReport report -> out.message(44, report, ParticipantCodec::loadReport);
       case PinLeader pin -> out.message(45, pin, ParticipantCodec::pinLeader);
       case KeepPast keep -> out.message(46, keep, ParticipantCodec::keepPast);
+      case CopyKeys copy -> out.message(47, copy, CessionCodec::copyKeys);
+      case KeysCeded ceded -> out.message(48, ceded, CessionCodec::keysCeded);
+      case HeirReply reply -> out.message(49, reply, CessionCodec::heirReply);
     }
   }
 
@@ -67,6 +73,9 @@ final class ParticipantCodec {
       case 44 -> in.message(44, ParticipantCodec::loadReport);
       case 45 -> in.message(45, ParticipantCodec::pinLeader);
       case 46 -> in.message(46, ParticipantCodec::keepPast);
+      case 47 -> in.message(47, CessionCodec::copyKeys);
+      case 48 -> in.message(48, CessionCodec::keysCeded);
+      case 49 -> in.message(49, CessionCodec::heirReply);
       default -> throw unknownCase(in);
     };
   }
@@ -180,6 +189,7 @@ final class ParticipantCodec {
     out.message(2, query.txn(), ModelCodec::txnId);
     shards(out, 3, query.participants());
     out.signed(4, query.asker().number());
+    out.number(5, query.cessions());
   }
 
   private static QueryOrFence queryOrFence(WireReader in) throws BadMessage {
@@ -190,7 +200,7 @@ final class ParticipantCodec {
     if (asker < -1 || asker > Integer.MAX_VALUE) {
       throw new BadMessage("no shard's number: " + asker).inField(4);
     }
-    return new QueryOrFence(shard, txn, participants, new ShardId((int) asker));
+    return new QueryOrFence(shard, txn, participants, new ShardId((int) asker), in.smallNatural(5));
   }
 
   private static void statusReport(WireWriter out, StatusReport report) {
@@ -210,7 +220,8 @@ final class ParticipantCodec {
 
   static void status(WireWriter out, TxnStatus status) {
     switch (status) {
-      case TxnStatus.Prepared(Timestamp ts, Inputs inputs) when inputs.isEmpty() ->
+      case TxnStatus.Prepared(Timestamp ts, Inputs inputs, List<ShardId> division)
+          when inputs.isEmpty() && division.isEmpty() ->
           out.fixedAlways(1, ts.packed());
       case TxnStatus.Prepared prepared -> out.message(4, prepared, ParticipantCodec::preparedWith);
       case TxnStatus.Settled settled -> out.message(2, settled.decision(), RecordCodec::decision);
@@ -231,10 +242,11 @@ final class ParticipantCodec {
   private static void preparedWith(WireWriter out, TxnStatus.Prepared prepared) {
     ts(out, 1, prepared.ts());
     ProgramCodec.inputs(out, 2, prepared.inputs());
+    shards(out, 3, prepared.division());
   }
 
   private static TxnStatus.Prepared preparedWith(WireReader in) throws BadMessage {
-    return new TxnStatus.Prepared(ts(in, 1), ProgramCodec.inputs(in, 2));
+    return new TxnStatus.Prepared(ts(in, 1), ProgramCodec.inputs(in, 2), shards(in, 3));
   }
 
   private static void mapRequest(WireWriter out, MapRequest request) {

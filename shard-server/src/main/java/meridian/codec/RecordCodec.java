@@ -152,6 +152,8 @@ public final class RecordCodec {
       case Command.Collect collect -> out.message(7, collect, RecordCodec::collect);
       case Command.Configure configure ->
           out.message(8, configure.next(), RecordCodec::configuration);
+      case Command.Remap remap -> out.message(9, remap.map(), ModelCodec::shardMap);
+      case Command.Import piece -> out.message(10, piece, CessionCodec::piece);
     }
   }
 
@@ -165,6 +167,8 @@ public final class RecordCodec {
       case 6 -> new Command.TsLimit(ts(in, 6));
       case 7 -> in.message(7, RecordCodec::collect);
       case 8 -> new Command.Configure(in.message(8, RecordCodec::configuration));
+      case 9 -> new Command.Remap(in.message(9, ModelCodec::shardMap));
+      case 10 -> in.message(10, CessionCodec::piece);
       default -> throw unknownCase(in);
     };
   }

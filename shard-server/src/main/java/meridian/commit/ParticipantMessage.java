@@ -4,10 +4,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -32,6 +34,9 @@ public sealed interface ParticipantMessage extends Message {
       case KeepPast m -> false;
       case Resolved m -> false;
       case MapRequest m -> false;
+      case CopyKeys m -> false;
+      case KeysCeded m -> false;
+      case HeirReply m -> false;
     };
   }
 
@@ -60,10 +65,17 @@ public sealed interface ParticipantMessage extends Message {
   /// @param asker the shard that wants to know, or shard -1 for a coordinator; the shard itself
   ///   where a member of its electorate reports a tentative vote that nothing has become of (rule
   ///   E5)
-  record QueryOrFence(ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker)
+  /// @param cessions how many the asker knows of (rule H7)
+  record QueryOrFence(
+      ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker, int cessions)
       implements ParticipantMessage {
     public QueryOrFence {
       participants = List.copyOf(participants);
+    }
+
+    /// Of an asker that knows of no cession, or need not.
+    public QueryOrFence(ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker) {
+      this(shard, txn, participants, asker, 0);
     }
   }
 
@@ -134,4 +146,31 @@ public sealed interface ParticipantMessage extends Message {
 
   /// Asks any replica of the directory for the shard map.
   record MapRequest(ShardId shard, long id) implements ParticipantMessage {}
+
+  /// What the leader of a shard that cedes keys asks of the heir's.
+  sealed interface ToHeir extends ParticipantMessage {
+    /// The shard that cedes.
+    ShardId from();
+
+    /// What the reply repeats.
+    long id();
+  }
+
+  /// Some versions of the keys that the heir is to get.
+  ///
+  /// @param cessions how many were made before this one
+  record CopyKeys(ShardId shard, ShardId from, long id, int cessions, Command.Import piece)
+      implements ToHeir {}
+
+  /// The cession is chosen: the keys are the heir's.
+  ///
+  /// @param floor nobody has read or written them at a later timestamp (rule H5)
+  record KeysCeded(ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor)
+      implements ToHeir {}
+
+  /// The heir has applied what it was asked to, or this replica cannot log that now.
+  ///
+  /// @param leader whom to ask next
+  record HeirReply(ShardId shard, long id, boolean isDone, NodeId leader)
+      implements ParticipantMessage {}
 }

@@ -1,6 +1,8 @@
 package meridian.commit;
 
+import java.util.List;
 import meridian.log.Decision;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.program.Inputs;
 
@@ -10,7 +12,18 @@ public sealed interface TxnStatus {
   ///
   /// @param inputs what the keys hold that the transaction's programs read here: locks keep it so
   ///   (rule Q2)
-  record Prepared(Timestamp ts, Inputs inputs) implements TxnStatus {
+  /// @param division the participants that it voted with (rule H8); nobody where the cluster began
+  ///   with all of them, since there is only one such division
+  record Prepared(Timestamp ts, Inputs inputs, List<ShardId> division) implements TxnStatus {
+    public Prepared {
+      division = List.copyOf(division);
+    }
+
+    /// Among shards that the cluster began with.
+    public Prepared(Timestamp ts, Inputs inputs) {
+      this(ts, inputs, List.of());
+    }
+
     /// Of a transaction without programs.
     public Prepared(Timestamp ts) {
       this(ts, Inputs.NONE);

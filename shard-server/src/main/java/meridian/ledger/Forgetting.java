@@ -2,8 +2,12 @@ package meridian.ledger;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.node.Now;
+import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 
 /// Drops outcomes that nobody will ask about any more (rule G3). Each replica does so by itself and
@@ -15,6 +19,7 @@ public final class Forgetting {
   private static final int OUTCOMES_PER_STEP = 2_000;
 
   private final Ledger ledger;
+  private final Predicate<ShardId> isDissolved;
   private long stepMicros;
 
   /// The last outcome looked at in this pass; those that had to stay lie behind.
@@ -25,8 +30,10 @@ public final class Forgetting {
 
   private boolean passing;
 
-  public Forgetting(Ledger ledger) {
+  /// @param isDissolved whether a shard has gone, and asks nothing any more
+  public Forgetting(Ledger ledger, Predicate<ShardId> isDissolved) {
     this.ledger = ledger;
+    this.isDissolved = isDissolved;
   }
 
   /// The watermark has risen, or what is settled elsewhere.
@@ -50,9 +57,22 @@ public final class Forgetting {
       risen = false;
     }
     records.stream()
-        .filter(ledger::isSettledElsewhere)
+        .filter(record -> ledger.isSettledElsewhere(record, isDissolved))
         .forEach(record -> ledger.versions().forget(record.txn()));
     passing = !records.isEmpty();
     after = passing ? Optional.of(records.getLast().txn()) : Optional.empty();
+  }
+
+  /// Whether the shard has ceded all its keys, and has forgotten all that it voted on (rule H9).
+  public boolean isSpent() {
+    Ownership ownership = ledger.ownership();
+    try {
+      return ownership.ceded().equals(Optional.of(KeyRange.ALL))
+          && ledger.isWhole()
+          && ownership.cessions().areBefore(ledger.watermark())
+          && ledger.versions().outcomes(Optional.empty(), ledger.watermark(), 1).isEmpty();
+    } catch (CorruptRecord damaged) {
+      return false;
+    }
   }
 }

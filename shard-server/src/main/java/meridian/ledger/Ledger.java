@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.Electorate;
 import meridian.log.LogEntry;
 import meridian.model.BatchedProgram;
-import meridian.model.Digest;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -69,7 +69,7 @@ public final class Ledger {
   private Timestamp horizon;
 
   private long wholeFromSlot;
-  private Optional<ShardMap> map;
+  private Ownership ownership;
 
   public Ledger(ShardId shard, VersionStore versions, Tables tables) {
     this.shard = shard;
@@ -87,7 +87,7 @@ public final class Ledger {
     this.horizonSlot = tables.horizonSlot();
     this.horizon = tables.horizon();
     this.wholeFromSlot = tables.wholeFromSlot();
-    this.map = tables.map();
+    this.ownership = Ownership.of(shard, tables.map());
   }
 
   /// Everything but versions and outcomes, for a flush or a snapshot.
@@ -106,7 +106,7 @@ public final class Ledger {
         horizonSlot,
         horizon,
         wholeFromSlot,
-        map);
+        map());
   }
 
   /// Applies the next entry.
@@ -130,7 +130,7 @@ public final class Ledger {
       case Command.Barrier b -> {
         barrier = b.ballot();
         electorate = b.electorate();
-        map = b.map().or(() -> map);
+        ownership = Ownership.of(shard, b.map().or(this::map));
       }
       case Command.Prepare p -> prepare(p);
       case Command.Fence f ->
@@ -143,6 +143,11 @@ public final class Ledger {
         floors.dropThrough(tsLimit);
       }
       case Command.Collect c -> collect(c);
+      case Command.Remap r -> ownership = Ownership.of(shard, Optional.of(r.map()));
+      case Command.Import i -> {
+        i.rows().forEach(this::put);
+        lose(i.horizon());
+      }
       case Command.Configure c -> {} // The replica keeps it, with its ballots.
     }
   }
@@ -161,6 +166,11 @@ public final class Ledger {
 
   /// Reads every stored version that applying an entry depends on before anything is changed.
   private void ensureReadable(LogEntry entry) {
+    if (entry.command() instanceof Command.Import piece) {
+      for (Command.Import.Row row : piece.rows()) {
+        var _ = versions.latestSince(row.key(), row.ts());
+      }
+    }
     Optional<TxnPart> part = settledBy(entry.command());
     if (part.isPresent()) {
       for (Write write : part.get().writes()) {
@@ -171,6 +181,14 @@ public final class Ledger {
           var _ = versions.latest(write.key());
         }
       }
+    }
+  }
+
+  /// A version may come again, from the next leader of the shard that cedes (rule H3).
+  private void put(Command.Import.Row row) {
+    ctsMax = Timestamp.max(ctsMax, row.ts());
+    if (versions.latestSince(row.key(), row.ts()).isEmpty()) {
+      versions.put(row.key(), new Version(row.ts(), slot, row.value()));
     }
   }
 
@@ -306,9 +324,9 @@ public final class Ledger {
   }
 
   /// Whether every other participant has settled all that is as old as a transaction.
-  boolean isSettledElsewhere(TxnRecord record) {
+  boolean isSettledElsewhere(TxnRecord record, Predicate<ShardId> isDissolved) {
     return record.participants().stream()
-        .filter(participant -> !participant.equals(shard))
+        .filter(participant -> !participant.equals(shard) && !isDissolved.test(participant))
         .map(participant -> resolved.getOrDefault(participant, Timestamp.ZERO))
         .noneMatch(through -> through.isBefore(record.txn().begin()));
   }
@@ -411,7 +429,11 @@ public final class Ledger {
   }
 
   public Optional<ShardMap> map() {
-    return map;
+    return ownership.map();
+  }
+
+  public Ownership ownership() {
+    return ownership;
   }
 
   /// A hash of the whole state, for comparing replicas that have applied the same slot and have the
@@ -429,51 +451,7 @@ public final class Ledger {
   ///   alone
   /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
   public long digest(Timestamp from) {
-    Digest digest =
-        new Digest().add(slot).add(tsLimit.packed()).add(ctsMax.packed()).add(watermark.packed());
-    prepared.forEach((txn, p) -> digest.add(txn).add(p.ts().packed()).add(p.part().hash()));
-    versions.scan(
-        KeyRange.ALL,
-        false,
-        (key, version) -> {
-          Optional<Version> next = Optional.of(version);
-          while (next.filter(v -> v.ts().isAfter(from)).isPresent()) {
-            add(digest, key, next.get());
-            next = versions.asOf(key, new Timestamp(next.get().ts().packed() - 1));
-          }
-          // A deletion from before may be gone.
-          next.filter(v -> v.value().isPresent()).ifPresent(v -> add(digest, key, v));
-          return true;
-        });
-    List<TxnRecord> outcomes = outcomesAfter(Optional.empty());
-    while (!outcomes.isEmpty()) {
-      outcomes.forEach(outcome -> add(digest, outcome));
-      outcomes = outcomesAfter(Optional.of(outcomes.getLast().txn()));
-    }
-    return digest.value();
-  }
-
-  private List<TxnRecord> outcomesAfter(Optional<TxnId> last) {
-    return versions.outcomes(last, Timestamp.MAX, Integer.MAX_VALUE);
-  }
-
-  private void add(Digest digest, TxnRecord outcome) {
-    if (!outcome.txn().begin().isAfter(watermark)) {
-      return; // A replica that took a snapshot may remember it longer than others.
-    }
-    digest.add(outcome.txn());
-    switch (outcome.decision()) {
-      case Decision.Commit commit -> {
-        digest.add(commit.ts().packed());
-        commit.end().ifPresent(end -> digest.add(end.toString()));
-      }
-      case Decision.Abort abort -> digest.add(0);
-    }
-  }
-
-  private static void add(Digest digest, Key key, Version version) {
-    digest.add(key).add(version.ts().packed()).add(version.slot());
-    version.value().ifPresent(value -> digest.add(value.unsafeBytes()));
+    return new StateDigest(this).from(from);
   }
 
   /// The newest versions in a range, deletions included, up to a visitor's wish.
@@ -495,5 +473,9 @@ public final class Ledger {
   /// The newest version of a key, if it is from this timestamp or later.
   public Optional<Version> latestSince(Key key, Timestamp ts) {
     return versions.latestSince(key, ts);
+  }
+
+  public ShardId shard() {
+    return shard;
   }
 }

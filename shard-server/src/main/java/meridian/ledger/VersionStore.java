@@ -1,6 +1,7 @@
 package meridian.ledger;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,11 @@ public final class VersionStore {
   /// No version that has been flushed is younger: what comes in needs no look at the disk to be
   /// known to be newer.
   private Timestamp flushedTsMax;
+
+  /// Of all versions that were put here, and of those among them that are flushed.
+  private long writtenBytes;
+
+  private long flushedBytes;
 
   /// One generation of changes.
   private static final class Memtable {
@@ -95,6 +101,7 @@ public final class VersionStore {
 
     final TreeSet<TxnId> forgotten = new TreeSet<>();
     long bytes;
+    long versionBytes;
   }
 
   public VersionStore(ShardId shard, StateReader flushed) {
@@ -130,6 +137,16 @@ public final class VersionStore {
     return fresh.bytes;
   }
 
+  /// Bytes of keys and values that were written since this replica started.
+  public long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /// How many of them are on disk.
+  public long flushedBytes() {
+    return flushedBytes;
+  }
+
   public boolean isFlushing() {
     return flushing.isPresent();
   }
@@ -137,7 +154,10 @@ public final class VersionStore {
   /// Adds a version. It is not older than any other of its key.
   public void put(Key key, Version version) {
     fresh.put(key, version);
-    fresh.bytes += key.size() + version.value().map(v -> v.size()).orElse(0) + ROW_OVERHEAD_BYTES;
+    int bytes = key.size() + version.value().map(v -> v.size()).orElse(0);
+    fresh.bytes += bytes + ROW_OVERHEAD_BYTES;
+    fresh.versionBytes += bytes;
+    writtenBytes += bytes;
   }
 
   /// The newest version of a key, a deletion being one too.
@@ -188,6 +208,24 @@ public final class VersionStore {
       }
     }
     return Optional.empty();
+  }
+
+  /// Visits the versions of a key, the newest first, until the visitor has enough.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one on the way is stored damaged
+  public void history(Key key, Visitor visitor) {
+    Timestamp atMost = Timestamp.MAX;
+    List<Version> middle = flushing.map(f -> f.versions.get(key)).orElse(List.of());
+    Iterator<Version> inMemory =
+        concatenated(middle, fresh.versions.getOrDefault(key, List.of())).iterator();
+    while (true) {
+      Optional<Version> next =
+          inMemory.hasNext() ? Optional.of(inMemory.next()) : flushed.version(shard, key, atMost);
+      if (next.isEmpty() || !visitor.visit(key, next.get())) {
+        return;
+      }
+      atMost = new Timestamp(next.get().ts().packed() - 1);
+    }
   }
 
   /// Whether a version of a key from this timestamp or later has been flushed.
@@ -307,6 +345,14 @@ public final class VersionStore {
     fresh.bytes += ROW_OVERHEAD_BYTES + outcome.sizeBytes();
   }
 
+  /// No outcome is remembered of a younger transaction than this.
+  public Optional<TxnId> youngest() {
+    return fresh
+        .outcomesThrough
+        .flatMap(txn -> later(flushedThrough, txn))
+        .or(() -> flushedThrough);
+  }
+
   /// Drops an outcome.
   public void forget(TxnId txn) {
     fresh.outcomes.remove(txn);
@@ -403,6 +449,7 @@ public final class VersionStore {
 
   /// The flush that was begun is durable.
   public void flushed() {
+    flushedBytes += flushing.map(done -> done.versionBytes).orElse(0L);
     flushing = Optional.empty();
   }
 }

@@ -4,12 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import meridian.model.AbortReason;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.model.Value;
 import meridian.program.Inputs;
 
 /// What a log entry says.
@@ -69,6 +71,34 @@ public sealed interface Command {
   /// The group's next members. Once this is chosen, nobody else ever is; they lead and vote from
   /// the first ballot of their configuration on (rules N2, N3).
   record Configure(Configuration next) implements OfGroup {}
+
+  /// The shard goes by this map from here on: a cession to it or from it is planned, or made.
+  record Remap(ShardMap map) implements OfGroup {}
+
+  /// Versions of keys that the shard does not own: copies of those that it is to inherit, or
+  /// deletions of those that it has ceded. A version is left out if its key has one that is as new
+  /// (rule H3).
+  ///
+  /// @param rows those of one key the oldest first
+  /// @param horizon the shard that they come from has lost what was overwritten before
+  record Import(List<Row> rows, Timestamp horizon) implements OfGroup {
+    /// @param value nothing where the key was deleted
+    public record Row(Key key, Timestamp ts, Optional<Value> value) {
+      private static final int OVERHEAD_BYTES = 32;
+
+      public long sizeBytes() {
+        return (long) OVERHEAD_BYTES + key.size() + value.map(Value::size).orElse(0);
+      }
+    }
+
+    public Import {
+      rows = List.copyOf(rows);
+    }
+
+    public long sizeBytes() {
+      return rows.stream().mapToLong(Row::sizeBytes).sum();
+    }
+  }
 
   /// The participant's YES: the transaction is prepared here at this timestamp.
   record Prepare(TxnPart part, Timestamp ts) implements Yes {}

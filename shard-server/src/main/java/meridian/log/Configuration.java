@@ -10,6 +10,10 @@ import meridian.model.NodeId;
 /// @param members the preferred leader first; any two majorities of them share one
 /// @param before the members of the configuration before; nobody where there is none
 public record Configuration(int number, List<NodeId> members, List<NodeId> before) {
+  /// Of a shard that has gone: later than any other.
+  public static final Configuration DISSOLVED =
+      new Configuration((1 << 23) - 1, List.of(), List.of());
+
   public Configuration {
     members = List.copyOf(members);
     before = List.copyOf(before);
@@ -18,6 +22,11 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
   /// What a group begins with.
   public static Configuration first(List<NodeId> members) {
     return new Configuration(0, members, List.of());
+  }
+
+  /// What an heir begins with. Number 0 is for groups whose members all know from the cluster file.
+  public static Configuration founding(List<NodeId> members) {
+    return new Configuration(1, members, List.of());
   }
 
   /// The one that follows this.

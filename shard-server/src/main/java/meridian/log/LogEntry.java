@@ -15,6 +15,7 @@ public record LogEntry(long slot, Ballot origin, Command command) {
   public long sizeBytes() {
     return OVERHEAD_BYTES
         + command.content().map(TxnPart::sizeBytes).orElse(0L)
-        + command.inputs().sizeBytes();
+        + command.inputs().sizeBytes()
+        + (command instanceof Command.Import piece ? piece.sizeBytes() : 0);
   }
 }

@@ -1,6 +1,8 @@
 package meridian.node;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -26,9 +28,20 @@ public sealed interface Input {
   record Flushed(ShardId shard, long slot) implements Input {}
 
   /// Somebody has read the shard map and who keeps the directory.
-  record Mapped(ShardMap map, List<NodeId> directory) implements Input {
+  ///
+  /// @param leading what operators have said of leaders, in place of the cluster file
+  record Mapped(ShardMap map, List<NodeId> directory, Optional<Leading> leading) implements Input {
+    /// @param followLoad whether leaders move to where their load is
+    /// @param pins who is to lead whatever the load
+    public record Leading(boolean followLoad, SortedMap<ShardId, NodeId> pins) {}
+
     public Mapped {
       directory = List.copyOf(directory);
+    }
+
+    /// Where the cluster file says who leads.
+    public Mapped(ShardMap map, List<NodeId> directory) {
+      this(map, directory, Optional.empty());
     }
   }
 

@@ -74,6 +74,8 @@ final class Adoption {
       case Command.TsLimit t -> {}
       case Command.Collect c -> {}
       case Command.Configure c -> {}
+      case Command.Remap r -> {}
+      case Command.Import i -> tail.imported(i, entry.slot());
     }
   }
 
@@ -138,6 +140,7 @@ final class Adoption {
     return !isKnown(part.txn())
         && part.programs().stream().noneMatch(program -> tail.isOver(program.txn()))
         && !part.isolation().isSnapshot()
+        && !tail.ownership().lacks(part)
         && part.txn().begin().isAfter(tail.watermark())
         && tail.locks().conflicts(part).isEmpty()
         && part.ts().isAfter(floor(part))

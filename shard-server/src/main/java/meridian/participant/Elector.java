@@ -105,13 +105,14 @@ final class Elector {
     tentatives.dropIf(vote -> vote.tag().isBelow(ballot), out);
   }
 
-  /// The watermark has risen (rule P3).
+  /// The watermark has risen (rule P3), or keys were ceded (rule H7).
   void collected(Effects out) {
     tentatives.dropIf(this::isCollected, out);
   }
 
   private boolean isCollected(Tentative vote) {
-    return !vote.part().txn().begin().isAfter(ledger.watermark());
+    return !vote.part().txn().begin().isAfter(ledger.watermark())
+        || ledger.ownership().hasCeded(vote.part());
   }
 
   /// Drops every vote of which the log or the state tells, after one of them was replaced as a
@@ -141,7 +142,11 @@ final class Elector {
       out.send(
           group.promised().leader(),
           new ParticipantMessage.QueryOrFence(
-              shard, vote.part().txn(), vote.part().participants(), shard));
+              shard,
+              vote.part().txn(),
+              vote.part().participants(),
+              shard,
+              ledger.ownership().cessions().count()));
     }
   }
 }

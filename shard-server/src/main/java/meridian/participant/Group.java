@@ -6,6 +6,7 @@ import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.paxos.Log;
 
@@ -64,4 +65,13 @@ public interface Group {
 
   /// All shards but this one.
   List<ShardId> otherShards();
+
+  /// The newest map that this node has heard of.
+  ShardMap map();
+
+  /// Sends that map to a coordinator that may not know of a cession.
+  void tellMap(NodeId coordinator, Effects out);
+
+  /// What a vote says of the participants that it was cast with (rule H8).
+  List<ShardId> division(List<ShardId> participants);
 }

@@ -83,6 +83,9 @@ final class Orphans {
     }
     noteOwnVote(part.txn(), question);
     for (ShardId participant : part.participants()) {
+      if (group.map().isDissolved(participant)) {
+        question.votes.putIfAbsent(participant, new TxnStatus.Forgotten());
+      }
       if (!participant.equals(shard) && !question.votes.containsKey(participant)) {
         for (NodeId replica : group.replicas(participant)) {
           out.send(
@@ -106,6 +109,11 @@ final class Orphans {
     Question question = questions.get(report.txn());
     if (question == null) {
       return Optional.empty();
+    }
+    // Each has cast its one vote on another division, so that neither can commit (rule H8).
+    if (report.status() instanceof TxnStatus.Prepared theirs
+        && !theirs.division().equals(group.division(p.part().participants()))) {
+      return Optional.of(new Decision.Abort(Voter.MOVING));
     }
     question.votes.put(report.from(), report.status());
     noteOwnVote(report.txn(), question);

@@ -57,6 +57,10 @@ public final class Participant {
 
   private final Records records;
   private final VoteRequests requests;
+  private final RandomGenerator random;
+
+  /// Set while this replica leads.
+  private Optional<Resharding> resharding = Optional.empty();
 
   /// How far other shards say that everything is settled there (rule G3).
   private final SortedMap<ShardId, Timestamp> resolvedElsewhere = new TreeMap<>();
@@ -76,6 +80,7 @@ public final class Participant {
     this.settings = settings;
     this.group = group;
     this.ledger = ledger;
+    this.random = random;
     this.reads = new Reads(shard, settings, group, ledger);
     this.leadership = new Leadership(group);
     this.records = new Records(group, ledger, leadership);
@@ -84,7 +89,7 @@ public final class Participant {
         new VoteRequests(shard, settings, group, ledger, leadership, elector, records, unreported);
     this.recovery = new Recovery(shard, settings, group, ledger, records, leadership, random);
     this.horizon = new Horizon(settings, ledger);
-    this.forgetting = new Forgetting(ledger);
+    this.forgetting = new Forgetting(ledger, other -> group.map().isDissolved(other));
     this.keptInputs = new KeptInputs(shard, ledger);
     this.closed = new ClosedTimestamps(settings);
   }
@@ -99,6 +104,11 @@ public final class Participant {
         .voter()
         .map(v -> v.tail().locks().size() + v.waiters())
         .orElse(ledger.prepared().size());
+  }
+
+  /// Whether the shard may be dissolved.
+  public boolean isSpent() {
+    return forgetting.isSpent();
   }
 
   /// Takes one message.
@@ -128,6 +138,14 @@ public final class Participant {
       case ParticipantMessage.LoadReport m -> {}
       case ParticipantMessage.PinLeader m -> {}
       case ParticipantMessage.KeepPast m -> horizon.keep(m.at(), now);
+      case ParticipantMessage.HeirReply m -> resharding.ifPresent(leading -> leading.on(m, now));
+      case ParticipantMessage.ToHeir m -> {
+        if (resharding.isEmpty() || !resharding.get().take(m, from, out)) {
+          out.send(
+              from,
+              new ParticipantMessage.HeirReply(m.from(), m.id(), false, group.promised().leader()));
+        }
+      }
       case ParticipantMessage.WhoLeads m -> {
         if (group.members(group.promised()).contains(group.self())) {
           out.send(
@@ -261,11 +279,12 @@ public final class Participant {
     ledger.apply(
         entry, leadership.voter().flatMap(leading -> leading.tail().effects(entry.slot())));
     records.applied(entry);
-    if (entry.command() instanceof Command.Collect) {
+    if (entry.command() instanceof Command.Collect || entry.command() instanceof Command.Remap) {
       elector.collected(out);
       forgetting.risen();
     }
     horizon.applied(now);
+    resharding.ifPresent(leading -> leading.applied(entry.command(), settled, out));
     leadership
         .voter()
         .ifPresent(
@@ -295,12 +314,15 @@ public final class Participant {
   }
 
   public void lead() {
-    leadership.lead(new Voter(settings, group, ledger, elector.electorate()));
+    Voter voter = new Voter(settings, group, ledger, elector.electorate());
+    leadership.lead(voter);
+    resharding = Optional.of(new Resharding(group, ledger, voter, random));
     reads.changed();
   }
 
   public void follow(Effects out) {
     leadership.follow();
+    resharding = Optional.empty();
     recovery.follow();
     reads.follow(out);
   }
@@ -354,8 +376,21 @@ public final class Participant {
     }
     Timestamp watermark = clock.minusMillis(settings.outcomeMillis());
     if (watermark.isAfter(leading.tail().watermark())) {
-      leading.append(horizon.collect(watermark, resolvedElsewhere, clock, now), out);
+      // Neither shard collects versions while they are copied (rule H3).
+      boolean isCopying = leading.tail().ownership().cessions().plan().isPresent();
+      leading.append(
+          isCopying
+              ? new Command.Collect(watermark, resolvedElsewhere, 0, Timestamp.ZERO)
+              : horizon.collect(watermark, resolvedElsewhere, clock, now),
+          out);
     }
+  }
+
+  /// Goes on with a split or merge, where this replica leads.
+  ///
+  /// @throws CorruptRecord if a version that moves is stored damaged
+  public void reshard(Timestamp clock, Now now, Effects out) {
+    resharding.ifPresent(leading -> leading.tick(clock, now, out));
   }
 
   /// Drops some of the outcomes that nobody will ask about any more.

@@ -121,6 +121,7 @@ final class Reads {
       Effects out) {
     Optional<String> complaint = complaint(request, owned);
     if (complaint.isPresent()) {
+      group.tellMap(from, out);
       refuse(request, from, complaint.get(), out);
       return;
     }
@@ -220,6 +221,13 @@ final class Reads {
   ///
   /// @return whether it need not wait any longer
   private boolean answer(Waiting read, Voter voter, Now now, Effects out) {
+    // By the whole log: the heir may have written the keys before the cession is applied here (rule
+    // H5).
+    if (read.request.ranges().stream()
+        .anyMatch(range -> voter.tail().ownership().lacks(range.keys()))) {
+      refuse(read.request, read.from, "the shard has ceded some of these keys", out);
+      return true;
+    }
     boolean confirmed = !read.isStrong() || read.probe <= probeConfirmed;
     boolean isClear = isClear(read, voter);
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;

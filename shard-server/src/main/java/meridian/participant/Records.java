@@ -60,7 +60,11 @@ final class Records {
     if (undecided != null) {
       return undecided.part().hasPrograms() && !ledger.isWhole()
           ? Optional.empty()
-          : Optional.of(new TxnStatus.Prepared(undecided.ts(), inputs(undecided.part())));
+          : Optional.of(
+              new TxnStatus.Prepared(
+                  undecided.ts(),
+                  inputs(undecided.part()),
+                  group.division(undecided.part().participants())));
     }
     return ledger.versions().outcome(txn).map(TxnRecord::decision).map(TxnStatus.Settled::new);
   }

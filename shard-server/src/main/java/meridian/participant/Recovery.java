@@ -93,6 +93,10 @@ final class Recovery {
         tell(asker, m.txn(), new TxnStatus.Forgotten(), out);
         return;
       }
+      if (m.asker().equals(Participant.COORDINATOR) && isOutdated(m, leading)) {
+        group.tellMap(from, out);
+        return;
+      }
       AbortReason reason = whyFenced(m);
       leading.fence(m.txn(), m.participants(), NodeId.NONE, reason, out);
     }
@@ -112,6 +116,7 @@ final class Recovery {
     Voter leading = leadership.active().get();
     boolean isKnown = records.isChosen(m.txn()) || leading.tail().about(m.txn()).isPresent();
     if (!isKnown
+        && !isOutdated(m, leading)
         && !leading.isWaiting(m.txn())
         && m.txn().begin().isAfter(leading.tail().watermark())) {
       String why = "it had reached nobody but a follower of " + shard;
@@ -122,6 +127,13 @@ final class Recovery {
           AbortReason.of(AbortReason.Kind.RECOVERED, why),
           out);
     }
+  }
+
+  /// Whether the asker does not know of a cession of this shard: the heir may commit the
+  /// transaction that it asks about (rule H7). A shard that asks has voted with this one, and that
+  /// rules it out.
+  private static boolean isOutdated(ParticipantMessage.QueryOrFence m, Voter leading) {
+    return m.cessions() < leading.tail().ownership().cessions().count();
   }
 
   /// Why a transaction is kept out for good that somebody asks about.

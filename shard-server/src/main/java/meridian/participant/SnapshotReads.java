@@ -124,6 +124,11 @@ final class SnapshotReads {
   }
 
   private boolean answer(ParticipantMessage.ReadRequest request, NodeId from, Effects out) {
+    // What the shard closes after a cession says nothing about those keys (rule H5).
+    if (request.ranges().stream().anyMatch(range -> ledger.ownership().lacks(range.keys()))) {
+      refuse(request, from, "the shard has ceded some of these keys", out);
+      return true;
+    }
     if (request.at().isBefore(ledger.horizon())) {
       out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), ledger.horizon()));
       return true;

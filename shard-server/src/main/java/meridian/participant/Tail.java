@@ -3,7 +3,9 @@ package meridian.participant;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.ledger.Ledger;
+import meridian.ledger.Ownership;
 import meridian.ledger.ProgramEffects;
 import meridian.ledger.VersionStore;
 import meridian.log.Command;
@@ -60,6 +62,9 @@ final class Tail {
   private Timestamp tsLimit;
   private Timestamp tsMax;
 
+  /// Once the whole log is applied.
+  private Ownership ownership;
+
   Tail(Ledger ledger) {
     this(ledger, false);
   }
@@ -67,6 +72,7 @@ final class Tail {
   /// @param fast whether the ballot has a fast path
   Tail(Ledger ledger, boolean fast) {
     this.ledger = ledger;
+    this.ownership = ledger.ownership();
     this.ending = fast ? Optional.of(new LockTable()) : Optional.empty();
     this.horizonSlot = ledger.horizonSlot();
     this.horizon = ledger.horizon();
@@ -113,6 +119,8 @@ final class Tail {
       }
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
+      case Command.Remap r -> ownership = Ownership.of(ledger.shard(), Optional.of(r.map()));
+      case Command.Import i -> {} // A leader votes on these keys only once they are applied.
     }
     return Optional.empty();
   }
@@ -138,6 +146,17 @@ final class Tail {
       untold.remove(write.key());
       damage.ifPresent(damaged -> untold.put(write.key(), damaged));
       writes.put(write.key(), new Version(ts, slot, Ledger.result(write, before)));
+    }
+  }
+
+  /// Takes note of imported versions, for a candidate, which cannot wait until they are applied.
+  ///
+  /// @throws CorruptRecord if a version of their keys is stored damaged
+  void imported(Command.Import piece, long slot) {
+    for (Command.Import.Row row : piece.rows()) {
+      if (latestSince(row.key(), row.ts()).isEmpty()) {
+        writes.put(row.key(), new Version(row.ts(), slot, row.value()));
+      }
     }
   }
 
@@ -255,6 +274,20 @@ final class Tail {
   /// beside what holds a lock.
   boolean isOver(TxnPart part) {
     return ending.orElseThrow().conflicts(part).isEmpty();
+  }
+
+  /// No transaction or program that has ended in this log began later.
+  Timestamp beginMax() {
+    return Stream.of(
+            entries.keySet().stream(),
+            ranPrograms.keySet().stream(),
+            ledger.versions().youngest().stream())
+        .flatMap(txns -> txns.map(TxnId::begin))
+        .reduce(watermark, Timestamp::max);
+  }
+
+  Ownership ownership() {
+    return ownership;
   }
 
   long horizonSlot() {

@@ -3,18 +3,16 @@ package meridian.participant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.ledger.Ledger;
+import meridian.ledger.Ownership;
 import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.AbortReason;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.NodeId;
-import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -102,6 +100,10 @@ final class VoteRequests {
       out.send(from, new CoordinatorMessage.Status(shard, part.txn(), new TxnStatus.Forgotten()));
       return;
     }
+    if (leading.tail().ownership().lacks(part) || ledger.ownership().lacks(part)) {
+      redirect(leading, part, from, out);
+      return;
+    }
     if (foreign.isPresent()) {
       leading.refuse(part, foreign.get(), out);
       return;
@@ -116,14 +118,33 @@ final class VoteRequests {
     }
   }
 
+  /// Some keys of a part have gone to another shard, or have not come yet. The leader votes NO only
+  /// if no coordinator can commit the transaction without this shard (rule H7).
+  private void redirect(Voter leading, TxnPart part, NodeId from, Effects out) {
+    Ownership logged = leading.tail().ownership();
+    ShardMap map = logged.map().orElseThrow();
+    boolean takesPart =
+        !part.isOfClient()
+            || part.keys()
+                .anyMatch(
+                    keys ->
+                        map.ownerAt(keys.start(), part.txn().begin()).equals(Optional.of(shard)));
+    if (logged.hasCeded(part)) {
+      group.tellMap(from, out);
+      if (takesPart) {
+        leading.refuse(part, Voter.MOVING, out);
+        return;
+      }
+    }
+    busy(part, from, "its keys are moving between shards", out);
+  }
+
   /// What a part reads or writes that is not this shard's (rule L9): its coordinator goes by
   /// another map.
   private Optional<AbortReason> foreign(TxnPart part) {
     return owned.flatMap(
         here ->
-            Stream.concat(
-                    part.reads().stream().map(Observed::range),
-                    part.writes().stream().map(write -> KeyRange.point(write.key())))
+            part.keys()
                 .filter(keys -> !here.owns(keys))
                 .findFirst()
                 .map(

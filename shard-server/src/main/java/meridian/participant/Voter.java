@@ -38,6 +38,10 @@ final class Voter {
     FULL
   }
 
+  static final AbortReason MOVING =
+      AbortReason.of(
+          AbortReason.Kind.TOO_OLD, "its keys are moving to another shard: run it again");
+
   private final Settings settings;
   private final Group group;
   private final Tail tail;
@@ -62,6 +66,9 @@ final class Voter {
   /// Transactions that this leader has voted YES for on the fast path; until they are applied, to
   /// say it again to whoever asks again (rule L1).
   private final TreeSet<TxnId> votedFast = new TreeSet<>();
+
+  /// Keys on which nothing new is prepared, since they are about to be ceded (rule H4).
+  private KeyRange closed = KeyRange.NONE;
 
   Voter(Settings settings, Group group, Ledger ledger, Electorate electorate) {
     this.settings = settings;
@@ -93,6 +100,24 @@ final class Voter {
     return waiting.size();
   }
 
+  /// Refuses whoever wants some keys, also those who wait; with no keys, nobody any more.
+  void close(KeyRange keys, Effects out) {
+    closed = keys;
+    waiting.inOrderOfAge().stream()
+        .filter(this::wantsClosed)
+        .forEach(part -> refuse(part, MOVING, out));
+  }
+
+  private boolean wantsClosed(TxnPart part) {
+    return !closed.isEmpty() && part.keys().anyMatch(closed::overlaps);
+  }
+
+  /// Whether the closed keys have no locks, and all that writes them is applied.
+  boolean isDrained() {
+    return !tail.isUnsettled(closed)
+        && tail.locks().inOrderOfAge().stream().noneMatch(this::wantsClosed);
+  }
+
   /// Votes on a part that is not in the log yet, or has it wait.
   ///
   /// @param fast whether the electorate is asked, too
@@ -117,6 +142,9 @@ final class Voter {
                   + settings.aheadMillisMax()
                   + " ms ahead of this node's clock: set the clocks"),
           out);
+    }
+    if (wantsClosed(part)) {
+      return refuse(part, MOVING, out);
     }
     for (BatchedProgram program : part.programs()) {
       if (!program.txn().equals(part.txn()) && tail.isOver(program.txn())) {

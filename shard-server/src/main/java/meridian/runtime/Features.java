@@ -44,7 +44,7 @@ public final class Features {
     }
   }
 
-  private final int otherServers;
+  private volatile int otherServers;
   private final boolean isNew;
   private final Consumer<Feature> note;
   private final SortedMap<NodeId, Greeting> servers = new TreeMap<>();
@@ -66,6 +66,11 @@ public final class Features {
   /// Of a coordinator without a disk, which uses what servers do.
   public static Features ofCoordinator() {
     return new Features(Integer.MAX_VALUE, Set.of(), false, feature -> {});
+  }
+
+  /// Servers have come or gone, so that there are so many beside this one. Any thread.
+  public void otherServers(int count) {
+    otherServers = count;
   }
 
   /// Told whenever more is in use.
@@ -100,8 +105,12 @@ public final class Features {
   public Optional<String> complaintAbout(NodeId node, Greeting theirs) {
     SortedSet<String> lacking = labels(inUse);
     lacking.removeAll(theirs.known());
-    // A coordinator that does not know users would let everybody in.
-    boolean matters = node.isServer() || lacking.contains(Feature.USERS.label());
+    // A coordinator that does not know users would let everybody in, and one that does not know
+    // cessions would not find the keys.
+    boolean matters =
+        node.isServer()
+            || lacking.contains(Feature.USERS.label())
+            || lacking.contains(Feature.CESSIONS.label());
     if (matters && !lacking.isEmpty()) {
       return Optional.of(
           node
@@ -162,7 +171,7 @@ public final class Features {
   /// @return why that cannot be yet, if it cannot
   public Optional<String> finishUpgrade() {
     Set<Feature> forAll = EnumSet.allOf(Feature.class);
-    forAll.removeIf(feature -> !feature.isForAll());
+    forAll.removeIf(feature -> !feature.isForAll() || feature == Feature.AUTOMATION);
     return begin(forAll);
   }
 

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import meridian.model.Invariant;
 import meridian.model.Message;
 import meridian.model.NodeId;
-import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Gate;
@@ -193,8 +192,8 @@ public final class NodeDriver {
   }
 
   /// Tells the node where the shards are now.
-  public void mapped(ShardMap map, List<NodeId> directory) {
-    arrive(new Input.Mapped(map, directory), 0);
+  public void mapped(Input.Mapped map) {
+    arrive(map, 0);
   }
 
   /// Who is told when it gets crowded, so that clients must be held up, and when there is room

@@ -63,6 +63,27 @@ public record Layout(ShardMap map, List<NodeId> directory) {
     return longest;
   }
 
+  /// What tells one division of a transaction from another (rule H8): its participants, or nobody
+  /// where this first layout has them all. So earlier releases hear nothing that they do not know.
+  public List<ShardId> division(List<ShardId> participants) {
+    boolean areFirst =
+        participants.stream()
+            .allMatch(id -> id.equals(ShardId.DIRECTORY) || map.find(id).isPresent());
+    return areFirst ? List.of() : participants;
+  }
+
+  /// What this layout and one from the directory know together.
+  public Layout and(ShardMap other, List<NodeId> otherDirectory) {
+    return new Layout(map.and(other), other.epoch() >= map.epoch() ? otherDirectory : directory);
+  }
+
+  /// Who has a replica of a shard; nobody if there is no such shard.
+  public List<NodeId> replicas(ShardId shard) {
+    return shard.equals(ShardId.DIRECTORY)
+        ? directory
+        : map.find(shard).map(ShardMap.Shard::replicas).orElse(List.of());
+  }
+
   /// How many nodes have a replica of something.
   int servers() {
     return (int) shards().stream().flatMap(s -> s.replicas().stream()).distinct().count();
@@ -71,7 +92,7 @@ public record Layout(ShardMap map, List<NodeId> directory) {
   /// The directory and every shard of the map.
   public List<ShardMap.Shard> shards() {
     return java.util.stream.Stream.concat(
-            java.util.stream.Stream.of(directoryShard()), map.shards().stream())
+            java.util.stream.Stream.of(directoryShard()), map.all().stream())
         .toList();
   }
 }

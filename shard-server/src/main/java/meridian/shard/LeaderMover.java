@@ -20,6 +20,7 @@ final class LeaderMover {
   private final ShardId shard;
   private final Tuning tuning;
   private final Replica replica;
+  private final LiveLayout layout;
 
   /// Among the present members.
   private LeaderPlacement placement;
@@ -27,7 +28,8 @@ final class LeaderMover {
   /// When it was last asked where the leader should be.
   private long askedMicros;
 
-  LeaderMover(ShardId shard, Tuning tuning, Replica replica) {
+  LeaderMover(ShardId shard, Tuning tuning, Replica replica, LiveLayout layout) {
+    this.layout = layout;
     this.shard = shard;
     this.tuning = tuning;
     this.replica = replica;
@@ -36,7 +38,10 @@ final class LeaderMover {
 
   private LeaderPlacement newPlacement() {
     return new LeaderPlacement(
-        shard, tuning.placement(), tuning.fastPath(), replica.membership().newest().members());
+        shard,
+        layout.placement(tuning.placement()),
+        tuning.fastPath(),
+        replica.membership().newest().members());
   }
 
   /// A coordinator tells what it has asked this shard for, which matters to its leader.
@@ -68,7 +73,8 @@ final class LeaderMover {
   void move(Electorate present, Now now, Effects out) {
     askedMicros = now.monotonicMicros();
     Configuration newest = replica.membership().newest();
-    if (!placement.isAmong(newest.members())) {
+    if (!placement.isAmong(newest.members())
+        || !placement.follows(layout.placement(tuning.placement()))) {
       Optional<NodeId> ordered = placement.ordered();
       placement = newPlacement();
       ordered.ifPresent(placement::pin);

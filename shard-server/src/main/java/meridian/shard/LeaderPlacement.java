@@ -87,6 +87,10 @@ final class LeaderPlacement {
     return replicas.equals(members);
   }
 
+  boolean follows(PlacementPolicy present) {
+    return policy.equals(present);
+  }
+
   /// A coordinator tells what it has asked this shard for, perhaps nothing, and how far it is from
   /// each replica; if it stands beside one, that one is as far from the others.
   void reported(

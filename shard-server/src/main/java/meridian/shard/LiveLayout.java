@@ -1,20 +1,31 @@
 package meridian.shard;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.commit.CoordinatorMessage;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.node.Effects;
+import meridian.node.Input;
 
 /// Where the shards and how far the nodes are as far as this node knows, for all that run on it. It
 /// changes while they do, and may be old: nothing that must be right depends on it.
 final class LiveLayout {
+  private final Layout first;
   private Layout present;
+  private Optional<Input.Mapped.Leading> leading = Optional.empty();
   private final SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
 
   LiveLayout(Layout first) {
+    this.first = first;
     this.present = first;
+  }
+
+  Layout first() {
+    return first;
   }
 
   Layout present() {
@@ -22,9 +33,27 @@ final class LiveLayout {
   }
 
   /// Takes a later map for the present one.
-  void learn(ShardMap map, List<NodeId> directory) {
-    if (map.epoch() > present.map().epoch()) {
-      present = new Layout(map, directory);
+  void learn(Input.Mapped mapped) {
+    present = present.and(mapped.map(), mapped.directory());
+    leading = mapped.leading();
+  }
+
+  /// Where leaders are to be, after what operators have said since the start.
+  PlacementPolicy placement(PlacementPolicy atStart) {
+    return leading
+        .map(now -> PlacementPolicy.usual(now.followLoad(), atStart.distances(), now.pins()))
+        .orElse(atStart);
+  }
+
+  /// Takes in what the log of a shard says of cessions.
+  void learn(ShardMap map) {
+    present = present.and(map, present.directory());
+  }
+
+  /// Sends the map to a coordinator, if it has cessions.
+  void tell(NodeId coordinator, Effects out) {
+    if (present.map().cessions().count() > 0) {
+      out.send(coordinator, new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, present.map()));
     }
   }
 
@@ -39,10 +68,6 @@ final class LiveLayout {
 
   /// Who has a replica of a shard; nobody if there is no such shard.
   List<NodeId> replicas(ShardId shard) {
-    return present.shards().stream()
-        .filter(any -> any.id().equals(shard))
-        .findFirst()
-        .map(ShardMap.Shard::replicas)
-        .orElse(List.of());
+    return present.replicas(shard);
   }
 }

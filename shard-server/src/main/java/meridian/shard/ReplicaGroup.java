@@ -103,4 +103,19 @@ final class ReplicaGroup implements Group {
         .filter(id -> !id.equals(here.shard().id()))
         .toList();
   }
+
+  @Override
+  public ShardMap map() {
+    return layout.present().map();
+  }
+
+  @Override
+  public void tellMap(NodeId coordinator, Effects out) {
+    layout.tell(coordinator, out);
+  }
+
+  @Override
+  public List<ShardId> division(List<ShardId> participants) {
+    return layout.first().division(participants);
+  }
 }

@@ -12,6 +12,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
+import meridian.model.Cessions;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -91,7 +92,10 @@ public final class ShardNode implements Node {
     this.clockBound = clockBound;
     this.clockBoundDurable = clockBound;
     this.clusterClock = new ClusterClock(layout.servers(), true, clockBound);
-    for (ShardMap.Shard shard : layout.shards()) {
+    SortedMap<ShardId, ShardMap.Shard> shards = new TreeMap<>();
+    recovered.keySet().forEach(id -> shards.put(id, ShardMap.Shard.heir(id, List.of())));
+    layout.shards().forEach(shard -> shards.put(shard.id(), shard));
+    for (ShardMap.Shard shard : shards.values()) {
       Optional<RecoveredLog> log = Optional.ofNullable(recovered.get(shard.id()));
       if (log.isPresent() && !isHeld(shard, log.get())) {
         left.put(shard.id(), log.get());
@@ -137,13 +141,40 @@ public final class ShardNode implements Node {
     boolean isWanted =
         m.wish() == PaxosMessage.Wish.KEEP
             && log.mayBeIn(m.configuration())
-            && !erasures.containsKey(m.shard());
+            && !erasures.containsKey(m.shard())
+            && !layout.present().map().isDissolved(m.shard());
     if (isWanted) {
       left.remove(m.shard());
       out.write(new LogWrite.Configured(m.shard(), m.configuration()));
       var shard =
           new ShardMap.Shard(m.shard(), m.range(), m.generation(), m.configuration().members());
       open(shard, log.in(m.configuration()), now, out);
+    }
+  }
+
+  /// Opens a replica of a new heir, and erases those of shards that are dissolved.
+  private void followMap(Now now, Effects out) {
+    ShardMap map = layout.present().map();
+    Optional<Cessions.Plan> plan =
+        map.cessions().plan().filter(any -> any.founders().contains(self));
+    if (plan.isPresent()) {
+      ShardMap.Shard heir = ShardMap.Shard.heir(plan.get().heir(), plan.get().founders());
+      on(
+          new PaxosMessage.Members(
+              heir.id(),
+              heir.range(),
+              heir.generation(),
+              Configuration.founding(heir.replicas()),
+              PaxosMessage.Wish.KEEP),
+          self,
+          now,
+          out);
+    }
+    for (ShardReplica replica : List.copyOf(replicas.values())) {
+      if (map.isDissolved(replica.shard().id())) {
+        out.write(new LogWrite.Configured(replica.shard().id(), Configuration.DISSOLVED));
+        close(replica, Configuration.DISSOLVED, out);
+      }
     }
   }
 
@@ -241,7 +272,10 @@ public final class ShardNode implements Node {
           erased(flushed.shard(), out);
       case Input.Flushed flushed ->
           replica(flushed.shard()).ifPresent(replica -> replica.flushed(flushed.slot(), now, out));
-      case Input.Mapped mapped -> layout.learn(mapped.map(), mapped.directory());
+      case Input.Mapped mapped -> {
+        layout.learn(mapped);
+        followMap(now, out);
+      }
       case Input.Measured measured -> layout.measured(measured.node(), measured.roundTripMicros());
       case Input.RoomLeft left ->
           replicas.values().forEach(replica -> replica.roomLeft(left.room(), now, out));
@@ -273,20 +307,27 @@ public final class ShardNode implements Node {
     }
   }
 
-  private static void decline(ParticipantMessage message, NodeId from, Effects out) {
+  private void decline(ParticipantMessage message, NodeId from, Effects out) {
     switch (message) {
-      case ParticipantMessage.ReadRequest m ->
-          out.send(
-              from,
-              new CoordinatorMessage.ReadRefused(
-                  m.shard(), m.id(), "this node does not hold " + m.shard()));
-      case ParticipantMessage.PrepareTxn m ->
-          out.send(
-              from,
-              new CoordinatorMessage.NotLeader(
-                  m.shard(), Ballot.ZERO, Optional.of(m.part().txn()), 0));
+      case ParticipantMessage.ReadRequest m -> {
+        layout.tell(from, out);
+        out.send(
+            from,
+            new CoordinatorMessage.ReadRefused(
+                m.shard(), m.id(), "this node does not hold " + m.shard()));
+      }
+      case ParticipantMessage.PrepareTxn m -> {
+        layout.tell(from, out);
+        out.send(
+            from,
+            new CoordinatorMessage.NotLeader(
+                m.shard(), Ballot.ZERO, Optional.of(m.part().txn()), 0));
+      }
+      case ParticipantMessage.QueryOrFence m -> layout.tell(from, out);
+      case ParticipantMessage.ToHeir m ->
+          out.send(from, new ParticipantMessage.HeirReply(m.from(), m.id(), false, NodeId.NONE));
+      case ParticipantMessage.HeirReply m -> {}
       case ParticipantMessage.Decided m -> {}
-      case ParticipantMessage.QueryOrFence m -> {}
       case ParticipantMessage.StatusReport m -> {}
       case ParticipantMessage.Resolved m -> {}
       case ParticipantMessage.WhoLeads m -> {}

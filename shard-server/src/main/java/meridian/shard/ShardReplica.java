@@ -62,7 +62,9 @@ public final class ShardReplica implements StateMachine {
   /// @param tables those that are on disk when it is done
   private record Flush(Cargo cargo, Tables tables) {}
 
+  /// With the keys that it began with.
   private final ShardMap.Shard owned;
+
   private final LiveLayout layout;
   private final Tuning tuning;
   private final StateReader state;
@@ -115,9 +117,7 @@ public final class ShardReplica implements StateMachine {
     this.participant = newParticipant(flushedTables);
     Acceptor acceptor = LogJoin.of(owned.id(), recovered, flushedTables, out);
     Optional<ShardMap> firstMap =
-        owned.id().equals(ShardId.DIRECTORY)
-            ? Optional.of(layout.present().map())
-            : Optional.empty();
+        owned.id().equals(ShardId.DIRECTORY) ? Optional.of(layout.first().map()) : Optional.empty();
     this.replica =
         new Replica(
             owned.id(),
@@ -132,7 +132,7 @@ public final class ShardReplica implements StateMachine {
             firstMap,
             recovered.damaged(),
             now);
-    this.mover = new LeaderMover(owned.id(), tuning, replica);
+    this.mover = new LeaderMover(owned.id(), tuning, replica, layout);
     this.replica.wholeFrom(flushedTables.wholeFromSlot());
     this.participant.dropSuperfluous(out);
   }
@@ -149,11 +149,13 @@ public final class ShardReplica implements StateMachine {
 
   private Participant newParticipant(Tables tables) {
     Ledger ledger = new Ledger(owned.id(), versions, tables);
+    ledger.map().ifPresent(layout::learn);
     return new Participant(owned.id(), tuning.settings(), group, ledger, tentatives, random);
   }
 
+  /// With the keys that it has by the applied log.
   public ShardMap.Shard shard() {
-    return owned;
+    return ledger().ownership().keys().map(owned::with).orElse(owned);
   }
 
   public Replica replica() {
@@ -217,7 +219,7 @@ public final class ShardReplica implements StateMachine {
       case ParticipantMessage.PinLeader m -> mover.pin(m.leader());
       default -> {
         Timestamp clock = Timestamp.ofMicros(now.wallMicros());
-        orRepair(() -> participant.on(message, from, clock, owned, now, out), now, out);
+        orRepair(() -> participant.on(message, from, clock, shard(), now, out), now, out);
       }
     }
     participant.takeDamagedKey().ifPresent(key -> damage.met(key, now, out));
@@ -241,6 +243,7 @@ public final class ShardReplica implements StateMachine {
     replica.tick(now, out);
     participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out);
     orRepair(() -> participant.forget(now), now, out);
+    orRepair(() -> participant.reshard(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
     transfer.tick(replica.applied(), now, out);
     flushIfDue(now, out);
     damage.scrub(now, out);
@@ -412,6 +415,9 @@ public final class ShardReplica implements StateMachine {
   public boolean apply(LogEntry entry, Now now, Effects out) {
     try {
       participant.apply(entry, now, out);
+      if (entry.command() instanceof Command.Remap(ShardMap map)) {
+        layout.learn(map);
+      }
       return true;
     } catch (CorruptRecord damaged) {
       damage.met(damaged, now, out);

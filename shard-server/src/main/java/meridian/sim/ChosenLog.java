@@ -58,9 +58,9 @@ public final class ChosenLog implements Observer {
     /// What is chosen, from slot 1 on.
     final List<Chosen> chosen = new ArrayList<>();
 
-    Group(ShardId shard, List<NodeId> members) {
+    Group(ShardId shard, Configuration first) {
       this.shard = shard;
-      configurations.put(0, members);
+      configurations.put(first.number(), first.members());
     }
 
     DurableLog log(NodeId replica) {
@@ -95,7 +95,13 @@ public final class ChosenLog implements Observer {
   public ChosenLog(
       SortedMap<ShardId, List<NodeId>> members, BiConsumer<ShardId, LogEntry> onChosen) {
     this.onChosen = onChosen;
-    members.forEach((shard, nodes) -> groups.put(shard, new Group(shard, List.copyOf(nodes))));
+    members.forEach(
+        (shard, nodes) -> groups.put(shard, new Group(shard, Configuration.first(nodes))));
+  }
+
+  /// There is to be one more group.
+  public void founded(ShardId shard, Configuration first) {
+    groups.put(shard, new Group(shard, first));
   }
 
   /// The last slot that is chosen.

@@ -65,6 +65,8 @@ public final class FaultPlan {
   /// nobody else does.
   private boolean diskLost;
 
+  private boolean losesDisks = true;
+
   /// @param rotting whether what is on the disks may be damaged or lost
   public FaultPlan(Chance chance, Targets targets, boolean rotting) {
     this(chance, targets, rotting, OptionalLong.empty());
@@ -79,6 +81,11 @@ public final class FaultPlan {
     this.clockMicrosMax = clockMicrosMax;
   }
 
+  /// No server comes back with an empty disk, as after changes of the map (rule N8).
+  public void keepDisks() {
+    losesDisks = false;
+  }
+
   /// Faults that begin between two times.
   public List<Strike> between(long fromMicros, long toMicros) {
     List<Strike> plan = new ArrayList<>();
@@ -91,7 +98,7 @@ public final class FaultPlan {
       Fault move = new Fault.MoveLeader(shard, server, MILLIS);
       plan.add(new Strike(chance.between(fromMicros, toMicros), move));
     }
-    if (rotting && !diskLost && chance.percent(DISK_LOST_PERCENT)) {
+    if (rotting && losesDisks && !diskLost && chance.percent(DISK_LOST_PERCENT)) {
       diskLost = true;
       Fault lost = new Fault.LostDisk(chance.pick(targets.servers()), chance.between(0, SECONDS));
       plan.add(new Strike(chance.between(fromMicros, toMicros), lost));

@@ -18,6 +18,12 @@ public enum Feature {
   /// Groups that change their members, and servers that join.
   CONFIGURATIONS("configurations", false),
 
+  /// Shards that split and merge, and the policies and settings that the directory keeps.
+  CESSIONS("cessions", false),
+
+  /// The cluster was created by a release in which it looks after itself unless told otherwise.
+  AUTOMATION("automation", true),
+
   /// Programs that leave a batch for which they are too large.
   BOUNDED_BATCHES("bounded-batches", true),
 

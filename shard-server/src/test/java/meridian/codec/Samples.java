@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -147,6 +148,13 @@ final class Samples {
     var high =
         new ShardMap.Shard(
             new ShardId(2), KeyRange.from(middle), 3, List.of(new NodeId(1), new NodeId(1L << 40)));
-    return new ShardMap(number(), List.of(low, high));
+    ShardMap map = new ShardMap(number(), List.of(low, high));
+    if (chance.nextBoolean()) {
+      return map;
+    }
+    map =
+        map.planning(new Cessions.Plan(low.id(), high.id(), low.range(), List.of()))
+            .ceded(Timestamp.ofMillis(chance.nextInt(1_000)));
+    return map.planning(new Cessions.Plan(high.id(), map.nextId(), high.range(), high.replicas()));
   }
 }

@@ -221,7 +221,7 @@ class LedgerTest {
         var resolved = new TreeMap<ShardId, Timestamp>();
         resolved.put(ELSEWHERE, ts(elsewhere));
         replica.apply(new Command.Collect(ts(watermark), resolved, 0, Timestamp.ZERO));
-        Forgetting forgetting = new Forgetting(replica.ledger);
+        Forgetting forgetting = new Forgetting(replica.ledger, shard -> false);
         forgetting.risen();
         forgetting.tick(new Now(SECOND, SECOND));
         boolean kept = replica.versions.outcome(txn(3)).isPresent();
@@ -241,7 +241,7 @@ class LedgerTest {
           new Command.Fence(txn(i), participants, NodeId.NONE, AbortReason.heldBy(A, txn(0))));
     }
     replica.flush();
-    Forgetting forgetting = new Forgetting(replica.ledger);
+    Forgetting forgetting = new Forgetting(replica.ledger, shard -> false);
     replica.apply(new Command.Collect(Timestamp.MAX, new TreeMap<>(), 0, Timestamp.ZERO));
     forgetting.risen();
     for (long second = 1; second < 20; second++) {

@@ -270,6 +270,11 @@ public final class LeaderBench {
     release(out);
   }
 
+  /// The directory tells of a map.
+  public void learn(ShardMap map) {
+    step(new Input.Mapped(map, REPLICAS));
+  }
+
   private void step(Input input) {
     Effects out = new Effects();
     node.step(input, now(), out);

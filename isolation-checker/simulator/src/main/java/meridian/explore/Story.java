@@ -103,6 +103,8 @@ final class Story {
       case Command.Decide d -> "Decide(" + name(d.txn()) + ", " + word(d.decision()) + ")";
       case Command.TsLimit t -> "TsLimit";
       case Command.Collect c -> "Collect";
+      case Command.Remap r -> "Remap(" + r.map().cessions() + ")";
+      case Command.Import i -> "Import(" + i.rows().size() + ")";
       case Command.Configure c -> "Configure(" + c.next().members() + ")";
     };
   }

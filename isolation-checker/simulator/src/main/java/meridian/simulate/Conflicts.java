@@ -9,11 +9,13 @@ import meridian.ledger.ProgramEffects;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.LogEntry;
+import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -28,6 +30,7 @@ final class Conflicts {
   /// What has committed in one shard, and up to where its past is closed.
   private static final class Shard {
     Timestamp limit = Timestamp.ZERO;
+    KeyRange ceded = KeyRange.NONE;
     final NavigableMap<Key, Timestamp> written = new TreeMap<>();
     final Map<KeyRange, Timestamp> read = new LinkedHashMap<>();
     final SortedMap<TxnId, TxnPart> prepared = new TreeMap<>();
@@ -57,11 +60,46 @@ final class Conflicts {
       case Command.Collect collect -> {}
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
+      case Command.Import piece -> {}
+      case Command.Remap(ShardMap map) -> remapped(id, shard, map);
       case Command.TsLimit limit -> shard.limit = Timestamp.max(shard.limit, limit.limit());
     }
   }
 
+  /// An heir is held to all that was read, written and closed where its keys were (rules H4, H5).
+  private void remapped(ShardId id, Shard shard, ShardMap map) {
+    if (map.cessions().plan().isPresent()) {
+      return;
+    }
+    Cessions.Made made = map.cessions().last().orElseThrow();
+    if (made.from().equals(id)) {
+      shard
+          .prepared
+          .values()
+          .forEach(
+              part ->
+                  Invariant.check(
+                      part.keys().noneMatch(made.keys()::overlaps),
+                      "%s is undecided at %s",
+                      part,
+                      made));
+      shard.ceded = KeyRange.from(made.keys().start());
+      Shard heir = shards.computeIfAbsent(map.owner(made.keys().start()).id(), s -> new Shard());
+      shard.written.forEach(
+          (key, ts) -> {
+            if (made.keys().contains(key)) {
+              heir.written.put(key, ts);
+            }
+          });
+      shard.read.forEach(
+          (range, ts) -> heir.read.merge(range.intersect(made.keys()), ts, Timestamp::max));
+      heir.read.merge(made.keys(), shard.limit, Timestamp::max);
+    }
+  }
+
   private static void check(Shard shard, TxnPart part, Timestamp ts) {
+    Invariant.check(
+        part.keys().noneMatch(shard.ceded::overlaps), "%s after %s was ceded", part, shard.ceded);
     checkAbove(part, ts, shard.limit, "the past was closed");
     for (Write write : part.writes()) {
       Timestamp before = shard.written.getOrDefault(write.key(), Timestamp.ZERO);

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
@@ -13,8 +12,7 @@ import meridian.sim.Chance;
 import meridian.sim.ChosenLog;
 import meridian.sim.World;
 
-/// An operator who has groups change their members while clients work, and a directory that tells
-/// nodes of it: late, and not all of them.
+/// An operator who has groups change their members while clients work.
 final class MemberChanges {
   private static final long SECONDS = 1_000_000;
 
@@ -22,19 +20,19 @@ final class MemberChanges {
   private final Plan plan;
   private final ChosenLog chosen;
   private final Chance chance;
-  private long epoch = 1;
+  private final Directory directory;
 
-  MemberChanges(World world, Plan plan, ChosenLog chosen) {
+  MemberChanges(World world, Plan plan, ChosenLog chosen, Directory directory, Chance chance) {
+    this.directory = directory;
     this.world = world;
     this.plan = plan;
     this.chosen = chosen;
-    this.chance = world.chance("changes of members");
+    this.chance = chance;
   }
 
-  /// Changes members between two times; maps are told for ever.
+  /// Changes members between two times.
   void begin(long fromMicros, long toMicros) {
     world.at(fromMicros, () -> order(toMicros));
-    world.at(fromMicros, this::tell);
   }
 
   /// How often the members of some group have changed.
@@ -46,7 +44,7 @@ final class MemberChanges {
 
   /// Wants other members, and says so a few times: a leader that has just been elected forgets it.
   private void order(long toMicros) {
-    ShardId shard = chance.pick(plan.layout().shards()).id();
+    ShardId shard = chance.pick(directory.shards()).id();
     SortedMap<Integer, List<NodeId>> configurations = chosen.configurations(shard);
     var order =
         new PaxosMessage.ChangeMembers(
@@ -82,29 +80,5 @@ final class MemberChanges {
       }
     }
     return next;
-  }
-
-  private void tell() {
-    epoch++;
-    List<ShardMap.Shard> shards =
-        plan.layout().map().shards().stream()
-            .map(
-                shard ->
-                    new ShardMap.Shard(
-                        shard.id(), shard.range(), shard.generation(), members(shard.id())))
-            .toList();
-    Input map = new Input.Mapped(new ShardMap(epoch, shards), members(ShardId.DIRECTORY));
-    List<NodeId> nodes = new ArrayList<>(plan.servers());
-    nodes.addAll(plan.serversCoordinate() ? List.of() : plan.coordinators());
-    for (NodeId node : nodes) {
-      if (chance.percent(70)) {
-        world.after(chance.between(0, 2 * SECONDS), () -> world.machine(node).arrive(map));
-      }
-    }
-    world.after(chance.between(SECONDS / 2, 3 * SECONDS), this::tell);
-  }
-
-  private List<NodeId> members(ShardId shard) {
-    return chosen.configurations(shard).lastEntry().getValue();
   }
 }

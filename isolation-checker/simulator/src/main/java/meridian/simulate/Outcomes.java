@@ -3,8 +3,10 @@ package meridian.simulate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -42,8 +44,12 @@ public final class Outcomes implements Observer {
   private static final class Txn {
     final TxnId id;
 
-    /// Empty until the first vote that names them.
-    List<ShardId> participants = List.of();
+    /// The participants that each part names, by its hash: coordinators with different maps divide
+    /// a transaction differently.
+    final SortedMap<Long, List<ShardId>> divisions = new TreeMap<>();
+
+    /// The division that each YES was for.
+    final SortedMap<ShardId, List<ShardId>> votedWith = new TreeMap<>();
 
     /// YES votes in logs.
     final SortedMap<ShardId, Timestamp> prepared = new TreeMap<>();
@@ -63,8 +69,8 @@ public final class Outcomes implements Observer {
     /// Somebody was told that it had not happened and never would.
     boolean toldAborted;
 
-    /// The programs that it runs, beside one that it is itself.
-    final Set<Txn> programs = new LinkedHashSet<>();
+    /// The programs that it runs, beside one that it is itself, with their shards.
+    final Map<Txn, List<ShardId>> programs = new LinkedHashMap<>();
 
     /// Where it is a program: the batches that it was sent with, of which one may commit.
     final Set<Txn> batches = new LinkedHashSet<>();
@@ -74,9 +80,30 @@ public final class Outcomes implements Observer {
     }
 
     boolean isCommitted() {
-      return !participants.isEmpty()
-          && (participants.stream().allMatch(p -> prepared.containsKey(p) || fast.containsKey(p))
-              || batch().isPresent());
+      return commits() > 0;
+    }
+
+    /// How often it has happened.
+    long commits() {
+      return votedWith.values().stream().distinct().filter(this::haveVoted).count()
+          + batches.stream().filter(Txn::isCommitted).count();
+    }
+
+    private boolean haveVoted(List<ShardId> division) {
+      return division.stream().allMatch(shard -> division.equals(votedWith.get(shard)));
+    }
+
+    void votes(ShardId shard, long hash) {
+      List<ShardId> division =
+          Invariant.present(
+              divisions.get(hash), "%s votes on a part of %s that nobody sent", shard, id);
+      List<ShardId> before = votedWith.put(shard, division);
+      Invariant.check(
+          before == null || before.equals(division),
+          "%s voted with %s before: %s",
+          shard,
+          before,
+          this);
     }
 
     /// The batch that has run it, if one has.
@@ -102,7 +129,7 @@ public final class Outcomes implements Observer {
     public String toString() {
       return id
           + " over "
-          + participants
+          + divisions.values().stream().distinct().toList()
           + ", prepared "
           + prepared
           + (fast.isEmpty() ? "" : ", by fast quorums " + fast)
@@ -115,6 +142,7 @@ public final class Outcomes implements Observer {
   private final SortedMap<TxnId, Txn> txns = new TreeMap<>();
 
   private final FastQuorums fastVotes;
+  private boolean hasCessions;
 
   /// How far each shard has forgotten (rule G3).
   private final SortedMap<ShardId, Timestamp> watermarks = new TreeMap<>();
@@ -129,6 +157,7 @@ public final class Outcomes implements Observer {
       case Command.Prepare prepare -> {
         Txn txn = preparing(shard, prepare.part().txn());
         name(txn, prepare.part());
+        txn.votes(shard, prepare.part().hash());
         txn.prepared.put(shard, prepare.ts());
         checkOneTimestamp(shard, txn);
         checkCommitted(txn);
@@ -136,8 +165,12 @@ public final class Outcomes implements Observer {
       case Command.OnePhase onePhase -> {
         Txn txn = preparing(shard, onePhase.part().txn());
         name(txn, onePhase.part());
+        txn.votes(shard, onePhase.part().hash());
         Invariant.check(
-            txn.participants.equals(List.of(shard)), "%s: one phase for %s", shard, txn);
+            onePhase.part().participants().equals(List.of(shard)),
+            "%s: one phase for %s",
+            shard,
+            txn);
         txn.prepared.put(shard, onePhase.ts());
         checkOneTimestamp(shard, txn);
         txn.decided.put(shard, new Decision.Commit(onePhase.ts()));
@@ -160,14 +193,16 @@ public final class Outcomes implements Observer {
         check(txn, decide.decision(), shard + "'s log");
         txn.decided.put(shard, decide.decision());
         if (decide.decision() instanceof Decision.Commit commit) {
-          txn.programs.stream()
-              .filter(program -> program.participants.contains(shard))
-              .forEach(program -> ran(program, shard, commit));
+          txn.programs.entrySet().stream()
+              .filter(program -> program.getValue().contains(shard))
+              .forEach(program -> ran(program.getKey(), shard, commit));
         }
       }
       case Command.Collect collect -> watermarks.merge(shard, collect.watermark(), Timestamp::max);
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
+      case Command.Import piece -> {}
+      case Command.Remap remap -> hasCessions = true;
       case Command.TsLimit limit -> {}
     }
   }
@@ -196,13 +231,16 @@ public final class Outcomes implements Observer {
 
   private void votes(CoordinatorMessage.Voted m, NodeId from) {
     for (CoordinatorMessage.Vote vote : m.votes()) {
-      fastVotes.count(m, vote, from).ifPresent(ts -> chosenFast(m.shard(), txn(vote.txn()), ts));
+      fastVotes
+          .count(m, vote, from)
+          .ifPresent(ts -> chosenFast(m.shard(), txn(vote.txn()), vote.hash(), ts));
     }
   }
 
   /// A fast quorum has voted. Where the log had the YES first this is no news.
-  private void chosenFast(ShardId shard, Txn txn, Timestamp ts) {
+  private void chosenFast(ShardId shard, Txn txn, long hash, Timestamp ts) {
     boolean wasCommitted = txn.isCommitted();
+    txn.votes(shard, hash);
     txn.fast.putIfAbsent(shard, ts);
     Invariant.check(
         txn.fast.get(shard).equals(ts), "%s has a fast quorum at %s, too: %s", shard, ts, txn);
@@ -296,25 +334,24 @@ public final class Outcomes implements Observer {
   }
 
   private void name(Txn txn, TxnPart part) {
-    name(txn, part.participants());
+    name(txn, part.hash(), part.participants());
     for (BatchedProgram program : part.programs()) {
       if (!program.txn().equals(txn.id)) {
         Txn ran = txn(program.txn());
-        name(ran, program.participants());
+        name(ran, part.hash(), program.participants());
         ran.batches.add(txn);
-        txn.programs.add(ran);
+        txn.programs.put(ran, program.participants());
       }
     }
   }
 
-  private static void name(Txn txn, List<ShardId> participants) {
+  private void name(Txn txn, long hash, List<ShardId> participants) {
     Invariant.check(
-        txn.participants.isEmpty() || txn.participants.equals(participants),
-        "%s was over %s and is over %s",
-        txn.id,
-        txn.participants,
+        hasCessions || txn.divisions.values().stream().allMatch(participants::equals),
+        "%s is over %s, too",
+        txn,
         participants);
-    txn.participants = participants;
+    txn.divisions.put(hash, participants);
   }
 
   private static void checkCommitted(Txn txn) {
@@ -322,10 +359,9 @@ public final class Outcomes implements Observer {
         !(txn.isCommitted() && (txn.toldAborted || txn.fenced.isPresent())),
         "committed after it was said to be aborted: %s",
         txn);
-    Invariant.check(
-        txn.batches.stream().filter(Txn::isCommitted).count() <= 1, "run twice: %s", txn);
+    Invariant.check(txn.commits() <= 1, "run twice: %s", txn);
     if (txn.isCommitted()) {
-      txn.programs.forEach(Outcomes::checkCommitted);
+      txn.programs.keySet().forEach(Outcomes::checkCommitted);
     }
   }
 

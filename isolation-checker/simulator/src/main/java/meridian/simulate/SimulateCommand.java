@@ -60,6 +60,9 @@ public final class SimulateCommand implements Callable<Integer> {
       description = "How many servers, 3 to 9; drawn from the seed by default.")
   private Optional<Integer> nodes = Optional.empty();
 
+  @Option(names = "--reshard", description = "Split and merge shards all the while.")
+  private boolean reshards;
+
   @Option(
       names = "--electorate",
       paramLabel = "N,E",
@@ -133,7 +136,7 @@ public final class SimulateCommand implements Callable<Integer> {
       out.flush();
     }
     LongFunction<Simulation.Options> options =
-        number -> new Simulation.Options(number, workload, nodes, sizes);
+        number -> new Simulation.Options(number, workload, nodes, sizes, reshards);
     if (range.first() == range.last()) {
       return runOne(options.apply(range.first()), out);
     }

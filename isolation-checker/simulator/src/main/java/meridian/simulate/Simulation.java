@@ -2,8 +2,12 @@ package meridian.simulate;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import meridian.model.Invariant;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.sim.Chance;
 import meridian.sim.FaultPlan;
 import meridian.sim.Nemesis;
@@ -31,9 +35,20 @@ public final class Simulation {
   /// @param workload one by its name, or all of them at once
   /// @param servers how many, if the seed is not to say
   /// @param electors how large groups and electorates are, if the seed is not to say
+  /// @param reshards whether shards split and merge
   public record Options(
-      long seed, String workload, Optional<Integer> servers, Optional<Electors> electors) {
+      long seed,
+      String workload,
+      Optional<Integer> servers,
+      Optional<Electors> electors,
+      boolean reshards) {
     public static final String ALL = "all";
+
+    /// With the shards that the cluster begins with.
+    public Options(
+        long seed, String workload, Optional<Integer> servers, Optional<Electors> electors) {
+      this(seed, workload, servers, electors, false);
+    }
 
     public static Options of(long seed) {
       return new Options(seed, ALL, Optional.empty(), Optional.empty());
@@ -45,7 +60,8 @@ public final class Simulation {
           + seed
           + (workload.equals(ALL) ? "" : " --workload " + workload)
           + servers.map(count -> " --nodes " + count).orElse("")
-          + electors.map(sizes -> " --electorate " + sizes).orElse("");
+          + electors.map(sizes -> " --electorate " + sizes).orElse("")
+          + (reshards ? " --reshard" : "");
     }
   }
 
@@ -177,15 +193,29 @@ public final class Simulation {
             cluster.targets(),
             cluster.canRot(),
             cluster.clockFaultMicrosMax());
+    if (options.reshards()) {
+      faults.keepDisks();
+    }
     Rule weather = faults.weather(plan.everyone());
     Nemesis nemesis = new Nemesis(world, cluster::rot);
     nemesis.unleash(faults.between(FAULTS_FROM, HEAL_AT));
     nemesis.unleash(faults.ofTime(world.chance("time of all servers")));
     nemesis.unleash(faults.ofRoom(world.chance("room on disks")));
     cluster.boot();
-    MemberChanges changes = new MemberChanges(world, plan, cluster.chosenLog());
+    Chance operator = world.chance("changes of members");
+    Directory directory = new Directory(world, plan, cluster.chosenLog(), operator);
+    MemberChanges changes =
+        new MemberChanges(world, plan, cluster.chosenLog(), directory, operator);
     if (plan.changesMembers()) {
       changes.begin(FAULTS_FROM, HEAL_AT);
+    }
+    if (options.reshards()) {
+      var shards = new ShardChanges(world, plan, cluster.chosenLog(), directory);
+      world.at(2 * FAULTS_FROM, () -> shards.look(HEAL_AT));
+    }
+    boolean isChanging = plan.changesMembers() || options.reshards();
+    if (isChanging) {
+      world.at(FAULTS_FROM, directory::tell);
     }
 
     world.runUntil(FAULTS_FROM);
@@ -226,7 +256,31 @@ public final class Simulation {
         "a replica lags behind, or is damaged, in a store that is left in peace: "
             + cluster.replicas().notLevel());
     world.tally().count("fault: change of members", changes.count());
+    require(
+        directory.map().cessions().plan().isEmpty(), "a cession does not end: " + directory.map());
+    cluster.replicas().undecided().ifPresent(what -> fail("a lock without an owner: " + what));
+    if (isChanging) {
+      loseServer(directory);
+    }
     return judge();
+  }
+
+  /// After all changes, each shard survives the loss of any server.
+  private void loseServer(Directory directory) {
+    NodeId lost = world.chance("server that is lost").pick(plan.servers());
+    world.machine(lost).crash();
+    runFor(SECONDS);
+    SortedMap<ShardId, Long> before = new TreeMap<>();
+    directory
+        .map()
+        .shards()
+        .forEach(shard -> before.put(shard.id(), cluster.chosenLog().chosenThrough(shard.id())));
+    for (long until = world.nowMicros() + RECOVERY; !before.isEmpty(); runFor(SECONDS / 2)) {
+      require(world.nowMicros() < until, before.keySet() + " choose nothing without " + lost);
+      before
+          .entrySet()
+          .removeIf(shard -> cluster.chosenLog().chosenThrough(shard.getKey()) > shard.getValue());
+    }
   }
 
   private void runFor(long micros) {
@@ -245,7 +299,6 @@ public final class Simulation {
   }
 
   private Summary judge() {
-    cluster.replicas().undecided().ifPresent(what -> fail("a lock without an owner: " + what));
     for (Workload workload : workloads) {
       workload.complaint().ifPresent(what -> fail(workload.name() + ": " + what));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.simulate.Simulation.Electors;
 import meridian.simulate.Simulation.Options;
@@ -44,6 +45,17 @@ class SimulationTest {
       Summary summary = Simulation.run(options, Optional.empty());
       assertTrue(summary.fast() > 0, summary.line());
     }
+  }
+
+  @Test
+  void shardsSplitAndMergeUnderFaults() {
+    Summary summary =
+        Simulation.run(
+            new Options(3, Options.ALL, Optional.empty(), Optional.empty(), true),
+            Optional.empty());
+    assertTrue(
+        summary.counts().keySet().containsAll(List.of("fault: split", "fault: merge")),
+        summary.counts()::toString);
   }
 
   private static Summary run(long seed) {

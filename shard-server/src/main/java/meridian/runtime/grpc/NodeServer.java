@@ -17,15 +17,17 @@ import java.net.BindException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.grpc.Dialling;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
-import meridian.model.ShardMap;
 import meridian.net.HostPort;
+import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Stamp;
 import meridian.runtime.Authenticator;
@@ -109,6 +111,7 @@ public final class NodeServer {
   private final LocalTransport directoryClient;
   private final Optional<TlsPort> tls;
   private final HttpServer server;
+  private volatile Predicate<HttpServerRequest> operators = request -> false;
 
   /// The Vert.x that nodes run on: epoll where there is one, and nothing else of what Vert.x can
   /// do.
@@ -220,7 +223,14 @@ public final class NodeServer {
     HttpServerOptions plain = Services.serverOptions();
     server =
         new PortGuard(PortGuard.Bounds.OF_NODE, name, counter)
-            .server(loop.owner(), tls.map(port -> port.secured(plain)).orElse(plain), grpc);
+            .server(
+                loop.owner(),
+                tls.map(port -> port.secured(plain)).orElse(plain),
+                request -> {
+                  if (!operators.test(request)) {
+                    grpc.handle(request);
+                  }
+                });
     Refusals refusals = new Refusals(name, counter);
     server.invalidRequestHandler(
         request -> {
@@ -279,9 +289,14 @@ public final class NodeServer {
     loop.runOnContext(go -> peers.admission(by));
   }
 
+  /// Has somebody look at each request first, who returns whether he answers it in place of gRPC.
+  public void operators(Predicate<HttpServerRequest> answers) {
+    operators = answers;
+  }
+
   /// Tells the node where the shards are now.
-  public void learn(ShardMap map, List<NodeId> directoryReplicas) {
-    loop.runOnContext(go -> driver.mapped(map, directoryReplicas));
+  public void learn(Input.Mapped map) {
+    loop.runOnContext(go -> driver.mapped(map));
   }
 
   /// A caller says whom it calls, as a URL would, and takes the address from there.
@@ -313,6 +328,16 @@ public final class NodeServer {
   /// @return why that cannot be, if it cannot
   public Future<Optional<String>> begin(Feature feature) {
     return onLoop(loop, () -> Future.succeededFuture(setup.features.begin(feature)));
+  }
+
+  /// Has the cluster use something whatever other servers know, since they may be lost for good.
+  public Future<Void> useWithoutAsking(Feature feature) {
+    return onLoop(
+        loop,
+        () -> {
+          setup.features.heardInUse(Set.of(feature.label()));
+          return Future.succeededFuture();
+        });
   }
 
   /// Stops at once, like a crash, and completes when the disk may be closed.

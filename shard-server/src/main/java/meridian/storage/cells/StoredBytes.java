@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.storage.CorruptRecord;
 
@@ -34,6 +35,18 @@ public final class StoredBytes {
   /// Counts for as long as there is time.
   public Amount of(ShardId shard, BooleanSupplier hasTime) {
     return of(Layer.of(shard, Key.EMPTY), hasTime);
+  }
+
+  /// Counts what lives in a range, for as long as there is time.
+  ///
+  /// @throws CorruptRecord if the name of a cell is damaged
+  public LiveBytes live(ShardId shard, KeyRange keys, BooleanSupplier hasTime) {
+    LiveBytes count = new LiveBytes(shard, keys);
+    boolean more = true;
+    while (more && hasTime.getAsBoolean()) {
+      more = cells.read(count::countOn);
+    }
+    return count;
   }
 
   private Amount of(Layer layer, BooleanSupplier hasTime) {

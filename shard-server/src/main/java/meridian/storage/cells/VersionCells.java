@@ -172,6 +172,12 @@ final class VersionCells {
     return Seal.seal(name, head, version.value().map(Value::unsafeBytes).orElse(new byte[0]));
   }
 
+  /// The head of the version that was gone to, unless it is damaged.
+  static Optional<ByteBuffer> head(Cells.Reader cells) {
+    return Seal.head(
+        cells.name(), cells.contentStart(Seal.bytesBeforeBody(HEAD_BYTES)), HEAD_BYTES);
+  }
+
   static boolean isWhole(byte[] name, byte[] content) {
     return Seal.body(name, content, HEAD_BYTES).isPresent();
   }

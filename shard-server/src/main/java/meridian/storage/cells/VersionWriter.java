@@ -225,7 +225,6 @@ record VersionWriter(
   }
 
   private Optional<ByteBuffer> headHere() {
-    int bytes = Seal.bytesBeforeBody(VersionCells.HEAD_BYTES);
-    return Seal.head(cells.name(), cells.contentStart(bytes), VersionCells.HEAD_BYTES);
+    return VersionCells.head(cells);
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.storage.StateStoreContract;
@@ -41,5 +42,25 @@ class StoredBytesTest {
     StoredBytes.Amount some = stored.of(SHARD, () -> looks.getAndDecrement() > 0);
     assertFalse(some.isAll());
     assertTrue(some.bytes() > 0 && some.bytes() < all.bytes(), some::toString);
+  }
+
+  @Test
+  void findsTheMiddleOfWhatLivesInARange() {
+    var store = (CellStateStore) new MemoryDisk(new StoredRecords()).openState();
+    for (int i = 0; i < 1_200; i++) {
+      StateStoreContract.flush(
+          store,
+          i + 1,
+          0,
+          Key.tuple(i % 1_000),
+          i < 1_000 ? Optional.of(Value.wrap(new byte[1_000])) : Optional.empty());
+    }
+    LiveBytes live =
+        store.storedBytes().live(SHARD, KeyRange.of(Key.EMPTY, Key.tuple(800)), () -> true);
+    assertEquals(615_000, (double) live.bytes(), 15_000);
+    assertEquals(500, ((Long) live.middle().orElseThrow().toTuple().getFirst()).doubleValue(), 5);
+    assertEquals(
+        Optional.empty(),
+        store.storedBytes().live(SHARD, KeyRange.point(Key.tuple(300)), () -> true).middle());
   }
 }

@@ -8,6 +8,9 @@ public record KeyRange(Key start, Optional<Key> end) {
   /// Every key.
   public static final KeyRange ALL = new KeyRange(Key.EMPTY, Optional.empty());
 
+  /// No key.
+  public static final KeyRange NONE = new KeyRange(Key.EMPTY, Optional.of(Key.EMPTY));
+
   /// The range that holds this one key.
   public static KeyRange point(Key key) {
     return new KeyRange(key, Optional.of(key.next()));
@@ -40,6 +43,11 @@ public record KeyRange(Key start, Optional<Key> end) {
 
   public boolean isEmpty() {
     return !isBelowEnd(start);
+  }
+
+  /// Whether all keys of another range lie in this one.
+  public boolean covers(KeyRange other) {
+    return other.isEmpty() || other.intersect(this).equals(other);
   }
 
   /// Whether the range holds exactly one key, its start.

@@ -1,23 +1,43 @@
 package meridian.model;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Which shard owns which keys and which nodes replicate it. Shards are in key order and cover
 /// every key without a gap or an overlap; each epoch of the map replaces the one before.
-public record ShardMap(long epoch, List<Shard> shards) {
+///
+/// @param keyless shards that are about to get their first keys, or have ceded their last
+public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cessions cessions) {
   /// One range of keys and its group.
   ///
-  /// @param generation raised whenever the range changes hands, so that old reads are not mistaken
+  /// @param generation reads name it; it never changes, since ceded keys go to another shard
   /// @param replicas the group's members; the first leads the first ballot (rule B5)
   public record Shard(ShardId id, KeyRange range, int generation, List<NodeId> replicas) {
     public Shard {
       replicas = List.copyOf(replicas);
     }
 
+    /// One that the cluster did not begin with, before it has keys.
+    public static Shard heir(ShardId id, List<NodeId> replicas) {
+      return new Shard(id, KeyRange.NONE, 1, replicas);
+    }
+
     /// Whether all keys of a range are this shard's.
     public boolean owns(KeyRange keys) {
-      return keys.isEmpty() || keys.intersect(range).equals(keys);
+      return range.covers(keys);
+    }
+
+    /// The same with other keys.
+    public Shard with(KeyRange keys) {
+      return new Shard(id, keys, generation, replicas);
+    }
+
+    /// The same with other members.
+    public Shard with(List<NodeId> members) {
+      return new Shard(id, range, generation, members);
     }
 
     /// How many replicas make a majority.
@@ -28,6 +48,7 @@ public record ShardMap(long epoch, List<Shard> shards) {
 
   public ShardMap {
     shards = List.copyOf(shards);
+    keyless = List.copyOf(keyless);
     Optional<Key> expected = Optional.of(Key.EMPTY);
     for (Shard shard : shards) {
       if (expected.isEmpty()
@@ -41,6 +62,31 @@ public record ShardMap(long epoch, List<Shard> shards) {
     if (expected.isPresent()) {
       throw new IllegalArgumentException("no shard owns the keys from " + expected.get());
     }
+  }
+
+  /// Of a cluster whose shards are those that it began with.
+  public ShardMap(long epoch, List<Shard> shards) {
+    this(epoch, shards, List.of(), Cessions.NONE);
+  }
+
+  /// Of shards in any order, with keys or without.
+  public static ShardMap of(long epoch, List<Shard> all, Cessions cessions) {
+    return new ShardMap(
+        epoch,
+        all.stream()
+            .filter(shard -> !shard.range().isEmpty())
+            .sorted(Comparator.comparing(shard -> shard.range().start()))
+            .toList(),
+        all.stream()
+            .filter(shard -> shard.range().isEmpty())
+            .sorted(Comparator.comparing(Shard::id))
+            .toList(),
+        cessions);
+  }
+
+  /// The shards with keys, then those without.
+  public List<Shard> all() {
+    return keyless.isEmpty() ? shards : Stream.concat(shards.stream(), keyless.stream()).toList();
   }
 
   /// The shard that owns a key.
@@ -65,7 +111,7 @@ public record ShardMap(long epoch, List<Shard> shards) {
         return Optional.of(shard);
       }
     }
-    return Optional.empty();
+    return keyless.stream().filter(shard -> shard.id().equals(id)).findFirst();
   }
 
   /// The shards that share a key with a range, in key order.
@@ -74,5 +120,99 @@ public record ShardMap(long epoch, List<Shard> shards) {
       return List.of(owner(range.start()));
     }
     return shards.stream().filter(shard -> shard.range().overlaps(range)).toList();
+  }
+
+  /// The shard that owned a key when a transaction began; nothing if that is too long ago to tell.
+  public Optional<ShardId> ownerAt(Key key, Timestamp begin) {
+    ShardId owner = owner(key).id();
+    for (Cessions.Made made : cessions.recent().reversed()) {
+      if (made.cutoff().isBefore(begin)) {
+        break;
+      }
+      owner = made.keys().contains(key) ? made.from() : owner;
+    }
+    return cessions.reachBackTo(begin) ? Optional.of(owner) : Optional.empty();
+  }
+
+  /// Whether some of these keys have gone to another shard since a transaction began.
+  public boolean hasMovedSince(KeyRange keys, Timestamp begin) {
+    return !cessions.reachBackTo(begin)
+        || cessions.recent().reversed().stream()
+            .takeWhile(made -> !made.cutoff().isBefore(begin))
+            .anyMatch(made -> made.keys().overlaps(keys));
+  }
+
+  /// The number of the next new shard. Keys pass only to higher numbers, so the highest is in the
+  /// map.
+  public ShardId nextId() {
+    return new ShardId(all().stream().mapToInt(shard -> shard.id().number()).max().orElse(0) + 1);
+  }
+
+  /// Whether a shard has ceded all its keys, and has gone since (rule H9).
+  public boolean isDissolved(ShardId id) {
+    return cessions.count() > 0
+        && id.number() > 0
+        && find(id).isEmpty()
+        && id.compareTo(nextId()) < 0;
+  }
+
+  /// The same with the next cession planned (rule H1): of a shard's last keys to a new shard, or of
+  /// all its keys to the shard after it, if that has a higher number.
+  public ShardMap planning(Cessions.Plan plan) {
+    KeyRange had = find(plan.from()).orElseThrow().range();
+    boolean isNew = !plan.founders().isEmpty();
+    boolean mayInherit =
+        isNew
+            ? plan.heir().equals(nextId())
+            : plan.heir().compareTo(plan.from()) > 0
+                && plan.keys().equals(had)
+                && had.end().map(end -> owner(end).id()).equals(Optional.of(plan.heir()));
+    boolean areLast =
+        !plan.keys().isEmpty() && had.covers(plan.keys()) && had.end().equals(plan.keys().end());
+    Invariant.check(
+        cessions.plan().isEmpty() && mayInherit && areLast, "%s does not fit %s", plan, this);
+    List<Shard> all = new ArrayList<>(all());
+    if (isNew) {
+      all.add(Shard.heir(plan.heir(), plan.founders()));
+    }
+    return of(epoch, all, new Cessions(cessions.count(), cessions.recent(), Optional.of(plan)));
+  }
+
+  /// The same once the planned cession is made.
+  public ShardMap ceded(Timestamp cutoff) {
+    Cessions.Plan plan = cessions.plan().orElseThrow();
+    return of(
+        epoch,
+        all().stream().map(shard -> shard.with(keysAfter(plan, shard))).toList(),
+        cessions.made(cutoff));
+  }
+
+  private static KeyRange keysAfter(Cessions.Plan plan, Shard shard) {
+    KeyRange had = shard.range();
+    if (shard.id().equals(plan.from())) {
+      return had.equals(plan.keys())
+          ? KeyRange.NONE
+          : KeyRange.of(had.start(), plan.keys().start());
+    }
+    if (shard.id().equals(plan.heir())) {
+      return had.isEmpty() ? plan.keys() : new KeyRange(plan.keys().start(), had.end());
+    }
+    return had;
+  }
+
+  /// What two maps know together. Shards tell of cessions before the directory does, and the
+  /// directory alone tells of members.
+  public ShardMap and(ShardMap other) {
+    ShardMap ofKeys = other.cessions.stage() > cessions.stage() ? other : this;
+    ShardMap ofMembers = other.epoch > epoch ? other : this;
+    if (ofMembers.cessions.stage() == ofKeys.cessions.stage()) {
+      return ofMembers;
+    }
+    List<Shard> all =
+        ofKeys.all().stream()
+            .filter(shard -> !ofMembers.isDissolved(shard.id()))
+            .map(shard -> shard.with(ofMembers.find(shard.id()).orElse(shard).replicas()))
+            .toList();
+    return of(ofMembers.epoch, all, ofKeys.cessions);
   }
 }

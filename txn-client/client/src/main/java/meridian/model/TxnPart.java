@@ -1,6 +1,7 @@
 package meridian.model;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What one participant shard is asked to vote on: its part of a transaction (rule L7). Immutable
 /// for a transaction id, and hashed: whoever resends it repeats it to the letter.
@@ -141,6 +142,21 @@ public record TxnPart(
   /// Whether it consists of programs.
   public boolean hasPrograms() {
     return !programs.isEmpty();
+  }
+
+  /// What it reads and writes.
+  public Stream<KeyRange> keys() {
+    return Stream.concat(
+        reads.stream().map(Observed::range),
+        writes.stream().map(write -> KeyRange.point(write.key())));
+  }
+
+  /// Whether a client gave the id, and may send it to several coordinators. Batches and strict
+  /// reads get theirs from one coordinator.
+  public boolean isOfClient() {
+    return hasPrograms()
+        ? programs.getFirst().txn().equals(txn)
+        : reads.stream().noneMatch(Observed::isAtVote);
   }
 
   /// About how many bytes the part takes.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
+import meridian.model.Cessions;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -275,16 +276,46 @@ public final class ModelCodec {
   public static void shardMap(WireWriter out, ShardMap map) {
     out.number(1, map.epoch());
     out.list(2, map.shards(), ModelCodec::mapShard);
+    out.list(3, map.keyless(), ModelCodec::mapShard);
+    out.number(4, map.cessions().count());
+    out.list(5, map.cessions().recent(), ModelCodec::cession);
+    out.optional(6, map.cessions().plan(), ModelCodec::plan);
   }
 
   public static ShardMap shardMap(WireReader in) throws BadMessage {
     long epoch = in.natural(1);
     List<ShardMap.Shard> shards = in.list(2, ModelCodec::mapShard);
+    List<ShardMap.Shard> keyless = in.list(3, ModelCodec::mapShard);
+    var cessions =
+        new Cessions(
+            in.smallNatural(4), in.list(5, ModelCodec::cession), in.optional(6, ModelCodec::plan));
     try {
-      return new ShardMap(epoch, shards);
+      return new ShardMap(epoch, shards, keyless, cessions);
     } catch (IllegalArgumentException incomplete) {
       throw new BadMessage(String.valueOf(incomplete.getMessage()));
     }
+  }
+
+  private static void cession(WireWriter out, Cessions.Made made) {
+    shard(out, 1, made.from());
+    out.message(2, made.keys(), ModelCodec::range);
+    ts(out, 3, made.cutoff());
+  }
+
+  private static Cessions.Made cession(WireReader in) throws BadMessage {
+    return new Cessions.Made(shard(in, 1), in.message(2, ModelCodec::range), ts(in, 3));
+  }
+
+  private static void plan(WireWriter out, Cessions.Plan plan) {
+    shard(out, 1, plan.from());
+    shard(out, 2, plan.heir());
+    out.message(3, plan.keys(), ModelCodec::range);
+    nodes(out, 4, plan.founders());
+  }
+
+  private static Cessions.Plan plan(WireReader in) throws BadMessage {
+    return new Cessions.Plan(
+        shard(in, 1), shard(in, 2), in.message(3, ModelCodec::range), nodes(in, 4));
   }
 
   private static void mapShard(WireWriter out, ShardMap.Shard shard) {

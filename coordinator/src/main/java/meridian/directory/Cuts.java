@@ -1,0 +1,40 @@
+package meridian.directory;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import meridian.model.Cessions;
+import meridian.model.Key;
+
+/// How a cluster's keys came to be cut into shards as they are. A cut is the first key of a shard.
+///
+/// @param automatic those that the cluster made by itself; it takes no others away by itself
+/// @param merging one that is being taken away, which may take two cessions
+public record Cuts(Cessions cessions, SortedSet<Key> automatic, Optional<Key> merging) {
+  /// As the cluster file says.
+  public static final Cuts FIRST = new Cuts(Cessions.NONE, new TreeSet<>(), Optional.empty());
+
+  public Cuts {
+    automatic = Collections.unmodifiableSortedSet(new TreeSet<>(automatic));
+  }
+
+  /// Whether a split or merge is under way.
+  public boolean isChanging() {
+    return cessions.plan().isPresent() || merging.isPresent();
+  }
+
+  Cuts with(Key cut, boolean isAutomatic) {
+    SortedSet<Key> all = new TreeSet<>(automatic);
+    if (isAutomatic) {
+      all.add(cut);
+    } else {
+      all.remove(cut);
+    }
+    return new Cuts(cessions, all, merging);
+  }
+
+  Cuts merging(Optional<Key> cut) {
+    return new Cuts(cessions, automatic, cut);
+  }
+}

@@ -1,0 +1,83 @@
+package meridian.directory;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.TreeSet;
+import meridian.model.Key;
+import meridian.model.RegionId;
+import meridian.model.ShardMap;
+import meridian.wire.BadMessage;
+import meridian.wire.ModelCodec;
+import meridian.wire.WireReader;
+import meridian.wire.WireWriter;
+
+/// The parts of a map that are the same JSON in the directory's rows and in a node's file. Keys are
+/// hexadecimal.
+public final class MapJson {
+  private MapJson() {}
+
+  public static String hex(Key key) {
+    return HexFormat.of().formatHex(key.unsafeBytes());
+  }
+
+  /// @throws IllegalArgumentException if these are no hexadecimal digits
+  public static Key key(String hex) {
+    return Key.wrap(HexFormat.of().parseHex(hex));
+  }
+
+  static JsonObject put(JsonObject json, String field, Optional<Key> key) {
+    key.ifPresent(one -> json.put(field, hex(one)));
+    return json;
+  }
+
+  static Optional<Key> key(JsonObject json, String field) {
+    return Optional.ofNullable(json.getString(field)).map(MapJson::key);
+  }
+
+  public static JsonObject encode(Policy policy) {
+    return JsonObject.of(
+        "prefix",
+        hex(policy.prefix()),
+        "regions",
+        new JsonArray(policy.regions().stream().map(RegionId::name).toList()),
+        "replicas",
+        policy.replicas(),
+        "survivesRegion",
+        policy.survivesRegion());
+  }
+
+  public static Policy policy(JsonObject json) {
+    return new Policy(
+        key(json.getString("prefix")),
+        json.getJsonArray("regions").stream().map(name -> new RegionId((String) name)).toList(),
+        json.getInteger("replicas"),
+        json.getBoolean("survivesRegion"));
+  }
+
+  /// Which shards there are and which keys they have, as the bytes of a `ShardMap` of
+  /// `model.proto`; and the map's [Cuts].
+  public static JsonObject cuts(ClusterMap map) {
+    WireWriter shards = new WireWriter();
+    ModelCodec.shardMap(shards, map.shardMap());
+    JsonArray automatic = new JsonArray(map.cuts().automatic().stream().map(MapJson::hex).toList());
+    return put(
+        JsonObject.of("shards", shards.toByteArray(), "automatic", automatic),
+        "merging",
+        map.cuts().merging());
+  }
+
+  /// A map with what `cuts` wrote.
+  public static ClusterMap withCuts(ClusterMap map, JsonObject json) {
+    try {
+      ShardMap shards = WireReader.readAll(json.getBinary("shards"), ModelCodec::shardMap);
+      var automatic =
+          new TreeSet<>(
+              json.getJsonArray("automatic").stream().map(hex -> key((String) hex)).toList());
+      return map.with(shards).with(new Cuts(shards.cessions(), automatic, key(json, "merging")));
+    } catch (BadMessage unreadable) {
+      throw new IllegalArgumentException("the shards of the map cannot be read", unreadable);
+    }
+  }
+}

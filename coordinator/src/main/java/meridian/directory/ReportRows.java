@@ -1,0 +1,109 @@
+package meridian.directory;
+
+import io.vertx.core.json.JsonObject;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import meridian.client.Database;
+import meridian.client.ReadOptions;
+import meridian.log.Ballot;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.paxos.Distances;
+
+/// How reports are kept: a row of JSON for each node, beside the map, which they do not change.
+public final class ReportRows {
+  private static final String REPORT = "report";
+
+  private ReportRows() {}
+
+  /// @throws meridian.client.MeridianException if the directory cannot be reached
+  public static void write(Database directory, NodeId by, Reports reports) {
+    JsonObject shards = new JsonObject();
+    reports
+        .shards()
+        .forEach((id, report) -> shards.put(String.valueOf(id.number()), encode(report)));
+    JsonObject row =
+        JsonObject.of("shards", shards, "roundTripMicros", encode(reports.distances().from(by)));
+    directory.put(Key.tuple(REPORT, by.number()), Value.utf8(row.encode()));
+  }
+
+  /// What the nodes have reported that are up.
+  ///
+  /// @throws meridian.client.MeridianException if the directory cannot be reached
+  public static Reports read(Database directory, Predicate<NodeId> isUp) {
+    Reports all = Reports.NONE;
+    for (var row :
+        directory.read(
+            ReadOptions.NEAREST,
+            tx -> tx.scan(KeyRange.prefix(Key.tuple(REPORT))).stream().toList())) {
+      NodeId by = new NodeId((Long) row.key().toTuple().get(1));
+      all = isUp.test(by) ? all.and(decode(by, new JsonObject(row.value().toUtf8()))) : all;
+    }
+    return all;
+  }
+
+  private static Reports decode(NodeId by, JsonObject row) {
+    SortedMap<ShardId, Reports.Shard> shards = new TreeMap<>();
+    row.getJsonObject("shards")
+        .forEach(
+            each ->
+                shards.put(
+                    new ShardId(Integer.parseInt(each.getKey())),
+                    shard(by, (JsonObject) each.getValue())));
+    return new Reports(
+        shards, Distances.UNKNOWN.with(by, byNode(row.getJsonObject("roundTripMicros"))));
+  }
+
+  private static JsonObject encode(Reports.Shard report) {
+    JsonObject json =
+        JsonObject.of(
+            "round",
+            report.ballot().round(),
+            "start",
+            MapJson.hex(report.keys().start()),
+            "bytes",
+            encode(report.bytes()),
+            "uncountedBytes",
+            report.uncountedBytes(),
+            "load",
+            encode(report.load()),
+            "copies",
+            encode(report.copies()));
+    return MapJson.put(json, "end", report.keys().end());
+  }
+
+  private static Reports.Shard shard(NodeId by, JsonObject json) {
+    return new Reports.Shard(
+        new Ballot(json.getLong("round"), by),
+        new KeyRange(MapJson.key(json.getString("start")), MapJson.key(json, "end")),
+        amount(json.getJsonObject("bytes")),
+        json.getLong("uncountedBytes"),
+        amount(json.getJsonObject("load")),
+        byNode(json.getJsonObject("copies")));
+  }
+
+  private static JsonObject encode(Reports.Amount amount) {
+    return MapJson.put(JsonObject.of("total", amount.total()), "middle", amount.middle());
+  }
+
+  private static Reports.Amount amount(JsonObject json) {
+    return new Reports.Amount(json.getLong("total"), MapJson.key(json, "middle"));
+  }
+
+  private static JsonObject encode(SortedMap<NodeId, Long> byNode) {
+    JsonObject json = new JsonObject();
+    byNode.forEach((node, number) -> json.put(String.valueOf(node.number()), number));
+    return json;
+  }
+
+  private static SortedMap<NodeId, Long> byNode(JsonObject json) {
+    SortedMap<NodeId, Long> byNode = new TreeMap<>();
+    json.fieldNames()
+        .forEach(node -> byNode.put(new NodeId(Long.parseLong(node)), json.getLong(node)));
+    return byNode;
+  }
+}

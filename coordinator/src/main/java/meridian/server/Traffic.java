@@ -1,0 +1,85 @@
+package meridian.server;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.commit.ParticipantMessage;
+import meridian.directory.Reports;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Message;
+import meridian.model.ShardId;
+import meridian.txn.Reading;
+
+/// Counts the votes and reads that a node's replicas are asked for, and keeps a sample of their
+/// keys. One thread counts; any other takes the counts.
+final class Traffic {
+  private static final int SAMPLES = 128;
+
+  /// A key divides the load if either side has at least one part in so many.
+  private static final int PARTS = 4;
+
+  private static final class Count {
+    long requests;
+    final List<Key> keys = new ArrayList<>();
+  }
+
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final Map<ShardId, Count> counts = new HashMap<>();
+
+  void count(Message message) {
+    if (message instanceof ParticipantMessage.PrepareTxn m) {
+      count(m.shard(), m.part()::keys);
+    } else if (message instanceof ParticipantMessage.ReadRequest m) {
+      count(m.shard(), () -> m.ranges().stream().map(Reading.Range::keys));
+    }
+  }
+
+  /// Each request is as likely to be in the sample as any other (reservoir sampling).
+  private synchronized void count(ShardId shard, Supplier<Stream<KeyRange>> keys) {
+    Count count = counts.computeIfAbsent(shard, any -> new Count());
+    long place = random.nextLong(++count.requests);
+    List<KeyRange> all = place < SAMPLES ? keys.get().limit(SAMPLES).toList() : List.of();
+    if (!all.isEmpty()) {
+      Key key = all.get(random.nextInt(all.size())).start();
+      if (count.keys.size() < SAMPLES) {
+        count.keys.add(key);
+      } else {
+        count.keys.set((int) place, key);
+      }
+    }
+  }
+
+  /// The requests a second of each shard since the last call, which was so long ago.
+  synchronized Map<ShardId, Reports.Amount> take(Duration since) {
+    Map<ShardId, Reports.Amount> loads = new HashMap<>();
+    counts.forEach(
+        (shard, count) ->
+            loads.put(
+                shard,
+                new Reports.Amount(
+                    count.requests * 1_000 / Math.max(1, since.toMillis()), middle(count.keys))));
+    counts.clear();
+    return loads;
+  }
+
+  /// Nothing where one key has nearly all the load: no split would help.
+  private static Optional<Key> middle(List<Key> keys) {
+    Collections.sort(keys);
+    return IntStream.rangeClosed(
+            Math.max(1, keys.size() / PARTS), keys.size() - Math.max(1, keys.size() / PARTS))
+        .filter(i -> !keys.get(i).equals(keys.get(i - 1)))
+        .boxed()
+        .min(Comparator.comparingInt(i -> Math.abs(keys.size() / 2 - i)))
+        .map(keys::get);
+  }
+}

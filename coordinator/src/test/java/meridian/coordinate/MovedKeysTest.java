@@ -1,0 +1,144 @@
+package meridian.coordinate;
+
+import static meridian.coordinate.CoordinatorBench.A;
+import static meridian.coordinate.CoordinatorBench.B;
+import static meridian.coordinate.CoordinatorBench.C;
+import static meridian.coordinate.CoordinatorBench.CLIENT;
+import static meridian.coordinate.CoordinatorBench.HIGH;
+import static meridian.coordinate.CoordinatorBench.LAYOUT;
+import static meridian.coordinate.CoordinatorBench.LOW;
+import static meridian.coordinate.CoordinatorBench.key;
+import static meridian.coordinate.CoordinatorBench.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage.PrepareTxn;
+import meridian.commit.ParticipantMessage.QueryOrFence;
+import meridian.commit.ParticipantMessage.ReadRequest;
+import meridian.commit.TxnStatus;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
+import meridian.model.Cessions;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.Outcome;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.program.Inputs;
+import meridian.program.Program;
+import meridian.program.ProgramCall;
+import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+/// What a coordinator does when the keys from `d` to `h` go to another shard (rules H6, H8).
+class MovedKeysTest {
+  private static final ShardId HEIR = new ShardId(4);
+
+  private final CoordinatorBench bench = new CoordinatorBench();
+
+  private void hearOfCession(Timestamp cutoff) {
+    ShardMap map =
+        LAYOUT
+            .map()
+            .planning(
+                new Cessions.Plan(LOW, HEIR, KeyRange.of(key("d"), key("h")), List.of(B, C, A)))
+            .ceded(cutoff);
+    bench.from(A, new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, map));
+  }
+
+  private List<ShardId> asked() {
+    return bench.take(QueryOrFence.class).stream().map(QueryOrFence::shard).distinct().toList();
+  }
+
+  @Test
+  void anHeirGetsNoTransactionThatBeganBeforeTheCutoff() {
+    hearOfCession(bench.clock());
+    bench.commit(put("e"));
+    assertEquals(ClientMessage.Code.CLOCK_SKEW, bench.takeOne(ClientMessage.Refused.class).code());
+    bench.commit(put("a"));
+    assertEquals(LOW, bench.takeOne(PrepareTxn.class).shard());
+    bench.pass(1_000);
+    bench.commit(put("e"));
+    assertEquals(HEIR, bench.takeOne(PrepareTxn.class).shard());
+  }
+
+  @Test
+  void whoOwnedAKeyAtTheBeginIsAskedHowATransactionEnded() {
+    hearOfCession(bench.clock());
+    bench.from(
+        CLIENT,
+        new ClientMessage.Resolve(
+            1, new Outcome.Token(bench.txn(), List.of(), key("e")), 1_000_000));
+    assertEquals(List.of(LOW), asked());
+    bench.pass(1_000);
+    bench.from(
+        CLIENT,
+        new ClientMessage.Resolve(
+            2, new Outcome.Token(bench.txn(), List.of(LOW), key("e")), 1_000_000));
+    assertEquals(List.of(HEIR), asked(), "the token is of a coordinator with an old map");
+  }
+
+  @Test
+  void whatWasDividedByAnOldMapEndsAsTheHeirSays() {
+    TxnId txn = bench.commit(put("e"));
+    hearOfCession(bench.clock().minusMillis(1));
+    bench.pass(1_000_000);
+    assertEquals(List.of(HEIR), asked());
+    bench.from(
+        B,
+        new CoordinatorMessage.Status(
+            HEIR, txn, new TxnStatus.Settled(new Decision.Commit(bench.clock()))));
+    assertEquals(List.of(new Outcome.Committed(bench.clock())), bench.outcomes());
+  }
+
+  @Test
+  void votesOnAnotherDivisionAreNotCounted() {
+    TxnId txn = bench.commit(put("a"), put("e"), put("z"));
+    var ofNewerMap = new TxnStatus.Prepared(bench.clock(), Inputs.NONE, List.of(LOW, HIGH, HEIR));
+    bench.status(LOW, txn, ofNewerMap);
+    bench.status(HIGH, txn, ofNewerMap);
+    assertEquals(List.of(), bench.outcomes());
+  }
+
+  @Test
+  void aProgramWhoseKeysHaveMovedGoesInNoOtherBatch() {
+    ProgramCall call = ProgramCall.of(Program.parse("add \"e\" -1\nadd \"z\" 1"), Map.of());
+    bench.from(CLIENT, new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, 3_000_000));
+    TxnId batch = bench.take(PrepareTxn.class).getFirst().part().txn();
+    hearOfCession(bench.clock());
+    bench.status(
+        LOW,
+        batch,
+        new TxnStatus.Settled(new Decision.Abort(AbortReason.of(AbortReason.Kind.TOO_OLD, ""))));
+    bench.pass(100_000);
+    assertEquals(List.of(), bench.take(PrepareTxn.class));
+    assertEquals(List.of(LOW), asked());
+  }
+
+  @Test
+  void aReadGoesOnAtTheHeir() {
+    bench.from(
+        CLIENT,
+        new ClientMessage.Read(
+            1, List.of(Reading.Range.point(key("e"))), Reading.Mode.STRICT, 3_000_000));
+    long id = bench.takeOne(ReadRequest.class).id();
+    hearOfCession(bench.clock());
+    bench.from(A, new CoordinatorMessage.ReadRefused(LOW, id, ""));
+    bench.pass(100_000);
+    assertEquals(HEIR, bench.takeOne(ReadRequest.class).shard());
+  }
+
+  @Test
+  void theDirectoryIsAskedAboutItsOwnTransactions() {
+    bench.from(
+        NodeId.DIRECTORY_CLIENT,
+        new ClientMessage.Resolve(
+            1, new Outcome.Token(bench.txn(), List.of(), key("e")), 1_000_000));
+    assertEquals(List.of(ShardId.DIRECTORY), asked());
+  }
+}

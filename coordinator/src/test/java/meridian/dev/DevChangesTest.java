@@ -1,0 +1,106 @@
+package meridian.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.paxos.FastPath;
+import meridian.program.Procedure;
+import meridian.runtime.Cluster;
+import meridian.server.AdminCommand;
+import meridian.server.ClusterFile;
+import meridian.server.ExitCode;
+import meridian.storage.Feature;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// A cluster in one process is changed by the shell's commands and by `meridian admin`, and starts
+/// again.
+class DevChangesTest {
+  private static final Key KEY = Key.tuple("order", 7);
+
+  private static String shell(DevCluster cluster, String command, String... arguments) {
+    return new DevCommands(cluster).run(command, List.of(arguments)).line().orElseThrow();
+  }
+
+  private static String address(DevCluster cluster) {
+    return cluster.members().getFirst().address().toString();
+  }
+
+  private static String admin(DevCluster cluster, int exitCode, String command) {
+    StringWriter said = new StringWriter();
+    PrintWriter out = new PrintWriter(said, true);
+    assertEquals(
+        exitCode,
+        new CommandLine(new AdminCommand())
+            .setOut(out)
+            .setErr(out)
+            .execute((command + " --at " + address(cluster)).split(" ", -1)),
+        said::toString);
+    return said.toString();
+  }
+
+  private static void says(String wanted, String said) {
+    assertTrue(said.contains(wanted), said);
+  }
+
+  @Test
+  @Timeout(120)
+  void keysAndSettingsOutliveChangesAndARestart(@TempDir Path folder) throws Exception {
+    List<Cluster.Member> members =
+        LongStream.of(1, 2, 3)
+            .mapToObj(
+                id -> new Cluster.Member(new NodeId(id), new RegionId("oregon"), "127.0.0.1", 0))
+            .toList();
+    DevPlan plan =
+        new DevPlan(
+            ClusterFile.anew("changes", members, 1, 3), folder, Optional.empty(), FastPath.OFF);
+    try (DevCluster cluster = DevCluster.start(plan, Throwable::printStackTrace);
+        Database db = Meridian.connect(address(cluster))) {
+      assertEquals(List.of(), cluster.awaitLeaders(30_000));
+      db.put(KEY, Value.number(1));
+      db.procedures().create(Procedure.parse("before() { add \"a\" 1 }"));
+      says("512MiB", admin(cluster, 0, "auto"));
+      says("s1 gives s2", admin(cluster, 0, "split s1 m --dry-run"));
+      says("is it misspelt", admin(cluster, ExitCode.UNAVAILABLE, "policy eu/ --regions organ"));
+      says("there is no setting", admin(cluster, ExitCode.UNAVAILABLE, "settings leaders=1"));
+      assertFalse(
+          cluster.nodes().getFirst().server().features().isInUse(Feature.CONFIGURATIONS),
+          "nothing has changed");
+
+      admin(cluster, 0, "auto --balance off");
+      says("done", admin(cluster, 0, "split s1 m"));
+      says("s3 has its keys", shell(cluster, "\\split", "s1", "(\"order\", 5)"));
+      says("n4 has joined", shell(cluster, "\\add", "oregon"));
+      says("n4", shell(cluster, "\\move", "s2", "n1", "n4"));
+      admin(cluster, 0, "merge s2 s3");
+      admin(cluster, 0, "settings leaders.pin.s4=n4");
+      assertEquals(2, db.add(KEY, 1));
+      // The map and the procedures share the node's one client of the directory.
+      db.procedures().create(Procedure.parse("after() { add \"a\" 1 }"));
+    }
+    try (DevCluster cluster = DevCluster.start(plan, Throwable::printStackTrace);
+        Database db = Meridian.connect(address(cluster))) {
+      while (!cluster.leader(new ShardId(4)).equals(Optional.of(new NodeId(4)))) {
+        DevCommands.pauseFor(50);
+      }
+      assertEquals(Optional.of(Value.number(2)), db.get(KEY));
+      says("\"s3\",\"none\"", admin(cluster, 0, "shards --format csv"));
+    }
+  }
+}

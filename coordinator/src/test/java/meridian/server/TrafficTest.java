@@ -1,0 +1,44 @@
+package meridian.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import meridian.commit.ParticipantMessage;
+import meridian.directory.Reports;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+class TrafficTest {
+  private static final ShardId SHARD = new ShardId(1);
+
+  private static Reports.Amount load(IntUnaryOperator keyOfRequest) {
+    Traffic traffic = new Traffic();
+    for (int i = 0; i < 1_000; i++) {
+      traffic.count(
+          new ParticipantMessage.ReadRequest(
+              SHARD,
+              1,
+              i,
+              List.of(Reading.Range.point(Key.tuple(keyOfRequest.applyAsInt(i)))),
+              Reading.Mode.STRICT));
+    }
+    return traffic.take(Duration.ofSeconds(2)).get(SHARD);
+  }
+
+  @Test
+  void findsTheKeyThatHalvesTheLoad() {
+    Reports.Amount load = load(i -> i);
+    assertEquals(500, load.total());
+    assertEquals(500, ((Long) load.middle().orElseThrow().toTuple().getFirst()).doubleValue(), 120);
+  }
+
+  @Test
+  void findsNoneWhereOneKeyHasNearlyAll() {
+    assertEquals(Optional.empty(), load(i -> i % 10 == 0 ? i : 500).middle());
+  }
+}

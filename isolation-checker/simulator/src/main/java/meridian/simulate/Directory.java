@@ -1,0 +1,68 @@
+package meridian.simulate;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.model.Cessions;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.node.Input;
+import meridian.shard.Layout;
+import meridian.sim.Chance;
+import meridian.sim.ChosenLog;
+import meridian.sim.World;
+
+/// The directory of a run in which members or shards change. It tells nodes of its map: late, and
+/// not all of them.
+final class Directory {
+  private static final long SECONDS = 1_000_000;
+
+  private final World world;
+  private final Plan plan;
+  private final ChosenLog chosen;
+  private final Chance chance;
+  private ShardMap map;
+
+  Directory(World world, Plan plan, ChosenLog chosen, Chance chance) {
+    this.world = world;
+    this.plan = plan;
+    this.chosen = chosen;
+    this.chance = chance;
+    this.map = plan.layout().map();
+  }
+
+  ShardMap map() {
+    return map;
+  }
+
+  /// The directory and every shard of the map.
+  List<ShardMap.Shard> shards() {
+    return new Layout(map, members(ShardId.DIRECTORY)).shards();
+  }
+
+  void change(List<ShardMap.Shard> shards, Cessions cessions) {
+    map =
+        ShardMap.of(
+            map.epoch() + 1,
+            shards.stream().map(shard -> shard.with(members(shard.id()))).toList(),
+            cessions);
+  }
+
+  /// Tells of the map now, and again and again.
+  void tell() {
+    change(map.all(), map.cessions());
+    Input told = new Input.Mapped(map, members(ShardId.DIRECTORY));
+    List<NodeId> nodes = new ArrayList<>(plan.servers());
+    nodes.addAll(plan.serversCoordinate() ? List.of() : plan.coordinators());
+    for (NodeId node : nodes) {
+      if (chance.percent(70)) {
+        world.after(chance.between(0, 2 * SECONDS), () -> world.machine(node).arrive(told));
+      }
+    }
+    world.after(chance.between(SECONDS / 2, 3 * SECONDS), this::tell);
+  }
+
+  private List<NodeId> members(ShardId shard) {
+    return chosen.configurations(shard).lastEntry().getValue();
+  }
+}

@@ -1,0 +1,92 @@
+package meridian.simulate;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import meridian.log.Configuration;
+import meridian.model.Cessions;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.node.Input;
+import meridian.shard.ShardReplica;
+import meridian.sim.Chance;
+import meridian.sim.ChosenLog;
+import meridian.sim.World;
+
+/// An operator who has shards split and merge while clients work, one cession right after the
+/// other.
+final class ShardChanges {
+  private static final long LOOK_MICROS = 200_000;
+
+  private final World world;
+  private final Plan plan;
+  private final ChosenLog chosen;
+  private final Directory directory;
+  private final Chance chance;
+
+  ShardChanges(World world, Plan plan, ChosenLog chosen, Directory directory) {
+    this.world = world;
+    this.plan = plan;
+    this.chosen = chosen;
+    this.directory = directory;
+    this.chance = world.chance("changes of shards");
+  }
+
+  /// Plans cessions until a time, and notes for ever what shards have done.
+  void look(long untilMicros) {
+    world.machines().stream()
+        .flatMap(machine -> machine.node().stream())
+        .flatMap(node -> Replicas.shards(node).stream())
+        .forEach(this::note);
+    ShardMap map = directory.map();
+    if (map.cessions().plan().isEmpty() && world.nowMicros() < untilMicros) {
+      ShardMap planned = map.planning(next(map));
+      directory.change(planned.all(), planned.cessions());
+      Input told = new Input.Mapped(directory.map(), directory.shards().getFirst().replicas());
+      plan.servers().stream()
+          .filter(any -> chance.percent(80))
+          .forEach(server -> world.machine(server).arrive(told));
+    }
+    world.after(LOOK_MICROS, () -> look(untilMicros));
+  }
+
+  private void note(ShardReplica replica) {
+    ShardMap map = directory.map();
+    ShardId id = replica.shard().id();
+    Cessions applied = replica.ledger().ownership().cessions();
+    Optional<Cessions.Plan> planned = map.cessions().plan();
+    if (applied.count() > map.cessions().count() && planned.orElseThrow().heir().equals(id)) {
+      ShardMap made = map.ceded(applied.last().orElseThrow().cutoff());
+      directory.change(made.all(), made.cessions());
+      world.tally().count(planned.get().founders().isEmpty() ? "fault: merge" : "fault: split", 1);
+    } else if (map.find(id).filter(shard -> shard.range().isEmpty()).isPresent()
+        && replica.participant().isSpent()) {
+      directory.change(
+          map.all().stream().filter(shard -> !shard.id().equals(id)).toList(), map.cessions());
+      world.tally().count("fault: dissolved shard", 1);
+    }
+  }
+
+  private Cessions.Plan next(ShardMap map) {
+    Key at = Key.utf8((char) chance.between('a', 'z') + chance.pick(List.of("", "/list/5", "~")));
+    ShardMap.Shard from = map.owner(at);
+    Optional<ShardId> after =
+        from.range()
+            .end()
+            .map(end -> map.owner(end).id())
+            .filter(id -> id.compareTo(from.id()) > 0);
+    if (after.isPresent() && chance.percent(60)) {
+      return new Cessions.Plan(from.id(), after.get(), from.range(), List.of());
+    }
+    List<NodeId> founders = new ArrayList<>(plan.servers());
+    Collections.shuffle(founders, chance);
+    founders = founders.subList(0, from.replicas().size());
+    chosen.founded(map.nextId(), Configuration.founding(founders));
+    return new Cessions.Plan(
+        from.id(), map.nextId(), new KeyRange(at, from.range().end()), founders);
+  }
+}

@@ -1,0 +1,90 @@
+package meridian.codec;
+
+import static meridian.wire.ModelCodec.node;
+import static meridian.wire.ModelCodec.shard;
+import static meridian.wire.ModelCodec.ts;
+import static meridian.wire.ModelCodec.unknownCase;
+
+import java.util.Optional;
+import meridian.commit.ParticipantMessage.CopyKeys;
+import meridian.commit.ParticipantMessage.HeirReply;
+import meridian.commit.ParticipantMessage.KeysCeded;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.wire.BadMessage;
+import meridian.wire.ModelCodec;
+import meridian.wire.WireReader;
+import meridian.wire.WireWriter;
+
+/// What a shard that cedes keys and its heir say to each other.
+final class CessionCodec {
+  private CessionCodec() {}
+
+  static void piece(WireWriter out, Command.Import piece) {
+    out.list(1, piece.rows(), CessionCodec::row);
+    ts(out, 2, piece.horizon());
+  }
+
+  static Command.Import piece(WireReader in) throws BadMessage {
+    return new Command.Import(in.list(1, CessionCodec::row), ts(in, 2));
+  }
+
+  private static void row(WireWriter out, Command.Import.Row row) {
+    out.bytes(1, row.key().unsafeBytes());
+    ts(out, 2, row.ts());
+    row.value()
+        .ifPresentOrElse(value -> out.bytesAlways(3, value.unsafeBytes()), () -> out.flag(4, true));
+  }
+
+  private static Command.Import.Row row(WireReader in) throws BadMessage {
+    Key key = ModelCodec.key(in, 1);
+    Timestamp ts = ts(in, 2);
+    return switch (in.field()) {
+      case 3 -> new Command.Import.Row(key, ts, Optional.of(ModelCodec.value(in, 3)));
+      case 4 -> ModelCodec.present(in, 4, new Command.Import.Row(key, ts, Optional.empty()));
+      default -> throw unknownCase(in);
+    };
+  }
+
+  static void copyKeys(WireWriter out, CopyKeys copy) {
+    shard(out, 1, copy.shard());
+    shard(out, 2, copy.from());
+    out.number(3, copy.id());
+    out.number(4, copy.cessions());
+    out.message(5, copy.piece(), CessionCodec::piece);
+  }
+
+  static CopyKeys copyKeys(WireReader in) throws BadMessage {
+    return new CopyKeys(
+        shard(in, 1),
+        shard(in, 2),
+        in.number(3),
+        in.smallNatural(4),
+        in.message(5, CessionCodec::piece));
+  }
+
+  static void keysCeded(WireWriter out, KeysCeded ceded) {
+    shard(out, 1, ceded.shard());
+    shard(out, 2, ceded.from());
+    out.number(3, ceded.id());
+    out.message(4, ceded.map(), ModelCodec::shardMap);
+    ts(out, 5, ceded.floor());
+  }
+
+  static KeysCeded keysCeded(WireReader in) throws BadMessage {
+    return new KeysCeded(
+        shard(in, 1), shard(in, 2), in.number(3), in.message(4, ModelCodec::shardMap), ts(in, 5));
+  }
+
+  static void heirReply(WireWriter out, HeirReply reply) {
+    shard(out, 1, reply.shard());
+    out.number(2, reply.id());
+    out.flag(3, reply.isDone());
+    node(out, 4, reply.leader());
+  }
+
+  static HeirReply heirReply(WireReader in) throws BadMessage {
+    return new HeirReply(shard(in, 1), in.number(2), in.flag(3), node(in, 4));
+  }
+}

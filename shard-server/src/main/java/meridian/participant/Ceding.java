@@ -1,0 +1,122 @@
+package meridian.participant;
+
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.Ledger;
+import meridian.log.Command;
+import meridian.model.Cessions;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// How a leader gives keys to an heir:
+///
+/// 1. It copies their versions into the heir's log, while clients go on (rules H2, H3).
+/// 2. It closes the keys, waits until nothing is undecided on them, and sends the rest (rule H4).
+/// 3. It logs the cession. Once that is applied it tells the heir (rules H5, H6).
+///
+/// It lasts for one ballot and one cession. The next leader goes on from step 1 or step 3.
+final class Ceding {
+  /// Keys that could not be ceded within this time are opened again, for as long.
+  private static final long CLOSED_MICROS_MAX = 3_000_000;
+
+  private final Ledger ledger;
+  private final Voter voter;
+  private final RandomGenerator random;
+  private final HeirCall call;
+  private Optional<KeyCopy> copy = Optional.empty();
+
+  /// Whether the last piece left nothing to send.
+  private boolean hasCaughtUp;
+
+  private boolean isClosed;
+
+  /// When closed keys are opened, or from when on open ones may be closed.
+  private long turnMicros;
+
+  private boolean isHeirTold;
+
+  Ceding(Group group, Ledger ledger, Voter voter, RandomGenerator random) {
+    this.ledger = ledger;
+    this.voter = voter;
+    this.random = random;
+    this.call = new HeirCall(group);
+  }
+
+  /// A commit was applied.
+  void written(TxnPart part, Timestamp ts) {
+    copy.ifPresent(running -> running.written(part, ts));
+  }
+
+  void on(ParticipantMessage.HeirReply m, Now now) {
+    call.on(m, now);
+  }
+
+  /// Goes on; only while each `Remap` in the log is applied.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version to be copied is stored damaged
+  void tick(ShardMap map, Timestamp clock, Now now, Effects out) {
+    call.tick(now, out);
+    Cessions cessions = map.cessions();
+    if (cessions.plan().isPresent()) {
+      cessions
+          .plan()
+          .filter(plan -> plan.from().equals(ledger.shard()))
+          .ifPresent(plan -> copy(map, plan, clock, now, out));
+    } else if (!isHeirTold) {
+      isHeirTold = true;
+      cessions
+          .last()
+          .filter(made -> made.from().equals(ledger.shard()))
+          .ifPresent(made -> tell(map, made, now, out));
+    }
+  }
+
+  private void copy(ShardMap map, Cessions.Plan plan, Timestamp clock, Now now, Effects out) {
+    KeyCopy running = copy.orElseGet(() -> new KeyCopy(ledger, plan.keys()));
+    copy = Optional.of(running);
+    if (now.monotonicMicros() >= turnMicros && (isClosed || mayClose(clock))) {
+      isClosed = !isClosed;
+      turnMicros = now.monotonicMicros() + CLOSED_MICROS_MAX;
+      voter.close(isClosed ? plan.keys() : KeyRange.NONE, out);
+    }
+    // What closed keys still get goes in one piece: a second would wait for the first.
+    if (!call.isIdle() || (isClosed && !voter.isDrained())) {
+      return;
+    }
+    if (!running.isDone()) {
+      Command.Import piece = running.next();
+      hasCaughtUp = running.isDone();
+      call.ask(
+          new ParticipantMessage.CopyKeys(
+              plan.heir(), plan.from(), random.nextLong(), map.cessions().count(), piece),
+          now,
+          out);
+    } else if (isClosed) {
+      voter.append(new Command.Remap(map.ceded(voter.tail().beginMax())), out);
+      voter.close(KeyRange.NONE, out);
+    }
+  }
+
+  /// Nobody could use the keys until the cutoff, so that must not be far ahead.
+  private boolean mayClose(Timestamp clock) {
+    return hasCaughtUp
+        && call.isIdle()
+        && voter.tail().beginMax().isBefore(clock.plusMillis(Limits.AHEAD_MILLIS_MAX));
+  }
+
+  private void tell(ShardMap map, Cessions.Made made, Now now, Effects out) {
+    Timestamp floor = Timestamp.max(ledger.ctsMax(), ledger.tsLimit());
+    ShardId heir = map.owner(made.keys().start()).id();
+    call.ask(
+        new ParticipantMessage.KeysCeded(heir, made.from(), random.nextLong(), map, floor),
+        now,
+        out);
+  }
+}

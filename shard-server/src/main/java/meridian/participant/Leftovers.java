@@ -1,0 +1,71 @@
+package meridian.participant;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.ledger.Ledger;
+import meridian.ledger.VersionStore;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.storage.Version;
+
+/// Deletes what a shard still stores of keys that it has ceded. The deletions go through the log,
+/// so that replicas stay equal, and copies and repairs need not know of cessions.
+final class Leftovers {
+  private static final long STEP_MICROS = 50_000;
+  private static final int KEYS_PER_STEP = 2_000;
+
+  /// Of keys and values that are read in a step.
+  private static final long BYTES_PER_STEP = 1024 * 1024;
+
+  private final Ledger ledger;
+  private KeyRange rest;
+  private long dueMicros;
+  private long slotLogged;
+
+  Leftovers(Ledger ledger) {
+    this.ledger = ledger;
+    // A shard without keys is erased as a whole.
+    this.rest =
+        ledger.ownership().ceded().filter(keys -> !keys.equals(KeyRange.ALL)).orElse(KeyRange.NONE);
+  }
+
+  /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
+  void tick(Voter voter, Now now, Effects out) {
+    if (rest.isEmpty() || ledger.slot() < slotLogged || now.monotonicMicros() < dueMicros) {
+      return;
+    }
+    dueMicros = now.monotonicMicros() + STEP_MICROS;
+    Step step = new Step();
+    ledger.scan(rest, false, step);
+    rest = step.rest;
+    if (!step.deletions.isEmpty()) {
+      slotLogged = voter.append(new Command.Import(step.deletions, Timestamp.ZERO), out);
+    }
+  }
+
+  private static final class Step implements VersionStore.Visitor {
+    final List<Command.Import.Row> deletions = new ArrayList<>();
+    KeyRange rest = KeyRange.NONE;
+    int keys;
+    long bytes;
+
+    @Override
+    public boolean visit(Key key, Version newest) {
+      if (keys++ == KEYS_PER_STEP || bytes >= BYTES_PER_STEP) {
+        rest = KeyRange.from(key);
+        return false;
+      }
+      bytes += key.size() + newest.value().map(Value::size).orElse(0);
+      if (newest.value().isPresent()) {
+        deletions.add(new Command.Import.Row(key, newest.ts().next(), Optional.empty()));
+      }
+      return true;
+    }
+  }
+}

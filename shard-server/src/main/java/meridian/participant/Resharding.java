@@ -1,0 +1,78 @@
+package meridian.participant;
+
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.Ledger;
+import meridian.log.Command;
+import meridian.log.Decision;
+import meridian.model.Cessions;
+import meridian.model.NodeId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// A leader's part in splits and merges, for one ballot. It logs the plan that the directory has
+/// for its shard. From then on the two shards need nobody else.
+final class Resharding {
+  private final Group group;
+  private final Ledger ledger;
+  private final Voter voter;
+  private final RandomGenerator random;
+  private final Inheriting inheriting;
+  private Ceding ceding;
+  private Leftovers leftovers;
+
+  Resharding(Group group, Ledger ledger, Voter voter, RandomGenerator random) {
+    this.group = group;
+    this.ledger = ledger;
+    this.voter = voter;
+    this.random = random;
+    this.inheriting = new Inheriting(group, ledger, voter);
+    this.ceding = new Ceding(group, ledger, voter, random);
+    this.leftovers = new Leftovers(ledger);
+  }
+
+  /// Logs what a request asks of an heir, and returns whether it could.
+  boolean take(ParticipantMessage.ToHeir m, NodeId from, Effects out) {
+    return group.mayPropose() && inheriting.take(m, from, out);
+  }
+
+  void on(ParticipantMessage.HeirReply m, Now now) {
+    ceding.on(m, now);
+  }
+
+  /// @param settled the part that ended with the command, if one did
+  void applied(Command command, Optional<TxnPart> settled, Effects out) {
+    if (command instanceof Command.OnePhase done) {
+      ceding.written(done.part(), done.ts());
+    } else if (command instanceof Command.Decide(var _, Decision.Commit commit)) {
+      ceding.written(settled.orElseThrow(), commit.ts());
+    } else if (command instanceof Command.Remap(ShardMap map)) {
+      leftovers = new Leftovers(ledger);
+      ceding =
+          map.cessions().plan().isPresent() ? new Ceding(group, ledger, voter, random) : ceding;
+    }
+    inheriting.reply(out);
+  }
+
+  /// @throws meridian.storage.CorruptRecord if a version to be copied or deleted is stored damaged
+  void tick(Timestamp clock, Now now, Effects out) {
+    long stage = voter.tail().ownership().cessions().stage();
+    if (!group.mayPropose()
+        || !ledger.isWhole()
+        || stage != ledger.ownership().cessions().stage()) {
+      return;
+    }
+    Cessions told = group.map().cessions();
+    if (told.stage() > stage
+        && told.plan().filter(plan -> plan.concerns(ledger.shard())).isPresent()) {
+      voter.append(new Command.Remap(group.map()), out);
+    } else if (stage > 0) {
+      ceding.tick(ledger.map().orElseThrow(), clock, now, out);
+      leftovers.tick(voter, now, out);
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package meridian.storage.cells;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+
+/// Counts the newest keys and values of a range, and finds the key in their middle. It reads a few
+/// keys at a time, between which others read.
+public final class LiveBytes {
+  private static final int KEYS = 256;
+  private static final int MARKS_MAX = 256;
+
+  private final ShardId shard;
+  private KeyRange rest;
+  private long bytes;
+
+  /// Some keys, by how many bytes lie before each.
+  private final NavigableMap<Long, Key> marks = new TreeMap<>();
+
+  private long bytesPerMark = 1;
+
+  LiveBytes(ShardId shard, KeyRange keys) {
+    this.shard = shard;
+    this.rest = keys;
+  }
+
+  /// Counts some more keys, and returns whether there are others.
+  boolean countOn(Cells.Reader cells) {
+    for (int i = 0; i < KEYS; i++) {
+      Optional<Key> next = VersionCells.from(cells, shard, rest.start()).filter(rest::contains);
+      if (next.isEmpty()) {
+        return false;
+      }
+      if (VersionCells.head(cells)
+          .filter(head -> head.get(head.position() + Long.BYTES) != 0)
+          .isPresent()) {
+        count(next.get(), cells.contentBytes());
+      }
+      rest = new KeyRange(next.get().next(), rest.end());
+    }
+    return true;
+  }
+
+  private void count(Key key, long contentBytes) {
+    if (bytes >= (marks.isEmpty() ? 0 : marks.lastKey()) + bytesPerMark) {
+      marks.put(bytes, key);
+    }
+    if (marks.size() > MARKS_MAX) {
+      List<Long> all = List.copyOf(marks.keySet());
+      for (int i = 1; i < all.size(); i += 2) {
+        marks.remove(all.get(i));
+      }
+      bytesPerMark = bytes / marks.size();
+    }
+    bytes += key.size() + contentBytes;
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  /// Nothing where there are fewer than two keys.
+  public Optional<Key> middle() {
+    return marks.entrySet().stream()
+        .min(Comparator.comparingLong(mark -> Math.abs(bytes / 2 - mark.getKey())))
+        .map(Map.Entry::getValue);
+  }
+}

@@ -1,0 +1,344 @@
+package meridian.participant;
+
+import static meridian.participant.LeaderBench.ELSEWHERE;
+import static meridian.participant.LeaderBench.LAYOUT;
+import static meridian.participant.LeaderBench.OTHER_PEER;
+import static meridian.participant.LeaderBench.PEER;
+import static meridian.participant.LeaderBench.SELF;
+import static meridian.participant.LeaderBench.SHARD;
+import static meridian.participant.LeaderBench.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.commit.ParticipantMessage.CopyKeys;
+import meridian.commit.ParticipantMessage.HeirReply;
+import meridian.commit.ParticipantMessage.KeysCeded;
+import meridian.commit.ParticipantMessage.QueryOrFence;
+import meridian.commit.ParticipantMessage.ReadRequest;
+import meridian.commit.TxnStatus;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.Decision;
+import meridian.log.Electorate;
+import meridian.log.Tentative;
+import meridian.model.Cessions;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.program.Inputs;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+/// A shard gives its keys from `g` on to an heir, which the test plays (rules H2 to H9).
+class CessionTest {
+  private static final ShardId HEIR = new ShardId(3);
+  private static final KeyRange KEYS = KeyRange.of(Key.utf8("g"), Key.utf8("m"));
+  private static final ShardMap PLANNED = plan(KEYS);
+  private static final long STEP = 60_000;
+
+  private final LeaderBench bench = new LeaderBench(Settings.DEFAULT, LeaderBench.FAST);
+  private final List<Command.Import.Row> copied = new ArrayList<>();
+
+  private static ShardMap plan(KeyRange keys) {
+    return LAYOUT.map().planning(new Cessions.Plan(SHARD, HEIR, keys, List.of(PEER)));
+  }
+
+  private void begin(ShardMap planned) {
+    bench.learn(planned);
+    bench.tick();
+    bench.chooseAll();
+    bench.tick();
+  }
+
+  /// The heir takes all that it is sent for a while. Nothing is chosen meanwhile.
+  private void copy() {
+    for (int round = 0; round < 6; round++) {
+      for (CopyKeys m : bench.take(CopyKeys.class)) {
+        copied.addAll(m.piece().rows());
+        bench.from(PEER, new HeirReply(SHARD, m.id(), true, PEER));
+      }
+      bench.pass(STEP);
+    }
+  }
+
+  private KeysCeded cede(ShardMap planned) {
+    begin(planned);
+    copy();
+    bench.chooseAll();
+    bench.tick();
+    return bench.takeOne(KeysCeded.class);
+  }
+
+  private boolean hasCeded() {
+    bench.chooseAll();
+    return bench.ledger().ownership().cessions().count() > 0;
+  }
+
+  private List<String> copied() {
+    return copied.stream()
+        .map(row -> row.key().toUtf8() + "=" + row.value().map(Value::toUtf8).orElse("gone"))
+        .toList();
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i += 10) {
+      bench.skip(10_000_000);
+      bench.tick();
+      bench.chooseAll();
+    }
+  }
+
+  private TxnPart write(String key) {
+    return bench.part(bench.txn(), List.of(), put(key, "1"));
+  }
+
+  private static ReadRequest read(Reading.Mode mode, Timestamp at) {
+    return new ReadRequest(
+        SHARD, 3, 1, List.of(Reading.Range.point(Key.utf8("h"))), mode, at, false);
+  }
+
+  @Test
+  void whatIsWrittenDuringTheCopyIsSentToo() {
+    bench.written("a", "stays");
+    bench.written("h", "1");
+    bench.written("h", "2");
+    begin(PLANNED);
+    bench.written("h", "3");
+    bench.pass(2_000_000);
+    assertFalse(hasCeded(), "the heir has not answered");
+    copy();
+    assertEquals(List.of("h=1", "h=2", "h=3"), copied());
+    assertTrue(hasCeded());
+  }
+
+  @Test
+  void aKeyWithMoreVersionsThanAPieceHoldsGoesInSeveral() {
+    List<Timestamp> written =
+        IntStream.range(0, 4).mapToObj(i -> bench.written("h", "v".repeat(400_000))).toList();
+    begin(PLANNED);
+    CopyKeys first = bench.takeOne(CopyKeys.class);
+    assertTrue(first.piece().sizeBytes() < 2 << 20);
+    copied.addAll(first.piece().rows());
+    bench.from(PEER, new HeirReply(SHARD, first.id(), true, PEER));
+    copy();
+    assertEquals(written, copied.stream().map(Command.Import.Row::ts).toList());
+  }
+
+  @Test
+  void nothingIsCollectedDuringTheCopy() {
+    begin(PLANNED);
+    bench.written("h", "1");
+    pass(200);
+    assertEquals(0, bench.ledger().horizonSlot());
+    copy();
+    pass(20);
+    assertTrue(bench.ledger().horizonSlot() > 0);
+  }
+
+  @Test
+  void keysAreCededOnlyWhenNothingIsUndecidedOnThem() {
+    TxnPart reader = bench.prepared(bench.txn(), List.of(bench.sees("h")));
+    begin(PLANNED);
+    copy();
+    assertFalse(hasCeded());
+    TxnPart late = write("i");
+    TxnPart beside = write("a");
+    bench.prepare(late);
+    bench.prepare(beside);
+    assertEquals(Optional.of(Voter.MOVING), bench.refusal(late.txn()));
+    assertTrue(bench.isPrepared(beside.txn()));
+    Timestamp readAt = bench.clock().plusMillis(1_500);
+    bench.commit(reader.txn(), readAt);
+    copy();
+    assertTrue(hasCeded());
+    bench.tick();
+    assertFalse(bench.takeOne(KeysCeded.class).floor().isBefore(readAt));
+  }
+
+  @Test
+  void keysThatCannotBeCededInTimeAreOpenedAgain() {
+    bench.prepared(bench.txn(), List.of(), put("h", "1"));
+    begin(PLANNED);
+    copy();
+    bench.pass(3_200_000);
+    TxnPart later = write("i");
+    bench.prepare(later);
+    assertTrue(bench.isPrepared(later.txn()));
+  }
+
+  @Test
+  void aStrictReadDoesNotPassACessionThatIsLoggedAndNotApplied() {
+    begin(PLANNED);
+    copy();
+    bench.ask(read(Reading.Mode.STRICT, Timestamp.ZERO));
+    bench.confirm();
+    assertEquals(List.of(), bench.take(CoordinatorMessage.ReadReply.class));
+    bench.takeOne(CoordinatorMessage.ReadRefused.class);
+  }
+
+  @Test
+  void aSnapshotReadThatWaitsIsNotServedAfterTheCession() {
+    begin(PLANNED);
+    copy();
+    bench.ask(read(Reading.Mode.NEAREST, bench.clock()));
+    bench.pass(STEP);
+    bench.chooseAll();
+    assertEquals(List.of(), bench.take(CoordinatorMessage.ReadReply.class));
+    bench.takeOne(CoordinatorMessage.ReadRefused.class);
+  }
+
+  @Test
+  void aNewLeaderAdoptsNoVoteOnCededKeys() {
+    Ballot ballot = bench.follow(PEER, new Electorate(List.of(PEER, OTHER_PEER)));
+    bench.accept(ballot, new Command.Remap(PLANNED.ceded(Timestamp.ZERO)));
+    TxnPart ceded = write("h");
+    TxnPart own = write("a");
+    bench.leadAgain(
+        OTHER_PEER, ballot, List.of(new Tentative(ballot, ceded), new Tentative(ballot, own)));
+    assertFalse(bench.isPrepared(ceded.txn()));
+    assertTrue(bench.isPrepared(own.txn()));
+  }
+
+  @Test
+  void theShardStillAnswersForWhatItHasVotedOn() {
+    TxnId txn = new TxnId(bench.clock().plusMillis(900), 1, 1, 0);
+    TxnPart part = bench.part(txn, List.of(SHARD), List.of(), put("h", "1"));
+    bench.prepare(part);
+    assertEquals(Optional.of(SHARD), cede(PLANNED).map().ownerAt(Key.utf8("h"), txn.begin()));
+    bench.prepare(part);
+    assertTrue(
+        bench.takeOne(CoordinatorMessage.Status.class).status()
+            instanceof TxnStatus.Settled(Decision.Commit _));
+  }
+
+  @Test
+  void whatTheHeirMayCommitIsNotRefusedForAnOldMap() {
+    ShardMap ceded = cede(PLANNED).map();
+    TxnPart part = write("h");
+    bench.prepare(part);
+    assertEquals(ceded, bench.takeOne(CoordinatorMessage.MapReply.class).map());
+    bench.ask(new QueryOrFence(SHARD, part.txn(), part.participants(), Participant.COORDINATOR));
+    bench.from(PEER, new QueryOrFence(SHARD, part.txn(), part.participants(), SHARD));
+    assertEquals(List.of(), bench.about(part.txn()));
+    bench.ask(new QueryOrFence(SHARD, part.txn(), part.participants(), Participant.COORDINATOR, 1));
+    assertTrue(bench.refusal(part.txn()).isPresent());
+  }
+
+  @Test
+  void anElectorDropsItsVotesOnCededKeys() {
+    Ballot ballot = bench.follow(PEER, new Electorate(List.of(PEER, SELF)));
+    bench.prepareFast(write("h"));
+    bench.prepareFast(write("a"));
+    assertEquals(2, bench.disk.votes().size());
+    bench.accept(ballot, new Command.Remap(PLANNED.ceded(Timestamp.ZERO)));
+    bench.choose(ballot, bench.log().slotLast());
+    assertEquals(1, bench.disk.votes().size());
+  }
+
+  @Test
+  void anOrphanIsAbortedWhenAnotherShardVotedOnAnotherDivision() {
+    TxnPart part = bench.prepared(bench.txn(), List.of(), put("a", "1"));
+    bench.pass(3_000_000);
+    bench.from(
+        PEER,
+        new ParticipantMessage.StatusReport(
+            SHARD,
+            ELSEWHERE,
+            part.txn(),
+            new TxnStatus.Prepared(part.ts(), Inputs.NONE, List.of(SHARD, ELSEWHERE, HEIR))));
+    assertEquals(
+        new Command.Decide(part.txn(), new Decision.Abort(Voter.MOVING)),
+        bench.about(part.txn()).getLast());
+  }
+
+  @Test
+  void cededKeysAreDeletedAndNoOthers() {
+    bench.written("f", "1");
+    bench.written("g", "1");
+    cede(PLANNED);
+    bench.chooseAll();
+    assertTrue(bench.ledger().latest(Key.utf8("f")).orElseThrow().value().isPresent());
+    assertTrue(bench.ledger().latest(Key.utf8("g")).orElseThrow().value().isEmpty());
+  }
+
+  @Test
+  void aShardWithoutKeysStaysUntilOthersHaveSettledWhatItShared() {
+    TxnPart part = bench.prepared(bench.txn(), List.of(), put("a", "1"));
+    bench.commit(part.txn(), bench.ts(part.txn()));
+    cede(plan(LAYOUT.map().shards().getFirst().range()));
+    assertFalse(bench.replica().participant().isSpent());
+    pass(650);
+    assertFalse(bench.replica().participant().isSpent());
+    bench.from(
+        PEER, new ParticipantMessage.Resolved(SHARD, ELSEWHERE, bench.clock(), bench.clock()));
+    pass(40);
+    assertTrue(bench.replica().participant().isSpent());
+  }
+
+  // ---- the shard as an heir
+
+  private ShardMap awaitKeys() {
+    ShardMap first = LAYOUT.map();
+    ShardMap.Shard own = first.shards().getFirst();
+    ShardMap.Shard left =
+        ShardMap.Shard.heir(HEIR, List.of(PEER)).with(KeyRange.of(Key.EMPTY, KEYS.start()));
+    var plan = new Cessions.Plan(left.id(), SHARD, left.range(), List.of());
+    ShardMap planned =
+        ShardMap.of(
+            2,
+            List.of(left, own.with(KEYS), first.shards().getLast()),
+            new Cessions(0, List.of(), Optional.of(plan)));
+    begin(planned);
+    return planned;
+  }
+
+  private void offer(String key, long millis) {
+    var row =
+        new Command.Import.Row(
+            Key.utf8(key), Timestamp.ofMillis(millis), Optional.of(Value.number(millis)));
+    bench.from(
+        PEER,
+        new CopyKeys(SHARD, HEIR, millis, 0, new Command.Import(List.of(row), Timestamp.ZERO)));
+  }
+
+  @Test
+  void anHeirAnswersOnceAPieceIsChosenAndKeepsTheNewestVersion() {
+    awaitKeys();
+    offer("a", 2);
+    assertEquals(List.of(), bench.take(HeirReply.class));
+    bench.chooseAll();
+    assertTrue(bench.takeOne(HeirReply.class).isDone());
+    offer("a", 1);
+    bench.chooseAll();
+    assertEquals(
+        Optional.of(Value.number(2)), bench.ledger().latest(Key.utf8("a")).orElseThrow().value());
+  }
+
+  @Test
+  void anHeirVotesOnlyAfterTheCessionAndAboveAllBeforeIt() {
+    ShardMap planned = awaitKeys();
+    TxnPart part = write("a");
+    bench.prepare(part);
+    assertEquals(List.of(), bench.about(part.txn()));
+    Timestamp floor = bench.clock().plusMillis(700);
+    bench.from(PEER, new KeysCeded(SHARD, HEIR, 1, planned.ceded(Timestamp.ZERO), floor));
+    bench.chooseAll();
+    bench.prepare(part);
+    assertTrue(bench.ts(part.txn()).isAfter(floor));
+    offer("b", 1);
+    bench.chooseAll();
+    assertEquals(Optional.empty(), bench.ledger().latest(Key.utf8("b")), "a late piece");
+  }
+}
