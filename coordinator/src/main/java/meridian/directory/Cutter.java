@@ -146,7 +146,8 @@ public final class Cutter {
   private void checkIdle() throws Refused {
     if (map.cuts().isChanging()) {
       throw new Refused(
-          "another split or merge is under way: look again when `meridian admin shards` shows it done");
+          "another split or merge is under way: look again"
+              + " when `meridian admin shards` shows it done");
     }
   }
 

@@ -30,7 +30,9 @@ final class LiveSettings {
     } else if (name.startsWith("clocks.")) {
       throw new Refused(
           name
-              + " cannot change while the cluster runs, since a coordinator that has not heard of it would miss commits: stop all processes, and change the cluster file");
+              + " cannot change while the cluster runs, since a coordinator that has not"
+              + " heard of it would miss commits: stop all processes, and change"
+              + " the cluster file");
     } else if (!name.equals(FOLLOW_LOAD)) {
       throw new Refused(
           "there is no setting '%s': there are %s and %sSHARD".formatted(name, FOLLOW_LOAD, PIN));

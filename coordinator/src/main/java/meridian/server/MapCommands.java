@@ -289,7 +289,8 @@ final class MapCommands {
         names = "--balance",
         paramLabel = "on|off",
         description =
-            "Move replicas to servers of the same region that have less to bear, and to regions that lack one.")
+            "Move replicas to servers of the same region that have less to bear, and to"
+                + " regions that lack one.")
     private Optional<String> balance = Optional.empty();
 
     @Option(

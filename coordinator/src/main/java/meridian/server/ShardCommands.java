@@ -132,7 +132,8 @@ final class ShardCommands {
         "Says where the keys with a prefix have their replicas, or lists the policies.",
         "The longest prefix counts; '' stands for all keys and the directory.",
         "",
-        "  meridian admin policy eu/ --regions belgium,frankfurt,london --survive region --at localhost:8101"
+        "  meridian admin policy eu/ --regions belgium,frankfurt,london --survive region"
+            + " --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
