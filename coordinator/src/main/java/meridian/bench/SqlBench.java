@@ -10,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.stream.IntStream;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.Options;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -35,8 +37,8 @@ final class SqlBench {
   /// As many as `.import` puts into a transaction.
   private static final int ROWS_A_BATCH = 5_000;
 
-  private static final int IMPORTS = 9;
-  private static final int JOINS = 25;
+  private static final int IMPORTS = 5;
+  private static final int JOINS = 9;
   private static final double NANOS_PER_MILLI = 1_000_000.0;
 
   private final PrintWriter out;
@@ -51,7 +53,9 @@ final class SqlBench {
     out.println("|---|---|---|---|");
     for (boolean isWide : new boolean[] {true, false}) {
       try (LocalCluster cluster = LocalCluster.start(Optional.empty(), isWide, true);
-          Database kv = Meridian.connect(cluster.endpoints());
+          Database kv =
+              Meridian.connect(
+                  cluster.endpoints(), Options.defaults().withTimeout(Duration.ofMinutes(1)));
           Connection sql = MeridianDriver.connect(kv)) {
         single(kv, sql, isWide ? 15 : 400, isWide ? ", between regions" : "");
         if (!isWide) {

@@ -134,7 +134,7 @@ public final class SqlSession implements AutoCloseable {
       Optional<OpenTransaction> open = transaction.forStatement();
       return open.isPresent() ? runWithin(open.get(), plan, work) : single.run(plan, work, cost);
     } catch (MeridianException failed) {
-      throw known.translated(failed);
+      throw transaction.translated(failed);
     }
   }
 

@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
+import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.model.Invariant;
 import meridian.model.Limits;
@@ -74,6 +76,25 @@ final class UserTransaction implements AutoCloseable {
         tx -> Duration.ofMillis(Limits.TXN_MILLIS_MAX).minusNanos(System.nanoTime() - openedNanos));
   }
 
+  private boolean isTooOld() {
+    return timeLeft().filter(Duration::isNegative).isPresent();
+  }
+
+  /// What an error of the store is in SQL, while this may be open.
+  SQLException translated(MeridianException error) {
+    return translated(error, isTooOld());
+  }
+
+  private SQLException translated(MeridianException error, boolean isTooOld) {
+    return isTooOld && error instanceof RetriableException
+        ? new SQLTransactionRollbackException(
+            "the transaction is older than its limit of %d seconds: do less in one"
+                .formatted(Limits.TXN_MILLIS_MAX / 1_000),
+            "40001",
+            error)
+        : known.translated(error);
+  }
+
   void begin() throws SQLException {
     begin(false);
   }
@@ -127,6 +148,7 @@ final class UserTransaction implements AutoCloseable {
 
   void commit() throws SQLException {
     if (open.isPresent()) {
+      boolean isTooOld = isTooOld();
       OpenTransaction ending = leave();
       try {
         known.finish(ending);
@@ -134,7 +156,7 @@ final class UserTransaction implements AutoCloseable {
         hasLost = false;
       } catch (MeridianException failed) {
         hasLost = true;
-        throw known.translated(failed);
+        throw translated(failed, isTooOld);
       } finally {
         known.forgetUncommitted();
       }

@@ -13,6 +13,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -301,5 +303,26 @@ class SqlShellTest {
     assertTrue(err.toString().contains("at least 5000 rows are in"), err::toString);
     run(".import " + file + " numbers");
     assertTrue(run("select count(*) n from numbers").endsWith("5010\n"));
+  }
+
+  @Test
+  void anImportReadsItsKeysAsOneRange(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(2_500));
+    run("create table numbers(n int)");
+    var sent = Collections.synchronizedMap(new LinkedHashMap<Long, String>());
+    transport.lose(
+        0,
+        request -> {
+          // On a slow machine the client also says Hello, and repeats requests.
+          if (!(request instanceof ClientMessage.Hello)) {
+            sent.put(request.id(), request.getClass().getSimpleName());
+          }
+          return false;
+        },
+        reply -> false);
+    run(".import " + file + " numbers");
+    // The definitions and the progress; the keys, the progress and the rows; the end.
+    assertEquals(
+        "Read Read " + "Read Read Commit " + "Read Commit", String.join(" ", sent.values()));
   }
 }
