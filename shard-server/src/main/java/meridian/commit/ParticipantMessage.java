@@ -140,9 +140,13 @@ public sealed interface ParticipantMessage extends Message {
 
   /// Another shard says that all its transactions that began up to here are settled (rule G3).
   ///
+  /// @param shard `EVERY` for all other shards of a server
   /// @param closed up to which timestamp it has settled all that it commits (rule Q4)
   record Resolved(ShardId shard, ShardId from, Timestamp through, Timestamp closed)
-      implements ParticipantMessage {}
+      implements ParticipantMessage {
+    /// Servers that cannot split shards do not know it.
+    public static final ShardId EVERY = new ShardId(Integer.MAX_VALUE);
+  }
 
   /// Asks any replica of the directory for the shard map.
   record MapRequest(ShardId shard, long id) implements ParticipantMessage {}

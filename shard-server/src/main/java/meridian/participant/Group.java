@@ -64,7 +64,7 @@ public interface Group {
   List<NodeId> replicas(ShardId shard);
 
   /// All shards but this one.
-  List<ShardId> otherShards();
+  List<ShardMap.Shard> otherShards();
 
   /// The newest map that this node has heard of.
   ShardMap map();

@@ -3,7 +3,9 @@ package meridian.participant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
@@ -366,14 +368,24 @@ public final class Participant {
         .ifPresent(limit -> leading.append(new Command.TsLimit(limit), out));
   }
 
-  private void collect(Voter leading, Timestamp clock, Now now, Effects out) {
+  /// A message for each pair of shards would be most of what a large cluster does while it is idle.
+  private void tellResolved(Effects out) {
     Timestamp resolved = ledger.resolvedThrough();
     Timestamp settled = ledger.closedThrough();
-    for (ShardId other : group.otherShards()) {
-      for (NodeId replica : group.replicas(other)) {
-        out.send(replica, new ParticipantMessage.Resolved(other, shard, resolved, settled));
+    boolean isOneEnough = group.map().cessions().count() > 0;
+    SortedSet<NodeId> told = new TreeSet<>();
+    for (ShardMap.Shard other : group.otherShards()) {
+      ShardId to = isOneEnough ? ParticipantMessage.Resolved.EVERY : other.id();
+      for (NodeId replica : other.replicas()) {
+        if (!isOneEnough || told.add(replica)) {
+          out.send(replica, new ParticipantMessage.Resolved(to, shard, resolved, settled));
+        }
       }
     }
+  }
+
+  private void collect(Voter leading, Timestamp clock, Now now, Effects out) {
+    tellResolved(out);
     Timestamp watermark = clock.minusMillis(settings.outcomeMillis());
     if (watermark.isAfter(leading.tail().watermark())) {
       // Neither shard collects versions while they are copied (rule H3).

@@ -97,10 +97,9 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
-  public List<ShardId> otherShards() {
+  public List<ShardMap.Shard> otherShards() {
     return layout.present().shards().stream()
-        .map(ShardMap.Shard::id)
-        .filter(id -> !id.equals(here.shard().id()))
+        .filter(other -> !other.id().equals(here.shard().id()))
         .toList();
   }
 

@@ -295,6 +295,13 @@ public final class ShardNode implements Node {
               .ifPresent(replica -> replica.on(m, deliver.from(), now, out));
       case ParticipantMessage.KeepPast m ->
           replicas.values().forEach(replica -> replica.on(m, deliver.from(), now, out));
+      case ParticipantMessage.Resolved m when m.shard().equals(ParticipantMessage.Resolved.EVERY) ->
+          replicas.forEach(
+              (shard, replica) -> {
+                if (!shard.equals(m.from())) {
+                  replica.on(m, deliver.from(), now, out);
+                }
+              });
       case ParticipantMessage m -> {
         Optional<ShardReplica> replica = replica(m.shard());
         if (replica.isPresent()) {

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -282,9 +283,23 @@ class CessionTest {
     pass(650);
     assertFalse(bench.replica().participant().isSpent());
     bench.from(
-        PEER, new ParticipantMessage.Resolved(SHARD, ELSEWHERE, bench.clock(), bench.clock()));
+        PEER,
+        new ParticipantMessage.Resolved(
+            ParticipantMessage.Resolved.EVERY, ELSEWHERE, bench.clock(), bench.clock()));
     pass(40);
     assertTrue(bench.replica().participant().isSpent());
+  }
+
+  @Test
+  void afterACessionEachServerIsToldOnceWhatIsSettled() {
+    cede(PLANNED);
+    bench.take(ParticipantMessage.Resolved.class);
+    pass(10);
+    assertEquals(
+        Collections.nCopies(3, ParticipantMessage.Resolved.EVERY),
+        bench.take(ParticipantMessage.Resolved.class).stream()
+            .map(ParticipantMessage::shard)
+            .toList());
   }
 
   // ---- the shard as an heir
