@@ -161,7 +161,8 @@ public final class BenchCommand implements Callable<Integer> {
       split = ",",
       fallbackValue = "on",
       defaultValue = "off",
-      description = "Have nodes and clients speak TLS: on or off, or off,on, in turn (off)")
+      description =
+          "Have nodes and clients speak TLS: off, on, or users for rights too; several in turn (off)")
   private List<String> secure = List.of();
 
   @Option(
@@ -347,7 +348,10 @@ public final class BenchCommand implements Callable<Integer> {
     for (String who : electorates) {
       for (String isFar : delays) {
         for (String isSecure : secure) {
-          variants.add(new Variant(who, isOn("--delays", isFar), isOn("--secure", isSecure)));
+          boolean users = isSecure.equals("users");
+          variants.add(
+              new Variant(
+                  who, isOn("--delays", isFar), users || isOn("--secure", isSecure), users));
         }
       }
     }

@@ -130,7 +130,7 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
         .formatted(
             variant.electorate(),
             onOrOff(variant.delays()),
-            variant.secure() ? ", secured by TLS" : "");
+            variant.secure() ? ", secured by TLS" + (variant.users() ? " and users" : "") : "");
   }
 
   private static String onOrOff(boolean is) {
@@ -230,7 +230,11 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
     fields.put("mode", run.access().map(access -> access.mode().title()).orElse(""));
     fields.put("electorate", run.variant().map(Variant::electorate).orElse(""));
     fields.put("delays", run.variant().map(variant -> onOrOff(variant.delays())).orElse(""));
-    fields.put("secure", run.variant().map(variant -> onOrOff(variant.secure())).orElse(""));
+    fields.put(
+        "secure",
+        run.variant()
+            .map(variant -> variant.users() ? "users" : onOrOff(variant.secure()))
+            .orElse(""));
     fields.put("isolation", run.access().map(access -> access.isolation().label()).orElse(""));
     fields.put("reads", run.access().map(access -> access.reads().title()).orElse(""));
     fields.put("clients", tally.clients());

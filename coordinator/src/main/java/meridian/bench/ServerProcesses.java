@@ -17,6 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import meridian.cert.Authority;
+import meridian.client.Login;
+import meridian.login.Secrets;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.runtime.Cluster;
@@ -70,13 +72,16 @@ final class ServerProcesses implements Target {
     ServerProcesses servers = new ServerProcesses(folder, file, ports, variant.secure());
     try {
       if (variant.secure()) {
-        servers.makeCertificates();
+        servers.makeCertificates(variant);
       }
       for (int node = 0; node < layout.nodes(); node++) {
         servers.start(meridian, node, servers.ports.get(layout.nodes() + node), variant);
       }
       for (int node = 0; node < layout.nodes(); node++) {
         servers.awaitFit(node);
+      }
+      if (variant.users()) {
+        servers.addUsers();
       }
       return servers;
     } catch (CannotMeasure | IOException | InterruptedException | RuntimeException failure) {
@@ -85,12 +90,59 @@ final class ServerProcesses implements Target {
     }
   }
 
-  private void makeCertificates() throws IOException {
+  private void makeCertificates(Variant variant) throws IOException {
     Authority authority = Authority.create(folder, file.name(), FOR_A_DAY);
     for (Cluster.Member node : file.nodes()) {
       authority.signNode(node, List.of(), FOR_A_DAY);
     }
-    authority.signClient(CLIENT, FOR_A_DAY);
+    if (variant.users()) {
+      authority.signUser(CLIENT, FOR_A_DAY);
+    } else {
+      authority.signClient(CLIENT, FOR_A_DAY);
+    }
+  }
+
+  /// The client is no administrator, and has its rights by a role: that is the longest check.
+  private void addUsers() throws CannotMeasure, IOException, InterruptedException {
+    String password = Secrets.draw();
+    Login root = new Login("root", password);
+    post(0, root, "/users/root/init", JsonObject.of("password", password));
+    post(0, root, "/roles/writer/add", JsonObject.of("write", List.of("")));
+    post(
+        0,
+        root,
+        "/users/" + CLIENT + "/add",
+        JsonObject.of("password", password, "roles", List.of("writer")));
+    for (int node = 1; node < children.size(); node++) {
+      // A change that changes nothing: afterwards that node knows the user.
+      post(node, root, "/users/" + CLIENT + "/allow", new JsonObject());
+    }
+  }
+
+  /// Asks until a node does it, which it cannot before it has heard from the others.
+  private void post(int node, Login who, String path, JsonObject body)
+      throws CannotMeasure, IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(health(node, path))
+            .timeout(Duration.ofSeconds(START_SECONDS))
+            .header("authorization", who.authorization())
+            .POST(HttpRequest.BodyPublishers.ofString(body.encode()))
+            .build();
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    while (true) {
+      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+      if (answer.statusCode() == FIT) {
+        return;
+      }
+      if (System.nanoTime() > end) {
+        throw new CannotMeasure("users cannot be added: " + answer.body());
+      }
+      Thread.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private URI health(int node, String path) {
+    return URI.create("http://127.0.0.1:" + ports.get(children.size() + node) + path);
   }
 
   @Override
@@ -146,10 +198,10 @@ final class ServerProcesses implements Target {
   }
 
   private HttpResponse<String> ask(int node, String path) throws IOException, InterruptedException {
-    int port = ports.get(children.size() + node);
-    URI uri = URI.create("http://127.0.0.1:" + port + path);
+
     return http.send(
-        HttpRequest.newBuilder(uri).timeout(ASK).build(), HttpResponse.BodyHandlers.ofString());
+        HttpRequest.newBuilder(health(node, path)).timeout(ASK).build(),
+        HttpResponse.BodyHandlers.ofString());
   }
 
   /// What a server says that must say something.

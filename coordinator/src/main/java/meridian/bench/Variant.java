@@ -10,13 +10,18 @@ import meridian.server.Electorates;
 /// @param electorate who votes on the fast path, as a node's file names it
 /// @param delays whether regions are as far from each other as they are in truth
 /// @param secure whether nodes and clients speak TLS
-record Variant(String electorate, boolean delays, boolean secure) {
+/// @param users whether clients log in, as a user whose rights are checked
+record Variant(String electorate, boolean delays, boolean secure, boolean users) {
   static final Variant USUAL = new Variant(Electorates.USUAL, false, false);
 
   Variant {
     if (Electorates.parse(electorate).isEmpty()) {
       throw new IllegalArgumentException(Electorates.WANTED + ", not " + electorate);
     }
+  }
+
+  Variant(String electorate, boolean delays, boolean secure) {
+    this(electorate, delays, secure, false);
   }
 
   FastPath fastPath() {
