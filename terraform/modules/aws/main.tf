@@ -6,7 +6,7 @@ locals {
   tags    = merge(var.labels, { Name = "meridian-${local.name}", meridian = var.topology.name })
   regions = var.topology.regions
   kept = jsonencode([
-    var.topology.identity, { for name, node in var.topology.nodes : name => [node.zone, node.host, node.port, node.health_port] }
+    var.topology.identity, { for name, node in var.topology.nodes : name => [node.zone, node.host, node.port, node.health_port] if !node.joins }
   ])
   inside = concat([for region in local.regions : region.cidr], var.clients)
 
@@ -232,7 +232,7 @@ resource "aws_ebs_volume" "data" {
 
     precondition {
       condition     = terraform_data.cluster.output == local.kept
-      error_message = "A cluster keeps its name, nodes, regions, zones, addresses, shards and replicas for as long as it exists. Undo that change, or make another cluster."
+      error_message = "A cluster keeps its name, first nodes, their zones and addresses, shards and replicas for as long as it exists. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
     }
   }
 }

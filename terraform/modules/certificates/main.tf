@@ -2,11 +2,18 @@
 
 locals {
   folder = abspath(var.folder)
+  joining = [
+    for node in var.topology.nodes :
+    "${node.id} ${join(",", compact([node.host, lookup(var.topology.names, node.region, "")]))} ${node.region}" if node.joins
+  ]
+
+  # The cluster file knows nothing of these regions.
+  later = setsubtract([for node in var.topology.nodes : node.region], [for node in var.topology.nodes : node.region if !node.joins])
 }
 
 resource "terraform_data" "made" {
   input            = local.folder
-  triggers_replace = [var.topology.cluster_file, var.topology.names, var.client]
+  triggers_replace = concat([var.topology.cluster_file, var.topology.names, var.client], local.joining)
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/make.sh"]
@@ -15,7 +22,8 @@ resource "terraform_data" "made" {
       MERIDIAN     = abspath(coalesce(var.meridian, "${path.module}/../../../meridian"))
       CLUSTER_FILE = var.topology.cluster_file
       CLIENT       = var.client
-      NAMES        = join("\n", [for region, name in var.topology.names : "${name} ${region}"])
+      NAMES        = join("\n", [for region, name in var.topology.names : "${name} ${region}" if !contains(local.later, region)])
+      JOINING      = join("\n", local.joining)
     }
   }
 }

@@ -24,4 +24,7 @@ while read -r name region; do
   [ -z "$name" ] || make node --cluster "$folder/cluster.yaml" --region "$region" --host "$name"
 done <<<"$NAMES"
 make node --cluster "$folder/cluster.yaml" # where there are no names
+while read -r id hosts region; do
+  [ -z "$id" ] || make node --node "$id" --region "$region" --host "$hosts" "node$id"
+done <<<"${JOINING:-}"
 make client "$CLIENT"

@@ -3,6 +3,7 @@ variable "topology" {
   type = object({
     cluster_file = string
     names        = map(string)
+    nodes        = optional(map(object({ id = number, region = string, host = string, joins = optional(bool, false) })), {})
   })
   nullable = false
 }

@@ -7,7 +7,7 @@ locals {
   labels  = merge(var.labels, { meridian = local.name })
   regions = var.topology.regions
   kept = jsonencode([
-    var.topology.identity, { for name, node in var.topology.nodes : name => [node.zone, node.host, node.port, node.health_port] }
+    var.topology.identity, { for name, node in var.topology.nodes : name => [node.zone, node.host, node.port, node.health_port] if !node.joins }
   ])
 
   # Every region has a zone b.
@@ -123,7 +123,7 @@ resource "google_compute_disk" "data" {
 
     precondition {
       condition     = terraform_data.cluster.output == local.kept
-      error_message = "A cluster keeps its name, nodes, regions, zones, addresses, shards and replicas for as long as it exists. Undo that change, or make another cluster."
+      error_message = "A cluster keeps its name, first nodes, their zones and addresses, shards and replicas for as long as it exists. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
     }
   }
 }

@@ -16,6 +16,7 @@ variable "topology" {
       port        = number
       health_port = number
       file        = string
+      joins       = optional(bool, false)
     }))
     regions = map(object({
       cidr  = string

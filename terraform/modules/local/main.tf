@@ -5,6 +5,9 @@ locals {
   meridian = abspath(coalesce(var.meridian, "${path.module}/../../../meridian"))
   connect  = [for node in var.topology.nodes : "${node.host}:${node.port}"]
 
+  first   = { for name, node in var.topology.nodes : name => node if !node.joins }
+  joining = { for name, node in var.topology.nodes : name => node if node.joins }
+
   # With TLS there is an administrator, too. These are the files of its certificate and password, and you.
   root = "${local.folder}/certs/root"
 
@@ -34,14 +37,14 @@ resource "terraform_data" "files" {
   triggers_replace = {
     folder       = terraform_data.folder.id
     cluster_file = var.topology.cluster_file
-    node_files   = { for name, node in var.topology.nodes : name => node.file }
+    node_files   = { for name, node in local.first : name => node.file }
     delays       = var.delays
   }
 
   lifecycle {
     precondition {
       condition     = terraform_data.folder.output == { path = local.folder, identity = var.topology.identity }
-      error_message = "A cluster keeps its name, nodes, regions, shards, replicas and folder for as long as it exists. Undo that change, or run `terraform destroy` first, which deletes the data."
+      error_message = "A cluster keeps its name, first nodes, shards, replicas and folder for as long as it exists. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or run `terraform destroy` first, which deletes the data."
     }
   }
 
@@ -49,12 +52,12 @@ resource "terraform_data" "files" {
     interpreter = ["bash", "${path.module}/server.sh", "prepare"]
     command     = local.folder
     environment = merge(
-      { for name, node in var.topology.nodes : "FILE_${name}" => node.file },
+      { for name, node in local.first : "FILE_${name}" => node.file },
       {
         OWNER        = terraform_data.folder.id
         MERIDIAN     = local.meridian
         DELAYS       = var.delays
-        NODES        = join(" ", keys(var.topology.nodes))
+        NODES        = join(" ", keys(local.first))
         CLUSTER_FILE = var.topology.cluster_file
         TLS          = var.topology.tls
       }
@@ -63,7 +66,7 @@ resource "terraform_data" "files" {
 }
 
 resource "terraform_data" "server" {
-  for_each = var.topology.nodes
+  for_each = local.first
 
   input            = "${local.folder}/${each.key}"
   triggers_replace = [terraform_data.files.id, local.meridian, local.boot]
@@ -81,9 +84,38 @@ resource "terraform_data" "server" {
   }
 }
 
+# It writes its own files, so that no server that runs is touched.
+resource "terraform_data" "joined" {
+  for_each = local.joining
+
+  input            = "${local.folder}/${each.key}"
+  triggers_replace = [terraform_data.files.id, local.meridian, local.boot, each.value.file]
+  depends_on       = [terraform_data.server]
+
+  provisioner "local-exec" {
+    interpreter = ["bash", "${path.module}/server.sh", "join_cluster"]
+    command     = self.output
+    environment = {
+      MERIDIAN     = local.meridian
+      DELAYS       = var.delays
+      CLUSTER_FILE = var.topology.cluster_file
+      NODE_FILE    = each.value.file
+      REGION       = each.value.region
+      TLS          = var.topology.tls
+    }
+  }
+
+  provisioner "local-exec" {
+    when        = destroy
+    interpreter = ["bash", "${path.module}/server.sh", "stop"]
+    command     = self.output
+  }
+}
+
 # A new cluster begins when all its servers are up, so none of them can wait for that.
 resource "terraform_data" "ready" {
   triggers_replace = [for server in terraform_data.server : server.id]
+  depends_on       = [terraform_data.joined]
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/server.sh", "ready"]

@@ -38,10 +38,7 @@ prepare() {
   local node file
   for node in $NODES; do
     file=FILE_$node
-    mkdir -p "$1/$node"
-    printf %s "$CLUSTER_FILE" >"$1/$node/cluster.yaml"
-    printf %s "${!file}" >"$1/$node/node.yaml"
-    ln -sfn ../certs "$1/$node/certs" # if there are some
+    write_files "$1/$node" "${!file}"
   done
   [ "$TLS" = false ] || CLIENT=root NAMES='' bash "$(dirname "$0")/../certificates/make.sh" "$1/certs"
   cd "$1/${NODES%% *}"
@@ -69,6 +66,13 @@ remove() {
 }
 
 # ---- A node's folder -----------------------------------------------------------------------------
+
+write_files() { # folder, the node's own file
+  mkdir -p "$1"
+  printf %s "$CLUSTER_FILE" >"$1/cluster.yaml"
+  printf %s "$2" >"$1/node.yaml"
+  ln -sfn ../certs "$1/certs" # if there are some
+}
 
 # The server whose folder this is.
 server() {
@@ -118,6 +122,19 @@ start() {
       exit 1
     fi
     sleep 0.2
+  done
+}
+
+# Starts a node that the cluster did not begin with. The first servers let it in once they have met.
+join_cluster() {
+  write_files "$1" "$NODE_FILE"
+  local id=${1##*/n} said end=$((SECONDS + READY_SECONDS))
+  if [ "$TLS" = true ] && [ ! -e "$1/certs/node$id.crt" ]; then
+    "$MERIDIAN" cert node --in "$1/certs" --node "$id" --region "$REGION" "node$id"
+  fi
+  until said=$(bash "$0" start "$1" 2>&1); do
+    [[ $said == *"does not let this server join"* && $said != *"is taken"* && $SECONDS -lt $end ]] || fail "$said"
+    sleep 1
   done
 }
 

@@ -6,7 +6,7 @@ variable "topology" {
     clients      = map(string)
     health       = map(string)
     tls          = bool
-    nodes        = map(object({ host = string, port = number, file = string }))
+    nodes        = map(object({ host = string, port = number, file = string, region = optional(string), joins = optional(bool, false) }))
   })
   nullable = false
 

@@ -2,12 +2,13 @@
 
 locals {
   # Region by region, which is the order of the cluster file. Where shards are depends on it.
-  places = flatten([
+  everywhere = flatten([
     for region, r in var.regions : [
       for i in range(r.nodes) : {
         region = region
         zone   = length(r.zones) == 0 ? "" : r.zones[i % length(r.zones)]
-        id     = r.ids == null ? null : r.ids[i]
+        joins  = i >= r.nodes - length(r.joins)
+        id     = i >= r.nodes - length(r.joins) ? r.joins[i - r.nodes + length(r.joins)] : r.ids == null ? null : r.ids[i]
         # Clouds keep a network's first addresses for themselves.
         host = r.hosts != null ? r.hosts[i] : r.cidr == null ? "127.0.0.1" : cidrhost(
           cidrsubnet(r.cidr, local.zone_bits, i % max(1, length(r.zones))),
@@ -16,7 +17,11 @@ locals {
       }
     ]
   ])
-  ids = [for i, place in local.places : coalesce(place.id, i + 1)]
+
+  # Nodes that join come last, so that they change nothing for those that the cluster began with.
+  first  = [for place in local.everywhere : place if !place.joins]
+  places = concat(local.first, [for place in local.everywhere : place if place.joins])
+  ids    = [for i, place in local.places : coalesce(place.id, i + 1)]
 
   # A region's network is cut into as many parts as it may have zones, so that one more moves nobody.
   zone_bits = 3
@@ -42,7 +47,7 @@ locals {
   names = [for id in local.ids : "n${id}"]
 
   by_region = [
-    for region in keys(var.regions) : [for i, place in local.places : local.names[i] if place.region == region]
+    for region in distinct(local.first[*].region) : [for i, place in local.first : local.names[i] if place.region == region]
   ]
 
   # The nodes of each shard, first the one that leads it in the beginning.
@@ -83,7 +88,7 @@ locals {
   remedy = {
     region = (
       var.replicas == 1 ? "One replica survives nothing: ask for 3." :
-      length(var.regions) < 3
+      length(local.by_region) < 3
       ? "To survive the loss of a region a cluster wants three of them, since one of two holds half of everything or more: add a region, or have it survive the loss of a \"zone\"."
       : "A majority of some shard's replicas would be lost with ${join(" or ", local.too_full.region)}: give the other regions more nodes, or ask for fewer replicas."
     )
@@ -103,7 +108,7 @@ locals {
 locals {
   cluster_file = join("\n", concat(
     ["cluster: ${jsonencode(var.name)}", "nodes:"],
-    [for node in local.nodes : "  - ${jsonencode({ id = node.id, region = node.region, host = node.host, port = node.port })}"],
+    [for node in local.nodes : "  - ${jsonencode({ id = node.id, region = node.region, host = node.host, port = node.port })}" if !node.joins],
     ["shards: ${jsonencode({ spread = var.shards, replicas = var.replicas })}"],
     length(var.leaders) == 0 ? [] : ["leaders: ${jsonencode(var.leaders)}"],
     length(var.clocks) == 0 ? [] : ["clocks: ${jsonencode(var.clocks)}"],
@@ -116,6 +121,11 @@ locals {
         "cluster: cluster.yaml",
         "node: ${node.id}",
         "health: ${jsonencode("${node.at}:${node.health_port}")}",
+      ],
+      !node.joins ? [] : [
+        "join: ${jsonencode(join(",", [for first in local.nodes : "${first.at}:${first.port}" if !first.joins]))}",
+        "region: ${jsonencode(node.region)}",
+        "listen: ${jsonencode("${node.at}:${node.port}")}",
       ],
       # Beyond loopback a server wants one or the other.
       var.tls ? ["tls: certs/node${node.id}", "health-tls: true"] : local.on_one_machine ? [] : ["insecure: true"],

@@ -9,7 +9,7 @@ output "cluster_file" {
 }
 
 output "nodes" {
-  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, and its own file, which stands beside the cluster file. Who starts the node says where its data is."
+  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, whether it joins, and its own file, which stands beside the cluster file. Who starts the node says where its data is."
   value = {
     for i, node in local.nodes : "n${node.id}" => merge(node, { file = local.node_files[i] })
   }
@@ -49,7 +49,7 @@ output "identity" {
   description = "What a cluster keeps for as long as it exists. Its data directories remember it, and refuse to serve another."
   value = jsonencode({
     name     = var.name
-    nodes    = { for node in local.nodes : node.id => node.region }
+    nodes    = { for node in local.nodes : node.id => node.region if !node.joins }
     shards   = var.shards
     replicas = var.replicas
   })

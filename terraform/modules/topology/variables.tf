@@ -14,7 +14,8 @@ variable "regions" {
     Each region with how many nodes it has, and its zones, over which they are spread in turns. Nodes get
     addresses in the region's network `cidr`, such as 10.1.0.0/16, or are at `hosts` that you name. Without
     both, all nodes are on the loopback address of one machine. Nodes are numbered from 1 on, in the order
-    of the regions' names; `ids` numbers them otherwise.
+    of the regions' names; `ids` numbers them otherwise. Nodes that are added to a running cluster count among
+    `nodes` too, and `joins` gives each a number that no node has had.
   EOT
   type = map(object({
     nodes = number
@@ -22,6 +23,7 @@ variable "regions" {
     cidr  = optional(string)
     hosts = optional(list(string))
     ids   = optional(list(number))
+    joins = optional(list(number), [])
   }))
   nullable = false
 
@@ -42,12 +44,26 @@ variable "regions" {
     error_message = "A region has at most 8 zones, and names each once."
   }
   validation {
-    condition     = length(distinct([for r in var.regions : r.ids == null])) <= 1
+    condition     = length(distinct([for r in var.regions : r.ids == null if r.nodes > length(r.joins)])) <= 1
     error_message = "Either every region numbers its nodes, or none: set ids in all of them, or leave them out."
   }
   validation {
-    condition     = alltrue([for r in var.regions : r.ids == null ? true : length(r.ids) == r.nodes])
+    condition     = alltrue([for r in var.regions : r.ids == null ? true : length(r.ids) == r.nodes - length(r.joins)])
     error_message = "A region that numbers its nodes has as many ids as nodes: give each node one."
+  }
+  validation {
+    condition     = alltrue([for r in var.regions : length(r.joins) <= r.nodes])
+    error_message = "Nodes that join count among a region's nodes: raise nodes by one for each number in joins."
+  }
+  validation {
+    condition = alltrue([
+      for joins in [flatten([for r in var.regions : r.joins])] : length(distinct(joins)) == length(joins) && alltrue([
+        for id in joins : id <= 65535 && floor(id) == id && id > max(
+          sum([for r in var.regions : r.nodes - length(r.joins)]), flatten([for r in var.regions : coalesce(r.ids, [])])...
+        )
+      ])
+    ])
+    error_message = "A node that joins wants a whole number of its own, above those of the first nodes and up to 65535."
   }
   validation {
     condition     = alltrue([for id in flatten([for r in var.regions : coalesce(r.ids, [])]) : id >= 1 && id <= 65535 && floor(id) == id])
@@ -123,7 +139,7 @@ variable "replicas" {
     error_message = "A shard has 1, 3, 5, 7 or 9 replicas: an even number survives no more failures than one fewer would."
   }
   validation {
-    condition     = var.replicas <= sum(concat([0], [for r in var.regions : r.nodes]))
+    condition     = var.replicas <= sum(concat([0], [for r in var.regions : r.nodes - length(r.joins)]))
     error_message = "Each replica of a shard wants a node of its own, and there are fewer nodes than replicas: add nodes, or ask for fewer replicas."
   }
 }

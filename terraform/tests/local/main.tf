@@ -8,17 +8,24 @@ variable "port" {
   type = number
 }
 
+variable "tls" {
+  type    = bool
+  default = false
+}
+
 variable "regions" {
-  type    = map(object({ nodes = number }))
+  type    = map(object({ nodes = number, joins = optional(list(number), []) }))
   default = { oregon = { nodes = 1 }, iowa = { nodes = 1 }, montreal = { nodes = 1 } }
 }
 
 module "topology" {
   source = "../../modules/topology"
 
-  name    = "trial"
-  regions = var.regions
-  port    = var.port
+  name        = "trial"
+  regions     = var.regions
+  port        = var.port
+  health_port = var.port + 100
+  tls         = var.tls
 }
 
 module "cluster" {

@@ -203,3 +203,13 @@ run "leaders_without_keys" {
   }
   expect_failures = [var.leaders]
 }
+
+run "a_node_that_joins_with_the_number_of_another" {
+  command = plan
+
+  variables {
+    regions = { a = { nodes = 1 }, b = { nodes = 1 }, c = { nodes = 2, joins = [3] } }
+  }
+
+  expect_failures = [var.regions]
+}

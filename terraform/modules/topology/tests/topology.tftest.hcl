@@ -162,3 +162,30 @@ run "the_server_reads_it" {
     nodes        = run.whatever_a_name_says.nodes
   }
 }
+
+run "nodes_that_join_change_nothing_for_the_first" {
+  command = plan
+
+  variables {
+    regions = {
+      oregon  = { nodes = 2, joins = [5] }
+      belgium = { nodes = 1 }
+      taiwan  = { nodes = 1 }
+      iowa    = { nodes = 1, joins = [4] }
+    }
+  }
+
+  assert {
+    condition = alltrue([
+      output.cluster_file == run.three_regions_on_one_machine.cluster_file,
+      output.identity == run.three_regions_on_one_machine.identity,
+      output.shards == run.three_regions_on_one_machine.shards,
+      output.nodes.n2.file == run.three_regions_on_one_machine.nodes.n2.file,
+    ])
+    error_message = output.cluster_file
+  }
+  assert {
+    condition     = output.nodes.n5.region == "oregon" && strcontains(output.nodes.n4.file, "join: \"127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103\"")
+    error_message = jsonencode(output.nodes)
+  }
+}
