@@ -1,6 +1,9 @@
 package meridian.backup;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import meridian.client.Batch;
@@ -11,12 +14,13 @@ import meridian.model.Key;
 import meridian.model.Outcome;
 import meridian.model.Value;
 
-/// Puts many rows into a cluster, several transactions at a time. For one thread.
+/// Puts many rows into a cluster, several transactions at a time. Of rows with the same key the
+/// last one stays. For one thread.
 final class BatchWriter {
   private static final int BATCHES_MAX = 12;
 
   /// What servers take in one step without holding up others for long.
-  private static final int BATCH_ROWS = 3_000;
+  static final int BATCH_ROWS = 3_000;
 
   private static final int BATCH_BYTES = 512 * 1024;
 
@@ -27,8 +31,12 @@ final class BatchWriter {
   private final Semaphore room = new Semaphore(BATCHES_MAX);
   private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
-  private Batch batch = new Batch();
-  private int rows;
+  /// The batches that are being committed, in any order.
+  private final Map<Long, Map<Key, Value>> underWay = new ConcurrentHashMap<>();
+
+  private long sent;
+  private Key largest = Key.EMPTY;
+  private Map<Key, Value> batch = new LinkedHashMap<>();
   private int bytes;
 
   BatchWriter(Database database) {
@@ -36,19 +44,27 @@ final class BatchWriter {
   }
 
   void put(Key key, Value value) {
+    if (key.compareTo(largest) > 0) {
+      largest = key;
+    } else if (underWay.values().stream().anyMatch(other -> other.containsKey(key))) {
+      awaitCommits();
+    }
     batch.put(key, value);
-    rows++;
     bytes += key.size() + value.size();
-    if (rows == BATCH_ROWS || bytes >= BATCH_BYTES) {
+    if (batch.size() == BATCH_ROWS || bytes >= BATCH_BYTES) {
       send();
     }
   }
 
   /// Returns when everything is committed.
   void finish() {
-    if (rows > 0) {
+    if (!batch.isEmpty()) {
       send();
     }
+    awaitCommits();
+  }
+
+  private void awaitCommits() {
     room.acquireUninterruptibly(BATCHES_MAX);
     room.release(BATCHES_MAX);
     throwFailure();
@@ -56,9 +72,11 @@ final class BatchWriter {
 
   private void send() {
     room.acquireUninterruptibly();
-    Batch full = batch;
-    batch = new Batch();
-    rows = 0;
+    var full = new Batch();
+    batch.forEach(full::put);
+    long number = sent++;
+    underWay.put(number, batch);
+    batch = new LinkedHashMap<>();
     bytes = 0;
     Thread.ofVirtual()
         .name("meridian-batch")
@@ -69,6 +87,7 @@ final class BatchWriter {
               } catch (RuntimeException why) {
                 failures.add(why);
               } finally {
+                underWay.remove(number);
                 room.release();
               }
             });

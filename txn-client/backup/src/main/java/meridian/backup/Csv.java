@@ -2,15 +2,21 @@ package meridian.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SequenceWriter;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedInputStream;
+import java.io.BufferedReader;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.Reader;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,6 +24,9 @@ import java.util.Optional;
 final class Csv {
   private static final CsvMapper CSV = new CsvMapper();
   private static final int FIRST_LINE_BYTES = 1_000;
+
+  /// Replaces bytes that are no text. It is half of a surrogate pair, which no text decodes to.
+  private static final char NOT_TEXT = Character.MIN_LOW_SURROGATE;
 
   private Csv() {}
 
@@ -54,17 +63,48 @@ final class Csv {
 
     Parser(InputStream from) throws IOException {
       var text = new BufferedInputStream(from);
-      in =
+      ObjectReader reader =
           CSV.readerForListOf(String.class)
               .with(CsvParser.Feature.WRAP_AS_ARRAY)
               .with(CsvParser.Feature.SKIP_EMPTY_LINES)
-              .with(CsvSchema.emptySchema().withColumnSeparator(separator(text)))
-              .readValues(text);
+              .with(CsvSchema.emptySchema().withColumnSeparator(separator(text)));
+      in = isWide(text) ? reader.readValues(text) : reader.readValues(utf8(text));
       columns = record().orElse(List.of());
       if (!columns.contains(TextRow.KEY) || !columns.contains(TextRow.VALUE)) {
         throw new BackupException(
             Exit.DATA, "the first line does not name the columns key and value: " + columns);
       }
+    }
+
+    /// Whether it is UTF-16 or UTF-32, which the parser recognizes by itself.
+    private static boolean isWide(InputStream in) throws IOException {
+      in.mark(2);
+      int first = in.read();
+      int second = in.read();
+      in.reset();
+      return first == 0 || second == 0 || first >= 0xfe;
+    }
+
+    /// The parser's own decoder gives up on the whole file at a wrong byte, and cannot name the
+    /// row.
+    private static Reader utf8(InputStream in) throws IOException {
+      var text =
+          new BufferedReader(
+              new InputStreamReader(
+                  in,
+                  StandardCharsets.UTF_8
+                      .newDecoder()
+                      .onMalformedInput(CodingErrorAction.REPLACE)
+                      .replaceWith(String.valueOf(NOT_TEXT))));
+      text.mark(1);
+      if (text.read() != '\uFEFF') {
+        text.reset();
+      }
+      return text;
+    }
+
+    private static boolean isText(String field) {
+      return field.indexOf(NOT_TEXT) < 0 || field.codePoints().noneMatch(c -> c == NOT_TEXT);
     }
 
     /// Where people write 1,5 for a number, spreadsheets separate columns by semicolons. The first
@@ -88,6 +128,10 @@ final class Csv {
     }
 
     private Parsed parsed(List<String> fields) {
+      if (!fields.stream().allMatch(Parser::isText)) {
+        return new Parsed.Bad(
+            "it is not UTF-8: convert the file, or write such bytes in hexadecimal with a column hex");
+      }
       return fields.size() == columns.size()
           ? new Parsed.Good(
               new TextRow(
@@ -105,9 +149,8 @@ final class Csv {
       } catch (JsonProcessingException notCsv) {
         throw new BackupException(
             Exit.DATA, "row %d is not CSV: %s".formatted(number, notCsv.getOriginalMessage()));
-      } catch (CharConversionException notUtf8) {
-        throw new BackupException(
-            Exit.DATA, "row %d or a later one is not UTF-8".formatted(number));
+      } catch (CharConversionException notText) {
+        throw new BackupException(Exit.DATA, "row %d or a later one is not text".formatted(number));
       }
     }
 

@@ -6,6 +6,8 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,8 +25,8 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       " 0:everything was written",
       "64:called wrongly",
-      "69:no coordinator answers",
-      "73:the file is there already",
+      "69:no coordinator answers, or the cluster refuses",
+      "73:the file is there already, or another export is writing it",
       "74:the file could not be written",
       "75:the cluster no longer has the moment"
     },
@@ -60,13 +62,28 @@ public final class ExportCommand extends TextCommand {
       return;
     }
     Path to = file.get();
-    if (Files.exists(to)) {
-      throw new BackupException(Exit.OCCUPIED, to + " is there already: name a new file");
-    }
-    // A file of that name is whole.
+    refuseExisting(to);
+    // The file gets its name once it is whole and on the disk.
     Path part = to.resolveSibling(to.getFileName() + ".part");
-    export(as, start, new NamedOutput(part, Files.newOutputStream(part)), err);
-    Files.move(part, to, StandardCopyOption.ATOMIC_MOVE);
+    try (FileChannel out =
+        LockedFile.open(part, "another export is writing to " + to + ": name another file")) {
+      try {
+        out.truncate(0);
+        export(as, start, new NamedOutput(part, Channels.newOutputStream(out)), err);
+        out.force(true);
+        refuseExisting(to);
+      } catch (IOException | RuntimeException failure) {
+        Files.deleteIfExists(part); // it may be what fills the disk
+        throw failure;
+      }
+      Files.move(part, to, StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  private static void refuseExisting(Path file) {
+    if (Files.exists(file)) {
+      throw new BackupException(Exit.OCCUPIED, file + " is there already: name a new file");
+    }
   }
 
   private void export(TextFormat as, Key start, OutputStream to, PrintWriter err)

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       " 0:every row is in the cluster, but for those that --bad skip has named",
       "64:called wrongly",
-      "65:a row is bad; nothing of a file was written, or of standard input what came before",
-      "69:no coordinator answers",
+      "65:a row is bad; nothing of a file was written, or of a pipe what came before",
+      "69:no coordinator answers, or the cluster refuses",
       "74:the file could not be read"
     },
     footer = {
@@ -52,7 +52,8 @@ public final class ImportCommand extends TextCommand {
   void run(PrintWriter err) throws IOException {
     TextFormat as = format(file);
     boolean skipsBad = bad == BadRows.skip;
-    if (file.isPresent() && !skipsBad) {
+    // A pipe can be read only once.
+    if (file.isPresent() && Files.isRegularFile(file.get()) && !skipsBad) {
       try (RowParser rows = as.parser(Files.newInputStream(file.get()))) {
         new ImportRun(rows, false, err).run("checked", row -> {});
       }

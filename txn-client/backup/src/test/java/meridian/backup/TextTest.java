@@ -12,10 +12,19 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.fake.FakeStore;
+import meridian.client.fake.InMemoryTransport;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
+import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -129,6 +138,36 @@ class TextTest {
           Map.of(Key.utf8("a"), Value.utf8("1,5")),
           read(format, file.getBytes(StandardCharsets.UTF_8), false),
           file);
+    }
+  }
+
+  @Test
+  void aValueThatIsNotTextIsOneBadRowOfCsv() throws IOException {
+    String text = "key,value\na,1\nb,Zürich\nc,3\n";
+    assertEquals(2, read(TextFormat.CSV, text.getBytes(StandardCharsets.ISO_8859_1), true).size());
+    assertTrue(said.toString().contains("row 3 is bad: it is not UTF-8"), said::toString);
+    assertEquals(3, read(TextFormat.CSV, text.getBytes(StandardCharsets.UTF_16), false).size());
+  }
+
+  /// The first commit is lost and sent again, so a later one would overtake it.
+  @Test
+  void theLastRowOfAKeyStays() {
+    var transport = new InMemoryTransport(new FakeStore(7), "oregon");
+    try (Database db = Meridian.connect(transport, Options.defaults())) {
+      var isLost = new CompletableFuture<Boolean>();
+      transport.lose(
+          0,
+          request -> request instanceof ClientMessage.Commit && isLost.complete(true),
+          reply -> false);
+      var writer = new BatchWriter(db);
+      writer.put(Key.utf8("a"), Value.EMPTY);
+      for (int i = 1; i < BatchWriter.BATCH_ROWS; i++) {
+        writer.put(Key.utf8("b" + i), Value.EMPTY);
+      }
+      isLost.join();
+      writer.put(Key.utf8("a"), Value.utf8("last"));
+      writer.finish();
+      assertEquals(Optional.of(Value.utf8("last")), db.get(Key.utf8("a")));
     }
   }
 

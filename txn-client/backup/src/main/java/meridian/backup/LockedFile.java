@@ -1,0 +1,34 @@
+package meridian.backup;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/// Keeps two commands from writing to the same file.
+final class LockedFile {
+  private LockedFile() {}
+
+  /// Opens or creates a file, and locks it until it is closed.
+  ///
+  /// @param whenTaken the error if another command has it
+  static FileChannel open(Path path, String whenTaken) throws IOException {
+    FileChannel file =
+        FileChannel.open(
+            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    if (!lock(file)) {
+      file.close();
+      throw new BackupException(Exit.OCCUPIED, whenTaken);
+    }
+    return file;
+  }
+
+  private static boolean lock(FileChannel file) throws IOException {
+    try {
+      return file.tryLock() != null;
+    } catch (OverlappingFileLockException inThisProcess) {
+      return false;
+    }
+  }
+}
