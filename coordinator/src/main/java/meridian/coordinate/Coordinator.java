@@ -187,6 +187,7 @@ public final class Coordinator implements Node {
                   router.map().epoch(),
                   language.getAsInt() > 0 && !client.equals(NodeId.DIRECTORY_CLIENT),
                   true,
+                  true,
                   true));
       case ClientMessage.Read m -> fetches.on(m, client, now, out);
       case ClientMessage.Commit m -> commits.on(m, client, now, out);

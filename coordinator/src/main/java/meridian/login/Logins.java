@@ -292,6 +292,9 @@ public final class Logins implements Authenticator, Gate {
       Optional<String> complaint = caller.expiry().or(() -> Rights.complaint(now, request));
       complaint.ifPresent(
           why -> audit.note("refused", caller.user().name(), address, JsonObject.of("why", why)));
+      if (complaint.isEmpty() && request instanceof ClientMessage.OfMetadata) {
+        audit.note("metadata", now.name(), address, JsonObject.of("request", request.toString()));
+      }
       return complaint;
     }
 

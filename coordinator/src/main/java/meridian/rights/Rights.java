@@ -36,6 +36,12 @@ public final class Rights {
       case ClientMessage.CreateProcedure m -> complaintUnlessAdmin(user);
       case ClientMessage.RemoveProcedure m -> complaintUnlessAdmin(user);
       case ClientMessage.ChangeAccess m -> complaint(user, m);
+      case ClientMessage.OfMetadata m ->
+          user.isAdmin()
+              ? Optional.empty()
+              : Optional.of(
+                  "user %s may not back up or restore users, settings and procedures: ask an administrator"
+                      .formatted(user.name()));
     };
   }
 

@@ -11,6 +11,8 @@ import meridian.login.Audit;
 import meridian.login.Logins;
 import meridian.login.UserChanges;
 import meridian.login.UserStore;
+import meridian.metadata.MetadataDesk;
+import meridian.metadata.MetadataStore;
 import meridian.model.NodeId;
 import meridian.procedure.ProcedureDesk;
 import meridian.rights.Grant;
@@ -30,6 +32,7 @@ final class People implements AutoCloseable {
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
   private final ProcedureDesk procedures;
   private final AccessDesk access;
+  private final MetadataDesk metadata;
 
   People(Vertx vertx, Features features, RightsConfig config) {
     this.store =
@@ -42,6 +45,10 @@ final class People implements AutoCloseable {
         new ProcedureDesk(
             store::database,
             () -> features.isInUse(Feature.PROCEDURES),
+            (client, reply) -> overseer.join().wish(client, reply));
+    this.metadata =
+        new MetadataDesk(
+            new MetadataStore(store, node::join),
             (client, reply) -> overseer.join().wish(client, reply));
   }
 
@@ -69,6 +76,7 @@ final class People implements AutoCloseable {
     return switch (request) {
       case ClientMessage.OfProcedures m -> procedures.on(m, client);
       case ClientMessage.ChangeAccess m -> access.on(m, client);
+      case ClientMessage.OfMetadata m -> metadata.on(m, client);
     };
   }
 

@@ -51,6 +51,8 @@ class EveryRequestTest {
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
           new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),
+          new ClientMessage.ReadMetadata(1, Timestamp.ZERO, KEY),
+          new ClientMessage.RestoreMetadata(1, ClientMessage.RestoreMetadata.Step.CHECK, List.of()),
           new ClientMessage.CreateProcedure(1, Procedure.parse("f() { add \"a\" 1 }")),
           new ClientMessage.RemoveProcedure(1, "f", 0));
 

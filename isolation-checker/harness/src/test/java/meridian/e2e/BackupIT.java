@@ -24,6 +24,7 @@ import meridian.harness.cluster.ServerCluster;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.program.Procedure;
 import meridian.txn.Entry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ class BackupIT {
       String address = cluster.addresses(2);
       beforeWhole = onceThereAre(ROWS_BEFORE, db, "whole");
       run(cluster.processes(), "backup --connect %s --to whole", address);
+      db.procedures().create(Procedure.parse("visit() { add \"visits\" 1 }"));
       beforeChanges = onceThereAre(acknowledged.size() + ROWS_BEFORE, db, "changes");
       run(cluster.processes(), "backup --connect %s --to changes --since whole", address);
       isOver = true;
@@ -82,10 +84,11 @@ class BackupIT {
       processes.start("new", "server", "--cluster", "other.yaml", "--node", "1", "--data", "new");
       processes.awaitSaid("new", "listens on");
       String address = "127.0.0.1:" + port;
-      run(processes, "restore --connect %s --from changes", address);
+      run(processes, "restore --connect %s --from changes --with all", address);
       String then = "restore --connect %s --from changes --at %s --under %s";
       run(processes, then, address, timeOf("whole"), EARLIER);
       try (Database db = Meridian.connect(address)) {
+        assertEquals(1, db.procedures().list().size());
         checkRestored(beforeWhole, db, KeyRange.prefix(Key.utf8(EARLIER)), EARLIER.length());
         checkRestored(beforeChanges, db, KeyRange.from(LATEST), 0);
       }

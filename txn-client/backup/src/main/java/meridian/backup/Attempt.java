@@ -3,6 +3,7 @@ package meridian.backup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import meridian.client.MeridianException;
+import meridian.client.PermanentException;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// What a command does; whatever goes wrong ends it with a line and an exit code.
@@ -24,6 +25,8 @@ interface Attempt {
       return fail(err, why.exitCode(), String.valueOf(why.getMessage()));
     } catch (IOException why) {
       return fail(err, Exit.IO, reason(why) + goOn);
+    } catch (PermanentException refused) {
+      return fail(err, Exit.UNAVAILABLE, String.valueOf(refused.getMessage()));
     } catch (MeridianException why) {
       return fail(err, Exit.UNAVAILABLE, why.getMessage() + goOn);
     }

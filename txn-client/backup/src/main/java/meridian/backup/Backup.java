@@ -16,6 +16,7 @@ import meridian.backup.Manifest.Part;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import meridian.txn.MetadataRow;
 
 /// A finished backup, with those that it builds on: together they show one moment.
 final class Backup {
@@ -118,23 +119,31 @@ final class Backup {
   /// @throws BackupException if one of them is not as it was written
   void verify(Progress progress) throws IOException {
     for (Layer layer : newestFirst) {
-      for (Part part : layer.manifest().parts()) {
-        verify(layer.folder().resolve(part.file()), part);
-        progress.add(part.rows(), part.bytes());
-      }
+      verify(layer.folder(), layer.manifest(), progress);
     }
   }
 
-  private static void verify(Path file, Part part) throws IOException {
+  /// Does the same for one folder, whose backup need not be finished.
+  static void verify(Path folder, Manifest manifest, Progress progress) throws IOException {
+    if (manifest.head().metadata().isPresent()) {
+      verify(folder.resolve(MetadataFile.NAME), manifest.head().metadata().get());
+    }
+    for (Part part : manifest.parts()) {
+      verify(folder.resolve(part.file()), new Manifest.Checksum(part.bytes(), part.sha256()));
+      progress.add(part.rows(), part.bytes());
+    }
+  }
+
+  private static void verify(Path file, Manifest.Checksum written) throws IOException {
     if (Files.notExists(file)) {
       throw new BackupException(Exit.DATA, file + " is missing: use another copy of this backup");
     }
     long bytes = Files.size(file);
-    if (bytes != part.bytes()) {
+    if (bytes != written.bytes()) {
       throw new BackupException(
           Exit.DATA,
           "%s has %d bytes, and had %d when it was written: use another copy of this backup"
-              .formatted(file, bytes, part.bytes()));
+              .formatted(file, bytes, written.bytes()));
     }
     MessageDigest digest = Sha256.start();
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
@@ -143,10 +152,17 @@ final class Backup {
         digest.update(buffer, 0, read);
       }
     }
-    if (!HexFormat.of().formatHex(digest.digest()).equals(part.sha256())) {
+    if (!HexFormat.of().formatHex(digest.digest()).equals(written.sha256())) {
       throw new BackupException(
           Exit.DATA, file + " was changed since it was written: use another copy of this backup");
     }
+  }
+
+  /// The users, settings and procedures of its moment, if it has them.
+  Optional<List<MetadataRow>> metadata() throws IOException {
+    return manifest().head().metadata().isPresent()
+        ? Optional.of(MetadataFile.read(folder()))
+        : Optional.empty();
   }
 
   /// Every key that there was at its moment, from one on.

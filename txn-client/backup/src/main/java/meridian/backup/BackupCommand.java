@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.zip.Deflater;
 import meridian.client.Database;
 import meridian.model.KeyRange;
 import picocli.CommandLine.Command;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       " 0:the backup is finished",
       "64:called wrongly",
-      "65:the backup named by --since is damaged or not finished",
-      "69:no coordinator answers",
+      "65:the backup named by --since is damaged or not finished, or the one to go on with is damaged",
+      "69:no coordinator answers, or the cluster refuses",
       "73:the folder has something else in it",
       "74:a file could not be written or read",
       "75:the cluster no longer has the moment of an unfinished backup"
@@ -73,6 +74,21 @@ public final class BackupCommand implements Callable<Integer> {
       defaultValue = "0")
   private long megabytesPerSecond;
 
+  @Option(names = "--full-speed", description = "Do not slow down while the cluster is busy.")
+  private boolean isFullSpeed;
+
+  @Option(
+      names = "--compression",
+      paramLabel = "LEVEL",
+      description = "Of gzip: from 0, none and fastest, to 9 (${DEFAULT-VALUE}).",
+      defaultValue = "1")
+  private int compression;
+
+  @Option(
+      names = "--no-metadata",
+      description = "Leave out users, settings and procedures, as --prefix does.")
+  private boolean skipsMetadata;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -85,23 +101,30 @@ public final class BackupCommand implements Callable<Integer> {
     if (megabytesPerSecond < 0) {
       throw new BackupException(Exit.USAGE, "--rate is 1 or more");
     }
+    if (compression < Deflater.NO_COMPRESSION || compression > Deflater.BEST_COMPRESSION) {
+      throw new BackupException(Exit.USAGE, "--compression is 0 to 9");
+    }
     var keys = KeyRange.prefix(Keys.parse(prefix));
     Optional<Backup> base =
         since.isPresent() ? Optional.of(base(since.get(), keys, err)) : Optional.empty();
     Manifest written;
     try (Database database = connection.open()) {
-      long bytesPerSecond = megabytesPerSecond * BYTES_PER_MB;
+      var effort =
+          new BackupRun.Effort(
+              megabytesPerSecond * BYTES_PER_MB, !isFullSpeed, compression, PART_BYTES, HANDS);
       written =
-          new BackupRun(database, folder, keys, base, bytesPerSecond, PART_BYTES, HANDS, err).run();
+          new BackupRun(database, folder, keys, base, effort, err)
+              .run(!skipsMetadata && keys.equals(KeyRange.ALL));
     }
     out.printf(
         Locale.ROOT,
-        "%s has a backup of %s: %,d %s, %,d bytes%n",
+        "%s has a backup of %s: %,d %s, %,d bytes%s%n",
         folder,
         Moments.text(written.head().moment()),
         written.rows(),
         base.isPresent() ? "changes" : "keys",
-        written.bytes());
+        written.bytes(),
+        written.head().metadata().isPresent() ? "; and its users, settings and procedures" : "");
   }
 
   private static Backup base(Path folder, KeyRange keys, PrintWriter err) throws IOException {

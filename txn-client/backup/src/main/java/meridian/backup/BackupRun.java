@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import meridian.backup.Changes.Change;
@@ -9,6 +10,7 @@ import meridian.backup.Manifest.Base;
 import meridian.backup.Manifest.Head;
 import meridian.backup.Manifest.Witness;
 import meridian.client.Database;
+import meridian.client.PermanentException;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -17,54 +19,87 @@ import meridian.txn.Entry;
 /// Writes one moment of a cluster into a folder, or what has changed since another backup. A run
 /// that was interrupted is gone on with by another one, as long as the cluster has the moment.
 final class BackupRun {
+  /// How hard it works.
+  ///
+  /// @param bytesPerSecond how much to read at most, or 0
+  /// @param givesWay whether it slows down while the cluster is busy
+  /// @param compression the level of gzip, 0 to 9
+  /// @param partBytes after how many bytes of rows a file ends
+  /// @param threads how many files are written at the same time, at most
+  record Effort(
+      long bytesPerSecond, boolean givesWay, int compression, long partBytes, int threads) {}
+
   private final Database database;
   private final Path folder;
   private final Optional<Backup> base;
   private final KeyRange keys;
-  private final long bytesPerSecond;
-  private final long partBytes;
-  private final int hands;
+  private final Effort effort;
   private final PrintWriter err;
 
   /// @param keys what to back up
   /// @param base since which backup
-  /// @param bytesPerSecond how much to read at most, or 0
-  /// @param partBytes after how many bytes of rows a file ends
-  /// @param hands how many files are written at the same time, at most
   BackupRun(
       Database database,
       Path folder,
       KeyRange keys,
       Optional<Backup> base,
-      long bytesPerSecond,
-      long partBytes,
-      int hands,
+      Effort effort,
       PrintWriter err) {
     this.database = database;
     this.folder = folder;
     this.keys = keys;
     this.base = base;
-    this.bytesPerSecond = bytesPerSecond;
-    this.partBytes = partBytes;
-    this.hands = hands;
+    this.effort = effort;
     this.err = err;
   }
 
+  /// @param wantsMetadata whether a new backup takes users, settings and procedures, too
   /// @return what is in the folder now
-  Manifest run() throws IOException {
+  Manifest run(boolean wantsMetadata) throws IOException {
     try (ManifestFile file = ManifestFile.open(folder)) {
-      Manifest begun = file.begin(this::head);
-      refuseAnother(begun);
-      try (Moment moment = Moment.keep(database, begun.head().moment())) {
-        refuseAnotherCluster(begun, moment);
-        copy(begun, moment, file);
+      Optional<Manifest> before = file.begun();
+      before.ifPresent(this::refuseAnother);
+      Timestamp at = before.map(begun -> begun.head().moment()).orElseGet(this::nextMoment);
+      try (Moment moment = Moment.keep(database, at)) {
+        if (before.isPresent()) {
+          refuseAnotherCluster(before.get(), moment);
+          refuseDamaged(before.get());
+          copy(before.get(), moment, file);
+        } else {
+          Files.deleteIfExists(folder.resolve(MetadataFile.NAME));
+          var head =
+              new Head(at, keys, link(), wantsMetadata ? copyMetadata(at) : Optional.empty());
+          copy(file.begin(head), moment, file);
+        }
       }
       file.finish();
     }
     return ManifestFile.read(folder);
   }
 
-  private Head head() {
+  /// A user who is no administrator still gets the keys, and so does one of an earlier release.
+  private Optional<Manifest.Checksum> copyMetadata(Timestamp at) throws IOException {
+    try {
+      return Optional.of(
+          MetadataFile.write(folder, Patience.retry(() -> database.metadata().read(at))));
+    } catch (PermanentException refused) {
+      err.println("warning: this backup has only keys: " + refused.getMessage());
+      err.flush();
+      return Optional.empty();
+    }
+  }
+
+  /// Otherwise nobody would learn of the damage before the backup is needed.
+  private void refuseDamaged(Manifest begun) throws IOException {
+    try {
+      Backup.verify(folder, begun, new Progress(err, "verified"));
+    } catch (BackupException damaged) {
+      throw new BackupException(
+          Exit.DATA, damaged.getMessage() + ", or remove the folder and begin again");
+    }
+  }
+
+  private Timestamp nextMoment() {
     Timestamp moment = Moment.next(database);
     if (base.filter(before -> !before.moment().isBefore(moment)).isPresent()) {
       throw new BackupException(
@@ -72,7 +107,7 @@ final class BackupRun {
           "the backup in %s shows %s, and the cluster's time is before that: make a whole backup"
               .formatted(base.get().folder(), Moments.text(base.get().moment())));
     }
-    return new Head(moment, keys, link());
+    return moment;
   }
 
   private Optional<Base> link() {
@@ -125,10 +160,13 @@ final class BackupRun {
   private void copy(Manifest begun, Moment moment, ManifestFile manifest) throws IOException {
     var shares = new Shares(database, moment.reads(), begun.left());
     var files = new FileNames(folder, begun);
-    var pace = new Pace(bytesPerSecond, () -> moment.ask(keys));
+    var pace =
+        effort.givesWay()
+            ? new Pace(effort.bytesPerSecond(), () -> moment.ask(keys))
+            : Pace.steady(effort.bytesPerSecond());
     var progress = new Progress(err, "read");
     Together.run(
-        hands,
+        effort.threads(),
         () -> {
           for (var share = shares.take(); share.isPresent(); share = shares.take()) {
             Key from = share.get().left().start();
@@ -146,8 +184,8 @@ final class BackupRun {
       throws IOException {
     Optional<Change> change = changes.next();
     while (change.isPresent()) {
-      try (var part = new PartWriter(files.next())) {
-        while (change.isPresent() && part.contentBytes() < partBytes) {
+      try (var part = new PartWriter(files.next(), effort.compression())) {
+        while (change.isPresent() && part.contentBytes() < effort.partBytes()) {
           part.write(new Row(change.get().key(), change.get().after()));
           change = changes.next();
         }

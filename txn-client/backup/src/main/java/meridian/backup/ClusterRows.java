@@ -6,22 +6,16 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import meridian.client.Database;
-import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
-import meridian.client.RetriableException;
 import meridian.model.KeyRange;
 import meridian.txn.Entry;
-import meridian.txn.TxnOptions;
 
 /// What a cluster has in a range, read a few pages ahead by a thread of its own. When the cluster
 /// does not answer it is asked again, for two minutes.
 final class ClusterRows implements Rows {
   /// Of half a megabyte each; larger only where a single row is.
   private static final int PAGES_AHEAD = 4;
-
-  private static final long PATIENCE_NANOS = 120_000_000_000L;
-  private static final long PAUSE_MILLIS = 500;
 
   private sealed interface Next {
     record Page(List<Entry> rows) implements Next {}
@@ -34,14 +28,12 @@ final class ClusterRows implements Rows {
   private final BlockingQueue<Next> pages = new ArrayBlockingQueue<>(PAGES_AHEAD);
   private final Thread reader;
   private final Progress progress;
-  private final boolean isOfOneMoment;
   private Iterator<Entry> page = List.<Entry>of().iterator();
   private boolean isAtEnd;
   private Optional<Entry> last = Optional.empty();
 
   ClusterRows(Database database, KeyRange range, ReadOptions how, Pace pace, Progress progress) {
     this.progress = progress;
-    this.isOfOneMoment = how.reads() == TxnOptions.Reads.SNAPSHOT;
     this.reader =
         Thread.ofVirtual()
             .name("meridian-backup-reader")
@@ -67,25 +59,19 @@ final class ClusterRows implements Rows {
     return rows.stream().mapToLong(row -> (long) row.key().size() + row.value().size()).sum();
   }
 
-  private Next patiently(Iterator<List<Entry>> from, Pace pace) throws InterruptedException {
-    long begun = System.nanoTime();
-    while (true) {
-      try {
-        return pace.read(() -> from.hasNext() ? new Next.Page(from.next()) : new Next.End());
-      } catch (RetriableException notNow) {
-        if (System.nanoTime() - begun > PATIENCE_NANOS) {
-          return new Next.Failed(notNow);
-        }
-        Thread.sleep(PAUSE_MILLIS);
-      } catch (PermanentException never) {
-        return new Next.Failed(isOfOneMoment && never.reason().isEmpty() ? gone(never) : never);
-      } catch (MeridianException never) {
-        return new Next.Failed(never);
-      }
+  private static Next patiently(Iterator<List<Entry>> from, Pace pace) {
+    try {
+      return Patience.retry(
+          () -> pace.read(() -> from.hasNext() ? new Next.Page(from.next()) : new Next.End()));
+    } catch (PermanentException never) {
+      // The client has one kind of exception for this and for a lack of rights.
+      boolean isGone = String.valueOf(never.getMessage()).contains(" is gone: ");
+      return new Next.Failed(isGone ? gone(never) : never);
+    } catch (RuntimeException failure) {
+      return new Next.Failed(failure);
     }
   }
 
-  /// Nothing else can be wrong with such a read.
   private static BackupException gone(PermanentException why) {
     return new BackupException(
         Exit.GONE,

@@ -11,7 +11,7 @@ final class Exit {
   /// The input is not what it should be: a backup that is damaged or unfinished.
   static final int DATA = 65;
 
-  /// No coordinator answers.
+  /// No coordinator answers, or the cluster refuses.
   static final int UNAVAILABLE = 69;
 
   /// The target holds something that this would mix with or replace.

@@ -23,7 +23,11 @@ record Manifest(Head head, List<Part> parts, Optional<String> seal) {
   /// @param moment as of when it shows everything
   /// @param keys what it covers
   /// @param base the backup since which it has only the changes
-  record Head(Timestamp moment, KeyRange keys, Optional<Base> base) {}
+  /// @param metadata of the file of users, settings and procedures, if the backup has one
+  record Head(Timestamp moment, KeyRange keys, Optional<Base> base, Optional<Checksum> metadata) {}
+
+  /// The size and the hash of a file.
+  record Checksum(long bytes, String sha256) {}
 
   /// Another backup.
   ///

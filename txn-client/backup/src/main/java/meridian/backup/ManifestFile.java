@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.backup.Manifest.Head;
@@ -39,6 +36,10 @@ final class ManifestFile implements Closeable {
   ///
   /// @throws BackupException if something else is in the folder, or writing to it
   static ManifestFile open(Path folder) throws IOException {
+    if (Files.exists(folder) && !Files.isDirectory(folder)) {
+      throw new BackupException(
+          Exit.OCCUPIED, folder + " is a file: name a new or an empty folder");
+    }
     Files.createDirectories(folder);
     Path path = folder.resolve(NAME);
     try (Stream<Path> files = Files.list(folder)) {
@@ -47,24 +48,9 @@ final class ManifestFile implements Closeable {
             Exit.OCCUPIED, folder + " has other files in it: name a new or an empty folder");
       }
     }
-    FileChannel file =
-        FileChannel.open(
-            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    if (lock(file).isEmpty()) {
-      file.close();
-      throw new BackupException(
-          Exit.OCCUPIED, "another backup is writing to " + folder + ": name another folder");
-    }
-    return new ManifestFile(folder, file);
-  }
-
-  /// Released when the file is closed.
-  private static Optional<FileLock> lock(FileChannel file) throws IOException {
-    try {
-      return Optional.ofNullable(file.tryLock());
-    } catch (OverlappingFileLockException inThisProcess) {
-      return Optional.empty();
-    }
+    return new ManifestFile(
+        folder,
+        LockedFile.open(path, "another backup is writing to " + folder + ": name another folder"));
   }
 
   /// Reads what a folder says of the backup in it, be that finished or not.
@@ -88,22 +74,26 @@ final class ManifestFile implements Closeable {
     }
   }
 
-  /// What is there already, or else how it is to begin: also where no file was finished yet, as a
-  /// later moment is then worth more than an earlier one.
-  Manifest begin(Supplier<Head> head) throws IOException {
+  /// What an earlier run has left. Nothing if that finished no file, as a later moment is then
+  /// worth more than an earlier one.
+  Optional<Manifest> begun() throws IOException {
     byte[] text = text();
     int whole = ManifestText.wholeLines(text);
     if (whole > 0) {
       Manifest before = parse(folder, text);
       if (before.isFinished()) {
-        return before;
+        return Optional.of(before);
       }
       if (!before.parts().isEmpty()) {
         file.truncate(whole);
-        return before;
+        return Optional.of(before);
       }
     }
-    Head first = head.get();
+    return Optional.empty();
+  }
+
+  /// Begins a new backup.
+  Manifest begin(Head first) throws IOException {
     file.truncate(0);
     append(ManifestText.line(first));
     return new Manifest(first, List.of(), Optional.empty());
@@ -120,7 +110,8 @@ final class ManifestFile implements Closeable {
         parse(folder, text()).parts().stream()
             .map(part -> folder.resolve(part.file()))
             .collect(Collectors.toSet());
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.gz")) {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(folder, "[0-9][0-9][0-9][0-9][0-9][0-9].gz")) {
       for (Path file : files) {
         if (!told.contains(file)) {
           Files.delete(file);

@@ -46,6 +46,10 @@ final class ManifestText {
     head.base()
         .ifPresent(
             base -> json.putObject("since").put("folder", base.folder()).put("seal", base.seal()));
+    head.metadata()
+        .ifPresent(
+            file ->
+                json.putObject("metadata").put("bytes", file.bytes()).put("sha256", file.sha256()));
     return line(json);
   }
 
@@ -132,7 +136,13 @@ final class ManifestText {
         since.isMissingNode()
             ? Optional.empty()
             : Optional.of(new Base(text(since, "folder"), text(since, "seal")));
-    return new Head(timestamp(json, "moment"), new KeyRange(key(json, "start"), end), base);
+    JsonNode file = json.path("metadata");
+    Optional<Manifest.Checksum> metadata =
+        file.isMissingNode()
+            ? Optional.empty()
+            : Optional.of(new Manifest.Checksum(number(file, "bytes"), text(file, "sha256")));
+    return new Head(
+        timestamp(json, "moment"), new KeyRange(key(json, "start"), end), base, metadata);
   }
 
   private static Part part(JsonNode json) throws Malformed {

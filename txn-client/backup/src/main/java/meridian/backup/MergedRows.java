@@ -1,58 +1,47 @@
 package meridian.backup;
 
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import meridian.model.Key;
+import java.util.PriorityQueue;
 
 /// A backup with those that it builds on: of each key the newest row, and none if that says that
 /// the key was deleted.
 final class MergedRows implements Rows {
   private final List<Rows> newestFirst;
 
-  /// The next row of each.
-  private final List<Optional<Row>> heads = new ArrayList<>();
+  /// @param age the place of its backup in the chain, 0 for the newest
+  private record Head(Row row, int age) {}
+
+  /// The next row of each. A heap, since a week of hourly backups is a chain of 168.
+  private final PriorityQueue<Head> heads =
+      new PriorityQueue<>(
+          Comparator.comparing((Head head) -> head.row().key()).thenComparingInt(Head::age));
 
   MergedRows(List<Rows> newestFirst) throws IOException {
     this.newestFirst = List.copyOf(newestFirst);
-    for (Rows rows : newestFirst) {
-      heads.add(rows.next());
+    for (int age = 0; age < newestFirst.size(); age++) {
+      advance(age);
     }
   }
 
   @Override
   public Optional<Row> next() throws IOException {
-    while (true) {
-      Optional<Row> newest = smallest();
-      if (newest.isEmpty()) {
-        return newest;
+    while (!heads.isEmpty()) {
+      Row newest = heads.element().row();
+      while (!heads.isEmpty() && heads.element().row().key().equals(newest.key())) {
+        advance(heads.remove().age());
       }
-      pass(newest.get().key());
-      if (newest.get().value().isPresent()) {
-        return newest;
+      if (newest.value().isPresent()) {
+        return Optional.of(newest);
       }
     }
+    return Optional.empty();
   }
 
-  /// The row with the smallest key, the newest of those.
-  private Optional<Row> smallest() {
-    Optional<Row> smallest = Optional.empty();
-    for (Optional<Row> head : heads) {
-      if (head.isPresent()
-          && (smallest.isEmpty() || head.get().key().compareTo(smallest.get().key()) < 0)) {
-        smallest = head;
-      }
-    }
-    return smallest;
-  }
-
-  private void pass(Key key) throws IOException {
-    for (int i = 0; i < heads.size(); i++) {
-      if (heads.get(i).filter(row -> row.key().equals(key)).isPresent()) {
-        heads.set(i, newestFirst.get(i).next());
-      }
-    }
+  private void advance(int age) throws IOException {
+    newestFirst.get(age).next().ifPresent(row -> heads.add(new Head(row, age)));
   }
 
   @Override

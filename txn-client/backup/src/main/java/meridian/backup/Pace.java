@@ -5,15 +5,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// Has threads that read much leave the cluster to others. Together they read so many bytes a
 /// second at most. While even a small question has to wait there, they take turns, and rest after
-/// each read for as long as it took.
+/// each read for seven times as long as the cluster worked on it.
 final class Pace {
   private static final long LOOK_NANOS = 250_000_000;
 
-  /// The quickest answer to so many questions came without waiting, most probably.
-  private static final int QUESTIONS_FIRST = 10;
+  private static final int REST_FACTOR = 7;
+
+  /// A backup has to end some time, even on a cluster that is overloaded.
+  private static final long REST_NANOS_MAX = 100_000_000;
+
+  /// One late answer may be chance. The cluster is busy when half of so many come late, and until
+  /// none of them does.
+  private static final int QUESTIONS = 6;
+
+  /// Before those questions our own threads get time to compress what they have read, since they
+  /// delay answers, too.
+  private static final long SETTLE_MILLIS = 50;
 
   /// So much later than the quickest an answer may come before others are taken to wait, too; over
   /// a long way, so great a part of what the quickest took.
@@ -52,7 +64,12 @@ final class Pace {
 
   /// As fast as the cluster answers.
   static Pace free() {
-    return new Pace(0, Optional.empty());
+    return steady(0);
+  }
+
+  /// At a rate, however busy the cluster is.
+  static Pace steady(long bytesPerSecond) {
+    return new Pace(bytesPerSecond, Optional.empty());
   }
 
   /// Reads when its turn has come.
@@ -67,7 +84,8 @@ final class Pace {
       long begun = System.nanoTime();
       T answer = read.get();
       if (isAlone) {
-        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begun);
+        long workedNanos = System.nanoTime() - begun - quickestNanos;
+        TimeUnit.NANOSECONDS.sleep(Math.min(REST_FACTOR * workedNanos, REST_NANOS_MAX));
       }
       return answer;
     } finally {
@@ -97,17 +115,33 @@ final class Pace {
   private void look(Runnable small) throws InterruptedException {
     turns.writeLock().lockInterruptibly();
     try {
-      int questions = quickestNanos == Long.MAX_VALUE ? QUESTIONS_FIRST : 1;
-      long tookNanos = 0;
-      for (int i = 0; i < questions; i++) {
-        long begun = System.nanoTime();
-        small.run();
-        tookNanos = System.nanoTime() - begun;
-        quickestNanos = Math.min(quickestNanos, tookNanos);
+      if (isBusy) {
+        isBusy = IntStream.range(0, QUESTIONS).anyMatch(i -> isLate(ask(small)));
+      } else if (quickestNanos == Long.MAX_VALUE || isLate(ask(small))) {
+        Thread.sleep(SETTLE_MILLIS);
+        long[] answers = LongStream.generate(() -> ask(small)).limit(QUESTIONS).toArray();
+        isBusy = 2 * LongStream.of(answers).filter(this::isLate).count() >= QUESTIONS;
       }
-      isBusy = tookNanos - quickestNanos > Math.max(LATE_NANOS, quickestNanos / LATE_PART);
     } finally {
+      lookAgainLater();
       turns.writeLock().unlock();
     }
+  }
+
+  private synchronized void lookAgainLater() {
+    nextLookNanos = System.nanoTime() + LOOK_NANOS;
+  }
+
+  /// @return how long the answer took
+  private long ask(Runnable small) {
+    long begun = System.nanoTime();
+    small.run();
+    long tookNanos = System.nanoTime() - begun;
+    quickestNanos = Math.min(quickestNanos, tookNanos);
+    return tookNanos;
+  }
+
+  private boolean isLate(long tookNanos) {
+    return tookNanos - quickestNanos > Math.max(LATE_NANOS, quickestNanos / LATE_PART);
   }
 }

@@ -12,7 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import meridian.backup.Manifest.Part;
 import meridian.backup.Manifest.Witness;
@@ -47,7 +46,7 @@ final class PartWriter implements Closeable {
   private long contentBytes;
 
   /// Replaces the file if it is there: no manifest names it yet.
-  PartWriter(Path path) throws IOException {
+  PartWriter(Path path, int compression) throws IOException {
     this.path = path;
     file =
         FileChannel.open(
@@ -58,15 +57,15 @@ final class PartWriter implements Closeable {
     digest =
         new DigestOutputStream(
             new NamedOutput(path, Channels.newOutputStream(file)), Sha256.start());
-    gzip = new QuickGzip(digest);
+    gzip = new Gzip(digest, compression);
     out = new DataOutputStream(new BufferedOutputStream(gzip, BUFFER_BYTES));
   }
 
-  /// The network and the disk are to be what takes time, not this.
-  private static final class QuickGzip extends GZIPOutputStream {
-    QuickGzip(OutputStream to) throws IOException {
+  /// Only a subclass can set the level.
+  private static final class Gzip extends GZIPOutputStream {
+    Gzip(OutputStream to, int level) throws IOException {
       super(to, BUFFER_BYTES);
-      def.setLevel(Deflater.BEST_SPEED);
+      def.setLevel(level);
     }
   }
 

@@ -3,10 +3,14 @@ package meridian.backup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.client.Database;
+import meridian.model.Key;
+import meridian.txn.MetadataRow;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,13 +29,14 @@ import picocli.CommandLine.Spec;
       " 0:everything is restored, or with --check as it was written",
       "64:called wrongly",
       "65:the backup is damaged, not finished, or not one; nothing was written",
-      "69:no coordinator answers",
+      "69:no coordinator answers, or the cluster refuses",
       "73:the cluster has other data there; nothing was written",
       "74:a file could not be read"
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian restore --from /backups/monday --connect localhost:7101",
+      "  meridian restore --from /backups/monday --connect localhost:7101 --with all",
       "  meridian restore --from /backups/monday --connect localhost:7101 --under old/",
       "  meridian restore --from /backups/monday --check"
     })
@@ -60,10 +65,30 @@ public final class RestoreCommand implements Callable<Integer> {
       defaultValue = "")
   private String prefix = "";
 
+  @Option(
+      names = "--with",
+      paramLabel = "KIND",
+      split = ",",
+      description =
+          "Restore these too, as an administrator: users (with their rights), settings, procedures,"
+              + " or all. What the cluster has under the same name stays.")
+  private List<Kind> kinds = new ArrayList<>();
+
+  @Option(names = "--no-keys", description = "Restore only what --with names.")
+  private boolean skipsKeys;
+
   @Option(names = "--check", description = "Only verify the backup; needs no cluster.")
   private boolean isCheck;
 
   @Spec private CommandSpec spec;
+
+  /// What a backup has beside keys.
+  enum Kind {
+    users,
+    settings,
+    procedures,
+    all
+  }
 
   @Override
   public Integer call() {
@@ -71,17 +96,45 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
+    Key under = Keys.parse(prefix);
+    if (skipsKeys && kinds.isEmpty()) {
+      throw new BackupException(Exit.USAGE, "--no-keys leaves nothing to restore: add --with");
+    }
+    if (!under.isEmpty() && !kinds.isEmpty()) {
+      throw new BackupException(
+          Exit.USAGE,
+          "--under does not change the keys that rights and procedures name: restore those in a"
+              + " second command, with --no-keys");
+    }
     Backup whole = Backup.open(folder);
     Backup backup = time.isPresent() ? whole.asOf(Moments.parse(time.get())) : whole;
     backup.verify(new Progress(err, "verified"));
     String what = "the backup of " + Moments.text(backup.moment());
+    Optional<List<MetadataRow>> metadata = backup.metadata();
+    if (metadata.isEmpty() && !kinds.isEmpty()) {
+      throw new BackupException(Exit.USAGE, what + " has only keys: leave out --with");
+    }
+    List<MetadataRow> rows = metadata.orElse(List.of());
     if (isCheck) {
       out.printf("%s is as it was written%n", what);
-      return;
+    } else {
+      try (Database database = connection.open()) {
+        var chosen =
+            new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
+        if (!skipsKeys) {
+          long keys = new RestoreRun(database, backup, under, err).run();
+          out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
+        }
+        chosen.run(out);
+      }
     }
-    try (Database database = connection.open()) {
-      long rows = new RestoreRun(database, backup, Keys.parse(prefix), err).run();
-      out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, rows);
+    List<MetadataRow> left = rows.stream().filter(row -> !isChosen(row)).toList();
+    if (!left.isEmpty()) {
+      out.printf("the backup also has %s; --with restores them%n", MetadataRestore.summary(left));
     }
+  }
+
+  private boolean isChosen(MetadataRow row) {
+    return kinds.stream().anyMatch(kind -> kind == Kind.all || kind.name().equals(row.kind()));
   }
 }

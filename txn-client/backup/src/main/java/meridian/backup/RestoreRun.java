@@ -43,6 +43,7 @@ final class RestoreRun {
     long written = 0;
     try (Changes changes = changes(!isEmpty, Progress.untold())) {
       for (var change = changes.next(); change.isPresent(); change = changes.next()) {
+        refuseOther(change.get()); // another client may have written there since the comparison
         var row = new Row(change.get().key(), change.get().after());
         writer.put(row.key(), row.value().orElseThrow());
         progress.add(1, row.size());

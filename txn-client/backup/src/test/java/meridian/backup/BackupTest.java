@@ -15,14 +15,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
 import meridian.client.ReadOptions;
+import meridian.client.fake.FakeStore;
+import meridian.client.fake.InMemoryTransport;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -173,6 +181,74 @@ class BackupTest {
     Stores.backUp(SOURCE, copy);
     assertEquals(ROWS, rows(Backup.open(copy)));
     assertTrue(Files.notExists(copy.resolve("000900.gz")), "nobody knows what that was");
+  }
+
+  @Test
+  void shardsMayChangeDuringABackupBeforeItGoesOnAndWithinAChain() throws IOException {
+    var store = new FakeStore(7, "m");
+    var transport = new InMemoryTransport(store, "oregon");
+    try (Database source = Meridian.connect(transport, Options.defaults())) {
+      Stores.put(source, ROWS);
+      var random = new Random(3);
+      transport.lose(
+          0,
+          request -> {
+            store.recut(
+                random
+                    .ints(random.nextInt(6), '!', '~')
+                    .sorted()
+                    .distinct()
+                    .mapToObj(Character::toString)
+                    .toArray(String[]::new));
+            return false;
+          },
+          reply -> false);
+      Path first = folder.resolve("recut");
+      Stores.backUp(source, first, Optional.empty(), 4);
+      Files.write(
+          first.resolve(MANIFEST), Files.readAllLines(first.resolve(MANIFEST)).subList(0, 3));
+      assertEquals(ROWS.size(), Stores.backUp(source, first, Optional.empty(), 4).rows());
+
+      source.delete(ROWS.lastKey());
+      Path second = folder.resolve("recut-again");
+      assertEquals(1, Stores.backUp(source, second, Optional.of(Backup.open(first)), 4).rows());
+      assertEquals(ROWS.headMap(ROWS.lastKey()), rows(Backup.open(second)));
+    }
+  }
+
+  @Test
+  void goesOnByItselfWhenItsConnectionBreaks() throws Exception {
+    var transport = new InMemoryTransport(new FakeStore(7, "m"), "oregon");
+    try (Database source = Meridian.connect(transport, Options.defaults())) {
+      Stores.put(source, ROWS);
+      var reads = new AtomicInteger();
+      var halfWay = new CompletableFuture<Boolean>();
+      transport.lose(
+          0,
+          request ->
+              request instanceof ClientMessage.Read
+                  && reads.incrementAndGet() == 50
+                  && halfWay.complete(true),
+          reply -> false);
+      var broken =
+          halfWay.thenRunAsync(
+              () -> {
+                transport.kill(0);
+                transport.restart(0);
+              });
+      Stores.backUp(source, folder.resolve("broken"));
+      assertTrue(halfWay.isDone());
+      broken.join();
+      assertEquals(ROWS, rows(Backup.open(folder.resolve("broken"))));
+    }
+  }
+
+  @Test
+  void doesNotFinishABackupWhoseFirstFilesWereDamagedMeanwhile() throws IOException {
+    Path copy = interrupted("damaged");
+    Files.writeString(copy.resolve("000001.gz"), "other");
+    refuses(Exit.DATA, () -> Stores.backUp(SOURCE, copy));
+    assertFalse(ManifestFile.read(copy).isFinished());
   }
 
   /// Nobody who runs a backup today wants to find yesterday's state in it.

@@ -18,10 +18,10 @@ class PaceTest {
     assertEquals(0, together.getNumberWaiting());
   }
 
-  /// The first answers come at once, and then one takes long.
+  /// The first answers come at once, and then they take long.
   @Test
   void threadsTakeTurnsWhileSomebodyWaits() throws Exception {
-    var pace = new Pace(0, () -> answerAfter(questions.incrementAndGet() < 10 ? 0 : 50));
+    var pace = new Pace(0, () -> answerAfter(questions.incrementAndGet() < 4 ? 0 : 50));
     read(pace, () -> {});
     var reading = new AtomicInteger();
     Together.run(

@@ -79,7 +79,14 @@ final class Stores {
   static Manifest backUp(Database db, Path folder, Optional<Backup> since, int hands)
       throws IOException {
     var nobody = new PrintWriter(Writer.nullWriter());
-    return new BackupRun(db, folder, KeyRange.ALL, since, 0, PART_BYTES, hands, nobody).run();
+    return new BackupRun(
+            db,
+            folder,
+            KeyRange.ALL,
+            since,
+            new BackupRun.Effort(0, true, 1, PART_BYTES, hands),
+            nobody)
+        .run(true);
   }
 
   /// Does what `meridian restore` does.

@@ -222,6 +222,11 @@ public final class Database implements AutoCloseable {
         done -> driver.enter(session -> session.changeAccess(name, changes, micros, done)));
   }
 
+  /// The cluster's users, settings and procedures as rows, for backups.
+  public Metadata metadata() {
+    return new Metadata(driver, micros(options.timeout()));
+  }
+
   /// Begins a transaction to be ended by hand, within a minute.
   public OpenTransaction begin() {
     return begin(Duration.ofMillis(Limits.TXN_MILLIS_MAX));

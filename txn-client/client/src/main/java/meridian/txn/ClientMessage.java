@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.Isolation;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.Observed;
@@ -142,6 +143,39 @@ public sealed interface ClientMessage extends Message {
     }
   }
 
+  /// Backs up or restores users, settings and procedures. Only a coordinator that has said so in
+  /// its Welcome knows these messages.
+  sealed interface OfMetadata extends OfDirectory {}
+
+  /// Asks for the next rows of metadata, in the order of their keys.
+  ///
+  /// @param at as of this timestamp; zero for the newest
+  record ReadMetadata(long id, Timestamp at, Key from) implements OfMetadata {}
+
+  /// Adds rows of metadata in one transaction. Sending it again changes nothing.
+  record RestoreMetadata(long id, Step step, List<MetadataRow> rows) implements OfMetadata {
+    public RestoreMetadata {
+      rows = List.copyOf(rows);
+    }
+
+    /// What the coordinator does with the rows.
+    public enum Step {
+      /// Refuses what it would refuse to write, and writes nothing.
+      CHECK,
+      /// Writes them; more will follow.
+      WRITE,
+      /// Writes them. If they are users, the cluster asks for passwords from then on.
+      WRITE_LAST
+    }
+  }
+
+  /// Answers ReadMetadata, with no rows at the end, and RestoreMetadata, with no rows.
+  record MetadataPage(long id, List<MetadataRow> rows) implements Reply {
+    public MetadataPage {
+      rows = List.copyOf(rows);
+    }
+  }
+
   /// Concerns procedures that the cluster keeps. Only a coordinator that has said so in its Welcome
   /// knows these messages.
   sealed interface OfProcedures extends OfDirectory {}
@@ -179,6 +213,7 @@ public sealed interface ClientMessage extends Message {
   /// @param runsPrograms whether it takes programs
   /// @param knowsProcedures whether it knows what concerns procedures
   /// @param knowsAccess whether it knows ChangeAccess
+  /// @param knowsMetadata whether it backs up and restores metadata
   record Welcome(
       long id,
       Timestamp clock,
@@ -186,9 +221,10 @@ public sealed interface ClientMessage extends Message {
       long mapEpoch,
       boolean runsPrograms,
       boolean knowsProcedures,
-      boolean knowsAccess)
+      boolean knowsAccess,
+      boolean knowsMetadata)
       implements Reply {
-    /// Of a coordinator that does not know ChangeAccess.
+    /// Of a coordinator that knows neither ChangeAccess nor metadata.
     public Welcome(
         long id,
         Timestamp clock,
@@ -196,7 +232,7 @@ public sealed interface ClientMessage extends Message {
         long mapEpoch,
         boolean runsPrograms,
         boolean knowsProcedures) {
-      this(id, clock, region, mapEpoch, runsPrograms, knowsProcedures, false);
+      this(id, clock, region, mapEpoch, runsPrograms, knowsProcedures, false, false);
     }
 
     /// Of a coordinator that takes no programs and knows no procedures.

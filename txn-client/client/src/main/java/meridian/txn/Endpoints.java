@@ -38,6 +38,7 @@ final class Endpoints {
     private boolean runsPrograms;
     private boolean knowsProcedures;
     private boolean knowsAccess;
+    private boolean knowsMetadata;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -115,6 +116,7 @@ final class Endpoints {
     endpoint.runsPrograms = welcome.runsPrograms();
     endpoint.knowsProcedures = welcome.knowsProcedures();
     endpoint.knowsAccess = welcome.knowsAccess();
+    endpoint.knowsMetadata = welcome.knowsMetadata();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
@@ -194,6 +196,7 @@ final class Endpoints {
       case ClientMessage.Execute execute -> endpoints.get(index).runsPrograms;
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
       case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
+      case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
       case ClientMessage.Hello hello -> true;
       case ClientMessage.Read read -> true;
       case ClientMessage.Commit commit -> true;

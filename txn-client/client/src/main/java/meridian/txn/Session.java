@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import meridian.model.Access;
 import meridian.model.AccessChange;
@@ -121,6 +122,7 @@ public final class Session {
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
+      case ClientMessage.MetadataPage page -> {}
     }
     requests.onReply(endpoint, reply);
   }
@@ -185,6 +187,28 @@ public final class Session {
   /// The procedures that the cluster keeps. To call one is to find and to execute it.
   public StoredProcedures procedures() {
     return procedures;
+  }
+
+  /// Reads or restores metadata.
+  ///
+  /// @param request makes the request from its number
+  public void askMetadata(
+      LongFunction<ClientMessage.OfMetadata> request,
+      long timeoutMicros,
+      Consumer<Answer<List<MetadataRow>>> done) {
+    // Each may be repeated, so it does not matter whether an unanswered one was carried out.
+    new Questions(this, requests, "backs up and restores only keys")
+        .ask(
+            request::apply,
+            timeoutMicros,
+            new Questions.Asked<>(
+                false,
+                reply ->
+                    reply instanceof ClientMessage.MetadataPage page
+                        ? Optional.of(page.rows())
+                        : Optional.empty(),
+                rows -> {},
+                done));
   }
 
   /// Finds out how a transaction of the past ended; Unknown if that cannot be found out in time.

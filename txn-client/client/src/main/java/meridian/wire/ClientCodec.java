@@ -16,14 +16,17 @@ import meridian.txn.ClientMessage.FindProcedure;
 import meridian.txn.ClientMessage.Hello;
 import meridian.txn.ClientMessage.KeepSnapshot;
 import meridian.txn.ClientMessage.ListProcedures;
+import meridian.txn.ClientMessage.MetadataPage;
 import meridian.txn.ClientMessage.ProcedureFound;
 import meridian.txn.ClientMessage.ProceduresListed;
 import meridian.txn.ClientMessage.RangeResult;
 import meridian.txn.ClientMessage.Read;
 import meridian.txn.ClientMessage.ReadDone;
+import meridian.txn.ClientMessage.ReadMetadata;
 import meridian.txn.ClientMessage.Refused;
 import meridian.txn.ClientMessage.RemoveProcedure;
 import meridian.txn.ClientMessage.Resolve;
+import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.ShardRead;
 import meridian.txn.ClientMessage.Welcome;
 
@@ -60,6 +63,9 @@ public final class ClientCodec {
       case ProceduresListed listed -> out.message(16, listed, ProcedureCodec::listed);
       case ChangeAccess change -> out.message(17, change, AccessCodec::request);
       case AccessChanged changed -> out.message(18, changed, AccessCodec::reply);
+      case ReadMetadata read -> out.message(19, read, MetadataCodec::read);
+      case RestoreMetadata restore -> out.message(20, restore, MetadataCodec::restore);
+      case MetadataPage page -> out.message(21, page, MetadataCodec::page);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
       case ReadDone done -> out.message(6, done, ClientCodec::readDone);
       case Ended ended -> out.message(7, ended, ClientCodec::ended);
@@ -88,6 +94,9 @@ public final class ClientCodec {
       case 16 -> in.message(16, ProcedureCodec::listed);
       case 17 -> in.message(17, AccessCodec::request);
       case 18 -> in.message(18, AccessCodec::reply);
+      case 19 -> in.message(19, MetadataCodec::read);
+      case 20 -> in.message(20, MetadataCodec::restore);
+      case 21 -> in.message(21, MetadataCodec::page);
       default -> throw ModelCodec.unknownCase(in);
     };
   }
@@ -195,6 +204,7 @@ public final class ClientCodec {
     out.flag(5, welcome.runsPrograms());
     out.flag(6, welcome.knowsProcedures());
     out.flag(7, welcome.knowsAccess());
+    out.flag(8, welcome.knowsMetadata());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -205,7 +215,8 @@ public final class ClientCodec {
         in.natural(4),
         in.flag(5),
         in.flag(6),
-        in.flag(7));
+        in.flag(7),
+        in.flag(8));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

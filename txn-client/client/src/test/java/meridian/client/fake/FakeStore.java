@@ -39,7 +39,7 @@ import meridian.txn.Reading.Row;
 public final class FakeStore {
   private record Version(long slot, Timestamp ts, Optional<Value> value) {}
 
-  private final ShardMap map;
+  private ShardMap map;
   private final int pageRowsMax;
 
   /// Every version of each key, the oldest first.
@@ -54,14 +54,24 @@ public final class FakeStore {
   /// @param splits the first keys of all shards but the first
   public FakeStore(int pageRowsMax, String... splits) {
     this.pageRowsMax = pageRowsMax;
+    this.map = map(1, 1, splits);
+  }
+
+  /// Replaces all shards by others with new numbers, as splits and merges do.
+  public ShardMap recut(String... splits) {
+    map = map(map.epoch() + 1, map.shards().getLast().id().number() + 1, splits);
+    return map;
+  }
+
+  private static ShardMap map(long epoch, int firstNumber, String... splits) {
     var shards = new ArrayList<ShardMap.Shard>();
     Key start = Key.EMPTY;
     for (String split : splits) {
-      shards.add(shard(shards.size() + 1, KeyRange.of(start, Key.utf8(split))));
+      shards.add(shard(firstNumber + shards.size(), KeyRange.of(start, Key.utf8(split))));
       start = Key.utf8(split);
     }
-    shards.add(shard(shards.size() + 1, KeyRange.from(start)));
-    this.map = new ShardMap(1, shards);
+    shards.add(shard(firstNumber + shards.size(), KeyRange.from(start)));
+    return new ShardMap(epoch, shards);
   }
 
   public long slot() {

@@ -1,0 +1,115 @@
+package meridian.metadata;
+
+import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.directory.MapRows;
+import meridian.directory.Refused;
+import meridian.login.UserRows;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.storage.Feature;
+import meridian.txn.MetadataRow;
+import meridian.wire.BadMessage;
+import meridian.wire.ProcedureCodec;
+
+/// The rows of the directory whose keys are tuples with the same first part.
+///
+/// @param tag that first part
+/// @param noun with the second part of a key, if any, it names what a row describes
+/// @param feature what all servers must know before such a row is written
+/// @param decoder fails on a value that would stop the nodes that watch these rows
+record Family(Kind kind, String tag, String noun, Feature feature, Decoder decoder) {
+  /// What a backup holds, a line each. No other row leaves a cluster or is restored into one: not
+  /// those of nodes, shards and events, nor the counters of changes.
+  static final List<Family> ALL =
+      Stream.of(
+              users("user", UserRows::decode),
+              users("role", UserRows::decodeRole),
+              settings(
+                  "automation",
+                  Feature.CONFIGURATIONS,
+                  row -> MapRows.automation(new JsonObject(row.toUtf8()))),
+              procedures("procedure", ProcedureCodec::decode),
+              procedures("procedure-signature", ProcedureCodec::decodeSignature),
+              procedures("procedure-last", row -> row.asNumber().orElseThrow()))
+          .sorted(Comparator.comparing(family -> family.keys().start()))
+          .toList();
+
+  /// What an operator chooses to restore.
+  enum Kind {
+    USERS(MetadataRow.USERS, "users"),
+    SETTINGS(MetadataRow.SETTINGS, "map"),
+    PROCEDURES(MetadataRow.PROCEDURES, "procedures");
+
+    private final String label;
+    private final String counter;
+
+    Kind(String label, String counter) {
+      this.label = label;
+      this.counter = counter;
+    }
+
+    /// Counts changes. Nodes read the rows again when it has grown.
+    Key counter() {
+      return Key.tuple(counter);
+    }
+  }
+
+  /// Reads the value of a row.
+  interface Decoder {
+    Object decode(Value row) throws BadMessage;
+  }
+
+  /// A user's row may have roles and tokens, which a release without that feature would drop.
+  private static Family users(String tag, Decoder decoder) {
+    return new Family(Kind.USERS, tag, tag, Feature.ROLES, decoder);
+  }
+
+  private static Family settings(String tag, Feature feature, Decoder decoder) {
+    return new Family(Kind.SETTINGS, tag, tag, feature, decoder);
+  }
+
+  private static Family procedures(String tag, Decoder decoder) {
+    return new Family(Kind.PROCEDURES, tag, "procedure", Feature.PROCEDURES, decoder);
+  }
+
+  /// The family of a row that a client has sent.
+  ///
+  /// @throws Refused if it has none, or its value cannot be read
+  static Family of(MetadataRow row) throws Refused {
+    Family family =
+        ALL.stream()
+            .filter(any -> any.keys().contains(row.key()) && any.kind.label.equals(row.kind()))
+            .findFirst()
+            .orElseThrow(() -> unknown(row));
+    try {
+      family.decoder.decode(row.value());
+      // The next backup has to name it.
+      if (family.row(row.key(), row.value()).equals(row)) {
+        return family;
+      }
+    } catch (BadMessage | RuntimeException unreadable) {
+      // Its message may quote a password's hash.
+    }
+    throw unknown(row);
+  }
+
+  private static Refused unknown(MetadataRow row) {
+    return new Refused(
+        "this release cannot restore '%s': run the release that made the backup, or leave out the %s"
+            .formatted(row.name(), row.kind()));
+  }
+
+  KeyRange keys() {
+    return KeyRange.prefix(Key.tuple(tag));
+  }
+
+  MetadataRow row(Key key, Value value) {
+    List<Object> parts = key.toTuple();
+    return new MetadataRow(
+        kind.label, parts.size() > 1 ? noun + " " + parts.get(1) : noun, key, value);
+  }
+}

@@ -1,0 +1,134 @@
+package meridian.metadata;
+
+import io.vertx.core.Future;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.directory.Refused;
+import meridian.login.UserStore;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.rights.User;
+import meridian.rights.Users;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.txn.ClientMessage.RestoreMetadata.Step;
+import meridian.txn.Entry;
+import meridian.txn.MetadataRow;
+
+/// Reads metadata from the directory, and restores it there. Methods wait for the directory, and
+/// throw a [meridian.client.MeridianException] if it cannot be reached.
+public final class MetadataStore {
+  private final UserStore users;
+  private final Supplier<NodeServer> node;
+
+  public MetadataStore(UserStore users, Supplier<NodeServer> node) {
+    this.users = users;
+    this.node = node;
+  }
+
+  /// The next rows from a key on; none at the end.
+  ///
+  /// @param at zero for the newest
+  List<MetadataRow> page(Timestamp at, Key from) {
+    ReadOptions how = at.equals(Timestamp.ZERO) ? ReadOptions.STRICT : ReadOptions.at(at);
+    for (Family family : Family.ALL) {
+      if (family.keys().isBelowEnd(from)) {
+        KeyRange left = family.keys().intersect(KeyRange.from(from));
+        Iterator<List<Entry>> pages = users.database().scan(left, how).pages().iterator();
+        if (pages.hasNext()) {
+          return pages.next().stream().map(row -> family.row(row.key(), row.value())).toList();
+        }
+      }
+    }
+    return List.of();
+  }
+
+  /// Adds the rows that are missing, all or none.
+  void restore(Step step, List<MetadataRow> rows) throws Refused {
+    Set<Family.Kind> kinds = EnumSet.noneOf(Family.Kind.class);
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
+    for (MetadataRow row : rows) {
+      Family family = Family.of(row);
+      kinds.add(family.kind());
+      features.add(family.feature());
+    }
+    for (Feature feature : features) {
+      requireUsable(feature);
+    }
+    users.database().<List<MetadataRow>, Refused>read(ReadOptions.STRICT, tx -> missing(tx, rows));
+    if (step == Step.CHECK) {
+      return;
+    }
+    for (Feature feature : features) {
+      require(node.get().begin(feature));
+    }
+    users
+        .database()
+        .<Refused>transact(
+            tx -> {
+              missing(tx, rows).forEach(row -> tx.put(row.key(), row.value()));
+              kinds.forEach(kind -> tx.add(kind.counter(), 1));
+            });
+    if (step == Step.WRITE_LAST && kinds.contains(Family.Kind.USERS)) {
+      askForPasswords();
+    }
+  }
+
+  private static List<MetadataRow> missing(ReadTransaction tx, List<MetadataRow> rows)
+      throws Refused {
+    Map<Key, Value> there = tx.getAll(rows.stream().map(MetadataRow::key).toList());
+    for (MetadataRow row : rows) {
+      if (!there.getOrDefault(row.key(), row.value()).equals(row.value())) {
+        throw new Refused(
+            "the cluster has another '%s', and a restore replaces nothing".formatted(row.name()));
+      }
+    }
+    return rows.stream().filter(row -> !there.containsKey(row.key())).toList();
+  }
+
+  private void requireUsable(Feature feature) throws Refused {
+    if (node.get().features().isInUse(feature)) {
+      return;
+    }
+    if (!node.get().self().isServer()) {
+      throw new Refused(
+          "a coordinator without a disk cannot turn on '%s': connect to a server"
+              .formatted(feature.label()));
+    }
+    require(node.get().complaintAboutBeginning(feature));
+    // Only the operator may close the way back to an earlier release.
+    if (feature.isForAll()) {
+      throw new Refused(
+          "the cluster keeps %s only once its upgrade is finished: see `meridian admin upgrade finish`"
+              .formatted(feature.label()));
+    }
+  }
+
+  private void askForPasswords() throws Refused {
+    try {
+      // This node has to know the users before it asks for their passwords.
+      if (users.change(same -> same).byName().values().stream().noneMatch(User::isAdmin)) {
+        throw new Refused("no user is an administrator, so the cluster stays open: add one");
+      }
+    } catch (Users.BadChange nothingWasChanged) {
+      throw new IllegalStateException(nothingWasChanged);
+    }
+    require(node.get().begin(Feature.USERS));
+  }
+
+  private static void require(Future<Optional<String>> complaint) throws Refused {
+    Optional<String> why = complaint.toCompletionStage().toCompletableFuture().join();
+    if (why.isPresent()) {
+      throw new Refused(why.get());
+    }
+  }
+}

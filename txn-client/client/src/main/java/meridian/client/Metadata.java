@@ -1,0 +1,89 @@
+package meridian.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.txn.ClientMessage.OfMetadata;
+import meridian.txn.ClientMessage.ReadMetadata;
+import meridian.txn.ClientMessage.RestoreMetadata;
+import meridian.txn.ClientMessage.RestoreMetadata.Step;
+import meridian.txn.MetadataRow;
+import meridian.txn.Session;
+
+/// A cluster's users, settings and procedures as rows, for backups. Nodes and shards are never
+/// among them. Every method throws a [PermanentException] unless an administrator calls it.
+public final class Metadata {
+  /// A request ends after so many bytes of rows, far below the limits of a transaction.
+  private static final int REQUEST_BYTES = 512 * 1024;
+
+  private final Driver driver;
+  private final Session session;
+  private final long timeoutMicros;
+
+  Metadata(Driver driver, long timeoutMicros) {
+    this.driver = driver;
+    this.session = driver.tell(own -> own);
+    this.timeoutMicros = timeoutMicros;
+  }
+
+  /// The newest rows, in the order of their keys.
+  public List<MetadataRow> read() {
+    return read(Timestamp.ZERO);
+  }
+
+  /// The rows as of a moment that the cluster still has.
+  public List<MetadataRow> read(Timestamp at) {
+    var rows = new ArrayList<MetadataRow>();
+    while (true) {
+      Key from = rows.isEmpty() ? Key.EMPTY : rows.getLast().key().next();
+      List<MetadataRow> page = ask(id -> new ReadMetadata(id, at, from));
+      if (page.isEmpty()) {
+        return rows;
+      }
+      rows.addAll(page);
+    }
+  }
+
+  /// Throws if the cluster would refuse to restore one of these rows. Changes nothing.
+  public void check(List<MetadataRow> rows) {
+    send(rows, Step.CHECK, Step.CHECK);
+  }
+
+  /// Adds rows that `read` has returned, here or in another cluster, in the same order. Many rows
+  /// take several transactions: call it again if it fails half way. A cluster that gets its first
+  /// users this way asks for passwords afterwards, on this connection too.
+  ///
+  /// @throws PermanentException if the cluster has one of the rows with another value
+  public void restore(List<MetadataRow> rows) {
+    // Users come last, since they may lock this connection out.
+    Map<Boolean, List<MetadataRow>> byIsUser =
+        rows.stream()
+            .collect(Collectors.partitioningBy(row -> row.kind().equals(MetadataRow.USERS)));
+    send(byIsUser.getOrDefault(false, List.of()), Step.WRITE, Step.WRITE_LAST);
+    send(byIsUser.getOrDefault(true, List.of()), Step.WRITE, Step.WRITE_LAST);
+  }
+
+  private void send(List<MetadataRow> rows, Step step, Step lastStep) {
+    int start = 0;
+    long bytes = 0;
+    for (int end = 1; end <= rows.size(); end++) {
+      MetadataRow row = rows.get(end - 1);
+      bytes += row.key().size() + row.value().size();
+      boolean isLast = end == rows.size();
+      if (isLast || bytes >= REQUEST_BYTES) {
+        List<MetadataRow> some = rows.subList(start, end);
+        ask(id -> new RestoreMetadata(id, isLast ? lastStep : step, some));
+        start = end;
+        bytes = 0;
+      }
+    }
+  }
+
+  private List<MetadataRow> ask(LongFunction<OfMetadata> request) {
+    return driver.await(done -> session.askMetadata(request, timeoutMicros, done));
+  }
+}
