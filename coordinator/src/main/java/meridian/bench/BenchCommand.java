@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
 /// `meridian bench`: measures a cluster, and a peer in turn with it.
 @Command(
     name = "bench",
+    subcommands = BackupBenchCommand.class,
     mixinStandardHelpOptions = true,
     description = {
       "Measures how many transactions a second a cluster does, how long each takes, and what it costs.",

@@ -1,0 +1,269 @@
+package meridian.bench;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import meridian.client.Batch;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.model.Key;
+import meridian.model.Value;
+
+/// Measures backup and restore on clusters of its own.
+///
+/// @param clients how many commit during the backup under load
+/// @param rounds how often their commits are counted with a backup and without
+/// @param isFullSpeed whether backups run with `--full-speed`
+/// @param err for progress
+record BackupBench(
+    ClusterSize size,
+    int valueBytes,
+    int clients,
+    int rounds,
+    boolean isFullSpeed,
+    PrintWriter err) {
+  private static final int MEGABYTE = 1_000_000;
+  private static final int DISK_MEGABYTES_MAX = 1_000;
+  private static final int LETTERS = 26;
+  private static final long FIRST_ROW = 1_000_000_000_000L;
+  private static final int KEY_BYTES = key(0, 0).size();
+  private static final int LOADERS = 8;
+  private static final int BATCH_BYTES = 256 * 1024;
+  private static final int LOAD_KEYS = 1_000;
+  private static final Value LOAD_VALUE = Value.utf8("x".repeat(100));
+  private static final Duration WARM_UP = Duration.ofSeconds(10);
+  private static final Duration TURN = Duration.ofMillis(1_500);
+
+  /// @param parent where its files go meanwhile
+  /// @return the figures, by name
+  Map<String, Double> run(int megabytes, Path parent)
+      throws CannotMeasure, IOException, InterruptedException {
+    var figures = new LinkedHashMap<String, Double>();
+    figures.put("megabytes", (double) megabytes);
+    Path folder = Files.createTempDirectory(parent, "meridian-backup-");
+    Path backup = folder.resolve("idle");
+    try {
+      figures.put("diskMBPerSecond", diskSpeed(folder, Math.min(megabytes, DISK_MEGABYTES_MAX)));
+      try (Target source = start(folder);
+          Database db = Meridian.connect(address(source))) {
+        err.printf("filling a cluster with %,d MB%n", megabytes);
+        fill(db.withTimeout(Duration.ofMinutes(1)), megabytes);
+        figures.putAll(measure("backup", source, folder, megabytes, backUp(backup, 1)));
+        figures.put("filesMB", megabytesIn(backup));
+        Path plain = folder.resolve("uncompressed");
+        figures.putAll(measure("uncompressed", source, folder, megabytes, backUp(plain, 0)));
+        Folders.delete(plain);
+        if (rounds > 0) {
+          figures.putAll(underLoad(db, source, folder, megabytes / megabytesIn(backup)));
+        }
+      }
+      try (Target target = start(folder)) {
+        figures.putAll(
+            measure("restore", target, folder, megabytes, List.of("restore", "--from=" + backup)));
+      }
+      return figures;
+    } finally {
+      Folders.delete(folder);
+    }
+  }
+
+  private List<String> backUp(Path to, int compression) {
+    return List.of(
+        "backup", "--to=" + to, "--compression=" + compression, "--full-speed=" + isFullSpeed);
+  }
+
+  private Target start(Path folder) throws CannotMeasure, IOException, InterruptedException {
+    return ServerProcesses.start(ServerProcesses.thisRelease(), size, Variant.USUAL, folder);
+  }
+
+  private static String address(Target cluster) {
+    return String.join(",", cluster.endpoints());
+  }
+
+  /// Writes one file from start to end, and syncs it.
+  private static double diskSpeed(Path folder, int megabytes) throws IOException {
+    var block = new byte[MEGABYTE];
+    new SplittableRandom(1).nextBytes(block);
+    long begun = System.nanoTime();
+    try (var out = new FileOutputStream(folder.resolve("disk").toFile())) {
+      for (int i = 0; i < megabytes; i++) {
+        out.write(block);
+      }
+      out.getFD().sync();
+    }
+    return megabytes * 1e9 / (System.nanoTime() - begun);
+  }
+
+  private static Key key(long letter, long row) {
+    return Key.utf8((char) ('a' + letter % LETTERS) + "/" + (FIRST_ROW + row));
+  }
+
+  private void fill(Database db, int megabytes) throws CannotMeasure, InterruptedException {
+    long rows = Math.ceilDiv((long) megabytes * MEGABYTE, KEY_BYTES + valueBytes);
+    int batchRows = Math.ceilDiv(BATCH_BYTES, KEY_BYTES + valueBytes);
+    var batches = new AtomicLong();
+    Runnable loader =
+        () -> {
+          for (long n = batches.getAndIncrement();
+              n * batchRows < rows;
+              n = batches.getAndIncrement()) {
+            var random = new SplittableRandom(n);
+            var batch = new Batch();
+            for (long row = n * batchRows; row < Math.min(rows, (n + 1) * batchRows); row++) {
+              batch.put(key(n, row), value(random));
+            }
+            db.batch(batch);
+          }
+        };
+    await(threads(LOADERS, loader));
+  }
+
+  /// Random bytes, and the same again.
+  private Value value(SplittableRandom random) {
+    var bytes = new byte[valueBytes];
+    random.nextBytes(bytes);
+    System.arraycopy(bytes, 0, bytes, valueBytes / 2, valueBytes / 2);
+    return Value.wrap(bytes);
+  }
+
+  private Map<String, Double> measure(
+      String name, Target cluster, Path folder, int megabytes, List<String> arguments)
+      throws CannotMeasure, IOException, InterruptedException {
+    err.printf("measuring: %s%n", name);
+    double serversBefore = cpuSeconds(cluster);
+    try (var command =
+        new MeasuredCommand(folder.resolve(name + ".log"), address(cluster), arguments)) {
+      MeasuredCommand.Cost cost = command.await();
+      var figures = new LinkedHashMap<String, Double>();
+      figures.put(name + "MBPerSecond", megabytes / cost.seconds());
+      figures.put(name + "CpuSeconds", cost.cpuSeconds());
+      figures.put(name + "ServerCpuSeconds", cpuSeconds(cluster) - serversBefore);
+      cost.peakMegabytes().ifPresent(peak -> figures.put(name + "MemoryMB", peak));
+      return figures;
+    }
+  }
+
+  private static double cpuSeconds(Target cluster) {
+    return Usage.at(List.of(), cluster.processes(), ProcessHandle.current())
+            .servers()
+            .orElseThrow()
+            .toNanos()
+        / 1e9;
+  }
+
+  /// @param compression how many bytes of rows a byte of a file holds
+  private Map<String, Double> underLoad(
+      Database db, Target cluster, Path folder, double compression)
+      throws CannotMeasure, IOException, InterruptedException {
+    err.printf("backup while %d clients commit%n", clients);
+    var commits = new AtomicLong();
+    var puts = new AtomicLong();
+    var isOver = new AtomicBoolean();
+    List<Future<?>> writers =
+        threads(
+            clients,
+            () -> {
+              while (!isOver.get()) {
+                long n = puts.getAndIncrement();
+                db.put(key(n, n % LOAD_KEYS), LOAD_VALUE);
+                commits.incrementAndGet();
+              }
+            });
+    Path to = Files.createDirectory(folder.resolve("loaded"));
+    try (var backup =
+        new MeasuredCommand(folder.resolve("loaded.log"), address(cluster), backUp(to, 1))) {
+      Thread.sleep(WARM_UP);
+      double before = megabytesIn(to);
+      List<Round> counted = inTurns(backup, commits);
+      if (counted.size() < rounds) {
+        err.println(
+            "the backup ended before the last round, so there are no figures of it: use more --megabytes, or fewer --rounds");
+        return Map.of();
+      }
+      var figures = new LinkedHashMap<String, Double>();
+      figures.put("commitsPerSecondAlone", median(counted, Round::alone));
+      figures.put(
+          "commitsLostPercent",
+          median(counted, round -> 100 * (1 - round.beside() / round.alone())));
+      figures.put(
+          "loadedBackupMBPerSecond",
+          (megabytesIn(to) - before) * compression * 1e3 / (rounds * TURN.toMillis()));
+      return figures;
+    } finally {
+      isOver.set(true);
+      await(writers);
+    }
+  }
+
+  /// Commits a second beside the backup, and the mean of those just before and after.
+  private record Round(double beside, double alone) {}
+
+  /// Short turns cancel out that servers become faster as they compile their code.
+  private List<Round> inTurns(MeasuredCommand backup, AtomicLong commits)
+      throws CannotMeasure, IOException, InterruptedException {
+    var counted = new ArrayList<Round>();
+    backup.pause(true);
+    double before = perSecond(commits);
+    while (counted.size() < rounds) {
+      backup.pause(false);
+      double beside = perSecond(commits);
+      if (!backup.isRunning()) {
+        break;
+      }
+      backup.pause(true);
+      double after = perSecond(commits);
+      counted.add(new Round(beside, (before + after) / 2));
+      before = after;
+    }
+    return counted;
+  }
+
+  private static double perSecond(AtomicLong commits) throws InterruptedException {
+    long before = commits.get();
+    long begun = System.nanoTime();
+    Thread.sleep(TURN);
+    return (commits.get() - before) * 1e9 / (System.nanoTime() - begun);
+  }
+
+  private static double median(List<Round> counted, ToDoubleFunction<Round> figure) {
+    return counted.stream().mapToDouble(figure).sorted().toArray()[counted.size() / 2];
+  }
+
+  private static double megabytesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.mapToDouble(file -> file.toFile().length()).sum() / MEGABYTE;
+    }
+  }
+
+  private static List<Future<?>> threads(int count, Runnable work) {
+    return Stream.<Future<?>>generate(
+            () -> CompletableFuture.runAsync(work, Thread::startVirtualThread))
+        .limit(count)
+        .toList();
+  }
+
+  private static void await(List<Future<?>> threads) throws CannotMeasure, InterruptedException {
+    try {
+      for (Future<?> thread : threads) {
+        thread.get();
+      }
+    } catch (ExecutionException failed) {
+      throw new CannotMeasure("a commit has failed: " + failed.getCause(), failed);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package meridian.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.concurrent.TimeUnit;
+
+/// A command of `meridian` in a process of its own, and what it uses.
+final class MeasuredCommand implements AutoCloseable {
+  private static final long LOOK_MILLIS = 50;
+  private static final String PEAK = "VmHWM:";
+
+  /// @param peakMegabytes of resident memory; only Linux tells it
+  record Cost(double seconds, double cpuSeconds, OptionalDouble peakMegabytes) {}
+
+  private final long begunNanos = System.nanoTime();
+  private final Child child;
+
+  MeasuredCommand(Path log, String cluster, List<String> arguments) throws IOException {
+    List<String> command = new ArrayList<>(ServerProcesses.thisRelease());
+    // The launcher gives commands that end another collector than servers and `bench`.
+    command.removeIf(
+        option -> option.matches("-XX:(\\+Use\\w+GC|G1.*|MaxGCPause.*|MaxTenuring.*|AOTCache.*)"));
+    command.add(1, "-XX:+UseSerialGC");
+    command.addAll(arguments);
+    command.add("--connect=" + cluster);
+    child = Child.start(command, log, false);
+  }
+
+  /// @throws CannotMeasure if it has failed
+  boolean isRunning() throws CannotMeasure {
+    if (child.isAlive()) {
+      return true;
+    }
+    if (child.process().exitValue() != 0) {
+      throw new CannotMeasure("the command that was measured has failed:\n" + child.lastWords());
+    }
+    return false;
+  }
+
+  /// Waits for its end.
+  Cost await() throws CannotMeasure, InterruptedException {
+    Duration cpu = Duration.ZERO;
+    OptionalDouble peak = OptionalDouble.empty();
+    while (isRunning()) {
+      cpu = child.process().info().totalCpuDuration().orElse(cpu);
+      OptionalDouble now = peakMegabytes();
+      peak = now.isPresent() ? now : peak;
+      child.process().waitFor(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return new Cost((System.nanoTime() - begunNanos) / 1e9, cpu.toNanos() / 1e9, peak);
+  }
+
+  private OptionalDouble peakMegabytes() {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + child.process().pid() + "/status")).stream()
+          .filter(line -> line.startsWith(PEAK))
+          .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024 / 1e6)
+          .findFirst();
+    } catch (IOException endedOrNoLinux) {
+      return OptionalDouble.empty();
+    }
+  }
+
+  /// Has it stand still, or go on.
+  void pause(boolean pauses) throws CannotMeasure, IOException, InterruptedException {
+    var kill =
+        new ProcessBuilder(
+            "kill", pauses ? "-STOP" : "-CONT", String.valueOf(child.process().pid()));
+    if (isRunning() && kill.start().waitFor() != 0 && isRunning()) {
+      throw new CannotMeasure(String.join(" ", kill.command()) + " has failed");
+    }
+  }
+
+  @Override
+  public void close() {
+    child.process().destroyForcibly(); // it may be paused
+    child.close();
+  }
+}
