@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.directory.MapJson;
 import meridian.directory.MapRows;
 import meridian.directory.Refused;
 import meridian.login.UserRows;
@@ -30,8 +31,11 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
               users("role", UserRows::decodeRole),
               settings(
                   "automation",
-                  Feature.CONFIGURATIONS,
+                  Feature.CESSIONS,
                   row -> MapRows.automation(new JsonObject(row.toUtf8()))),
+              settings(
+                  "policy", Feature.CESSIONS, row -> MapJson.policy(new JsonObject(row.toUtf8()))),
+              settings("setting", Feature.CESSIONS, Value::toUtf8),
               procedures("procedure", ProcedureCodec::decode),
               procedures("procedure-signature", ProcedureCodec::decodeSignature),
               procedures("procedure-last", row -> row.asNumber().orElseThrow()))
@@ -88,13 +92,18 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
     try {
       family.decoder.decode(row.value());
       // The next backup has to name it.
-      if (family.row(row.key(), row.value()).equals(row)) {
+      if (family.row(row.key(), row.value()).equals(row) && isPortable(row)) {
         return family;
       }
     } catch (BadMessage | RuntimeException unreadable) {
       // Its message may quote a password's hash.
     }
     throw unknown(row);
+  }
+
+  /// Whether a row means the same in another cluster. A pinned leader names a shard and a node.
+  static boolean isPortable(MetadataRow row) {
+    return !row.name().startsWith("setting leaders.pin.");
   }
 
   private static Refused unknown(MetadataRow row) {

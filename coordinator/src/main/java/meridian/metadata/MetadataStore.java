@@ -44,8 +44,15 @@ public final class MetadataStore {
       if (family.keys().isBelowEnd(from)) {
         KeyRange left = family.keys().intersect(KeyRange.from(from));
         Iterator<List<Entry>> pages = users.database().scan(left, how).pages().iterator();
-        if (pages.hasNext()) {
-          return pages.next().stream().map(row -> family.row(row.key(), row.value())).toList();
+        while (pages.hasNext()) {
+          List<MetadataRow> rows =
+              pages.next().stream()
+                  .map(row -> family.row(row.key(), row.value()))
+                  .filter(Family::isPortable)
+                  .toList();
+          if (!rows.isEmpty()) {
+            return rows;
+          }
         }
       }
     }

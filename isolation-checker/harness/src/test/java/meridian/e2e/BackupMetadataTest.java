@@ -158,6 +158,11 @@ class BackupMetadataTest {
           List.of(
               new MetadataRow("settings", "node 9", Key.tuple("node", 9), AUTOMATION.value()),
               new MetadataRow("settings", "shard 1", Key.tuple("shard", 1), AUTOMATION.value()),
+              new MetadataRow(
+                  "settings",
+                  "setting leaders.pin.s1",
+                  Key.tuple("setting", "leaders.pin.s1"),
+                  Value.utf8("n1")),
               new MetadataRow("users", "users", Key.tuple("users"), Value.number(0)),
               new MetadataRow("users", "user bob", Key.tuple("user", "bob"), Value.utf8("{")))) {
         var refused =
