@@ -288,6 +288,12 @@ final class Admission {
     return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes);
   }
 
+  /// The answer to a program that has the id of another.
+  ClientMessage.Refused idInUse(ClientMessage.Execute m, Now now) {
+    String why = m.txn() + " is the id of another program: give each call an id of its own";
+    return refused(m.id(), ClientMessage.Code.INVALID_ARGUMENT, why, 0, now);
+  }
+
   private ClientMessage.Refused refused(
       long id, ClientMessage.Code code, String message, long retryMicros, Now now) {
     return new ClientMessage.Refused(id, code, message, retryMicros, hlc.peek(now.wallMicros()));

@@ -58,6 +58,10 @@ final class PendingProgram {
     return code.txn();
   }
 
+  int codeHash() {
+    return code.code().hashCode();
+  }
+
   /// Whether one shard can run it by itself.
   boolean isOfOneShard() {
     return code.participants().size() == 1;

@@ -44,7 +44,8 @@ final class Programs implements TwoPhaseCommit.Owner {
   private static final int DOUBLINGS_MAX = 5;
 
   /// How a program ended, for whoever asks again.
-  private record Ended(Outcome outcome, List<ShardId> participants, Optional<Executed> executed) {}
+  private record Ended(
+      int codeHash, Outcome outcome, List<ShardId> participants, Optional<Executed> executed) {}
 
   private final NodeId self;
   private final Hlc hlc;
@@ -101,6 +102,10 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   void on(ClientMessage.Execute m, NodeId client, Now now, Effects out) {
     Optional<Ended> known = ended.find(m.txn());
+    if (isAnotherProgram(m, known)) {
+      out.send(client, admission.idInUse(m, now));
+      return;
+    }
     if (known.isPresent()) {
       answer(client, m.id(), m.txn(), known.get(), now, out);
       return;
@@ -122,6 +127,16 @@ final class Programs implements TwoPhaseCommit.Owner {
     } else {
       await(program, new PendingProgram.Waiter(client, m.id(), due));
     }
+  }
+
+  /// Whether the id is known here as that of another program, whose result would be a wrong answer.
+  private boolean isAnotherProgram(ClientMessage.Execute m, Optional<Ended> known) {
+    return known
+        .map(Ended::codeHash)
+        .or(() -> Optional.ofNullable(pending.get(m.txn())).map(first -> first.codeHash()))
+        .filter(hash -> hash != ProgramCodec.encode(m.call()).hashCode())
+        .filter(hash -> hash != ProgramCodec.encode(m.call().inBatches()).hashCode())
+        .isPresent();
   }
 
   /// What the shards are sent. A program of one shard never goes with others.
@@ -342,7 +357,7 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   private void end(
       PendingProgram program, Outcome outcome, Optional<Executed> executed, Now now, Effects out) {
-    Ended end = new Ended(outcome, program.token.participants(), executed);
+    Ended end = new Ended(program.codeHash(), outcome, program.token.participants(), executed);
     pending.remove(program.txn());
     alarms.clear(program.txn());
     ended.put(program.txn(), end, now);

@@ -129,6 +129,34 @@ class ProgramBatchTest {
     assertEquals(List.of(second, third), programs(bench.part(LOW)));
   }
 
+  @Test
+  void anIdThatIsUsedAgainWithAnotherProgramIsRefused() {
+    TxnId txn = move();
+    TxnPart low = bench.part(LOW);
+    TxnPart high = bench.part(HIGH);
+    var other =
+        new ClientMessage.Execute(
+            1,
+            txn,
+            ProgramCall.of(Program.parse("add \"b\" 1"), Map.of()),
+            Timestamp.ZERO,
+            3_000_000);
+    bench.from(CLIENT, other);
+    assertEquals(
+        ClientMessage.Code.INVALID_ARGUMENT, bench.takeOne(ClientMessage.Refused.class).code());
+
+    proves(LOW, yes(low, 5, 50));
+    proves(HIGH, yes(high, 6, 60));
+    says(high, FIRST, 6, 20);
+    says(low, FIRST, 5, 10);
+    bench.takeOne(ClientMessage.Ended.class);
+    bench.from(CLIENT, other);
+    assertEquals(
+        ClientMessage.Code.INVALID_ARGUMENT, bench.takeOne(ClientMessage.Refused.class).code());
+    move(txn);
+    assertEquals("21", z(bench.takeOne(ClientMessage.Ended.class)));
+  }
+
   /// Q12: it may find no room among others.
   @Test
   void aProgramOfSeveralShardsSaysThatItGoesWithOthers() throws BadMessage {
