@@ -1,5 +1,8 @@
 package meridian.coordinate;
 
+import java.util.Collections;
+import java.util.ArrayList;
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -65,6 +68,7 @@ final class Fetches {
     }
   }
 
+  private final NodeId self;
   private final Hlc hlc;
   private final Router router;
   private final LoadCount load;
@@ -93,6 +97,7 @@ final class Fetches {
       CommitWait commitWait) {
     this.lockPoints =
         new LockPointReads(self, hlc, router, canvass, collector, patience, commitWait);
+    this.self = self;
     this.bound = bound;
     this.commitWait = commitWait;
     this.hlc = hlc;
@@ -280,14 +285,29 @@ final class Fetches {
   /// The nearest of those who have not been asked yet; once all have, they come round again.
   private NodeId nextNearest(Asked ask, Now now) {
     List<NodeId> nearest = router.nearest(ask.question.shard().id(), now.monotonicMicros());
+    if (ask.tried.containsAll(nearest) && ask.question.shard().id().equals(ShardId.DIRECTORY)) {
+      nearest = withAllServers(nearest);
+    }
     if (ask.tried.containsAll(nearest)) {
       ask.tried.clear();
     }
     return nearest.stream().filter(node -> !ask.tried.contains(node)).findFirst().orElseThrow();
   }
 
+  /// The directory may have left all members that are known here (rule C10). Each read begins its
+  /// search elsewhere, as one may not have the time to ask everybody.
+  private List<NodeId> withAllServers(List<NodeId> members) {
+    List<NodeId> servers = new ArrayList<>(router.reached());
+    servers.add(self);
+    Collections.rotate(servers, Math.floorMod(lastId, servers.size()));
+    return Stream.concat(members.stream(), servers.stream().filter(NodeId::isServer)).toList();
+  }
+
   void on(CoordinatorMessage.ReadReply m, NodeId from, Now now, Effects out) {
     router.answered(from);
+    if (m.shard().equals(ShardId.DIRECTORY)) {
+      router.foundDirectory(from);
+    }
     Asked ask = asked.get(m.id());
     if (ask != null && m.strong() && m.ballot().isAbove(Ballot.ZERO)) {
       ask.unconfirmed = Optional.of(m);

@@ -1,5 +1,7 @@
 package meridian.coordinate;
 
+import java.util.Set;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -100,6 +102,19 @@ public final class Router {
     if (ballot(shard).leader().equals(node)) {
       ballots.remove(shard);
     }
+  }
+
+  /// A node has answered for the directory. Only the directory could tell that it has moved there.
+  void foundDirectory(NodeId node) {
+    if (!present.directory().contains(node)) {
+      ballots.remove(ShardId.DIRECTORY);
+      learn(map(), Stream.concat(Stream.of(node), present.directory().stream()).toList());
+    }
+  }
+
+  /// All servers that have answered this node, whatever they hold.
+  Set<NodeId> reached() {
+    return proximity.roundTrips().keySet();
   }
 
   /// Everybody who holds a shard.

@@ -1,5 +1,6 @@
 package meridian.directory;
 
+import meridian.model.ShardId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -101,7 +102,12 @@ public final class Steward {
             .toList();
     for (Node node : fullestFirst) {
       for (Shard shard : map.shards().values()) {
-        Optional<Order> eased = planner.ease(shard, node);
+        // The directory weighs little, and coordinators look for it on the servers of the cluster
+        // file.
+        Optional<Order> eased =
+            shard.shard().id().equals(ShardId.DIRECTORY)
+                ? Optional.empty()
+                : planner.ease(shard, node);
         if (eased.isPresent()) {
           return Optional.of(new Step(eased.get(), node.id() + " has more to bear than others"));
         }

@@ -60,6 +60,26 @@ class DevChangesTest {
   }
 
   @Test
+  @Timeout(60)
+  void serversFindADirectoryThatHasLeftAllItsMembers(@TempDir Path folder) throws Exception {
+    var first = new Cluster.Member(new NodeId(1), new RegionId("oregon"), "127.0.0.1", 0);
+    DevPlan plan =
+        new DevPlan(
+            ClusterFile.anew("moves", List.of(first), 1, 1),
+            folder,
+            Optional.empty(),
+            FastPath.OFF);
+    try (DevCluster cluster = DevCluster.start(plan, Throwable::printStackTrace)) {
+      assertEquals(List.of(), cluster.awaitLeaders(30_000));
+      shell(cluster, "\\add", "oregon");
+      says("n2", shell(cluster, "\\move", "s0", "n1", "n2"));
+      says("n3 has joined", shell(cluster, "\\add", "oregon"));
+      says("n3", shell(cluster, "\\move", "s0", "n2", "n3"));
+      says("done", admin(cluster, 0, "split s1 m"));
+    }
+  }
+
+  @Test
   @Timeout(120)
   void keysAndSettingsOutliveChangesAndARestart(@TempDir Path folder) throws Exception {
     List<Cluster.Member> members =
