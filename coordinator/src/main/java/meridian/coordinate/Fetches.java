@@ -1,14 +1,14 @@
 package meridian.coordinate;
 
-import java.util.Collections;
 import java.util.ArrayList;
-import java.util.stream.Stream;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;

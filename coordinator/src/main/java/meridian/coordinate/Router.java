@@ -1,16 +1,16 @@
 package meridian.coordinate;
 
-import java.util.Set;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
 import meridian.model.NodeId;

@@ -1,6 +1,5 @@
 package meridian.directory;
 
-import meridian.model.ShardId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +12,7 @@ import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner.Order;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 
 /// Says what is to be done next in a cluster that looks after itself: one replica at a time, and
 /// nothing that an operator would be refused. It knows nothing but the map and since when nodes are

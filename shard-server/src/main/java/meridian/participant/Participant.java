@@ -386,6 +386,9 @@ public final class Participant {
 
   private void collect(Voter leading, Timestamp clock, Now now, Effects out) {
     tellResolved(out);
+    if (resolvedElsewhere.size() > group.otherShards().size()) {
+      resolvedElsewhere.keySet().removeIf(group.map()::isDissolved);
+    }
     Timestamp watermark = clock.minusMillis(settings.outcomeMillis());
     if (watermark.isAfter(leading.tail().watermark())) {
       // Neither shard collects versions while they are copied (rule H3).

@@ -70,4 +70,8 @@ final class LiveLayout {
   List<NodeId> replicas(ShardId shard) {
     return present.replicas(shard);
   }
+
+  long replicasOn(NodeId node) {
+    return present.shards().stream().filter(shard -> shard.replicas().contains(node)).count();
+  }
 }

@@ -49,6 +49,9 @@ public final class ShardReplica implements StateMachine {
   /// log is in memory, and nobody may fill that by being slow.
   private static final long WANTED_TIMES = 4;
 
+  /// However many replicas a node has, together they retain about as much as this many would.
+  private static final long WHOLE_LOGS = 8;
+
   /// What a flush brings to disk.
   private enum Cargo {
     /// What gathered in memory.
@@ -338,13 +341,14 @@ public final class ShardReplica implements StateMachine {
   private void cutLog(Now now, Effects out) {
     Log log = group.log();
     long bytes = tuning.retainedBytes();
+    long sharers = Math.max(1, layout.replicasOn(group.self()) / WHOLE_LOGS);
     long wanted =
         Math.min(
             transfer.cutThroughMax(now),
             replica.leader().map(leader -> leader.cutThroughMax(now)).orElse(Long.MAX_VALUE));
     long through =
         Math.min(
-            log.cutThroughToKeep(tuning.retainedEntries(), bytes),
+            log.cutThroughToKeep(tuning.retainedEntries() / sharers, bytes / sharers),
             Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, WANTED_TIMES * bytes)));
     replica.cut(Math.min(flushedTables.slot(), through), out);
   }

@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import meridian.paxos.Log;
 import static meridian.participant.LeaderBench.ELSEWHERE;
 import static meridian.participant.LeaderBench.LAYOUT;
 import static meridian.participant.LeaderBench.OTHER_PEER;
@@ -300,6 +301,20 @@ class CessionTest {
         bench.take(ParticipantMessage.Resolved.class).stream()
             .map(ParticipantMessage::shard)
             .toList());
+  }
+
+  @Test
+  void aNodeWithManyShardsRetainsLessOfEachLog() {
+    pass(2_000);
+    Log log = bench.replica().group().log();
+    assertEquals(1, log.slotFirst());
+    List<ShardMap.Shard> many = new ArrayList<>(LAYOUT.map().shards());
+    for (int id = 3; id < 800; id++) {
+      many.add(ShardMap.Shard.heir(new ShardId(id), LAYOUT.directory()));
+    }
+    bench.learn(ShardMap.of(2, many, PLANNED.cessions()));
+    pass(120);
+    assertTrue(log.slotLast() - log.slotFirst() < 150, () -> "from " + log.slotFirst());
   }
 
   // ---- the shard as an heir
