@@ -42,9 +42,10 @@ record Fingerprint(long high, long low) {
   /// Classes and fields that are read so that it makes no difference.
   static final Set<String> IRRELEVANT =
       Set.of(
-          // Found out anew from the log, or from the members, whenever it is asked for.
+          // Found out anew from the log, the members or the map whenever it is asked for.
           "meridian.shard.Damage.others",
           "meridian.shard.Transfer.nearest",
+          "meridian.ledger.Forgetting.isDissolved",
           "meridian.participant.Records.votes",
           "meridian.participant.Records.changed",
           "meridian.participant.Electorates",
