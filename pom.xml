@@ -262,7 +262,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${meridian.jvm} ${meridian.test.heap}</argLine>
+            <!-- Unit tests want throughput, and do not mind pauses. -->
+            <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -438,6 +439,9 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- javac 25 otherwise drops type annotations that NullAway reads from class files. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <!-- This JVM ends before its optimizing compiler would pay. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -530,6 +534,8 @@
                 <configuration>
                   <executable>java</executable>
                   <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-XX:+UseParallelGC</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
@@ -610,6 +616,8 @@
                 <configuration>
                   <executable>java</executable>
                   <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-XX:+UseParallelGC</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
