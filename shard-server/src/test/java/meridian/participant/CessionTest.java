@@ -1,6 +1,5 @@
 package meridian.participant;
 
-import meridian.paxos.Log;
 import static meridian.participant.LeaderBench.ELSEWHERE;
 import static meridian.participant.LeaderBench.LAYOUT;
 import static meridian.participant.LeaderBench.OTHER_PEER;
@@ -39,6 +38,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.paxos.Log;
 import meridian.program.Inputs;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
