@@ -69,6 +69,9 @@ final class Suspicion {
   /// first, and leads if none can (rule F1).
   boolean isDue(Room room, Now now) {
     long more = room == Room.ENOUGH ? 0 : 2 * timing.suspectMicros();
+    if (acceptor.promised().equals(Ballot.ZERO)) {
+      more *= 2; // as the patience of the others
+    }
     return room.isAny() && now.monotonicMicros() - sinceMicros >= patienceMicros + more;
   }
 }

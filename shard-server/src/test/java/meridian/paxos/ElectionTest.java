@@ -153,6 +153,18 @@ class ElectionTest {
     group.elect(A, B);
   }
 
+  /// F1: the others wait longer there, for the first replica.
+  @Test
+  void theFirstReplicaOfANewGroupLetsOthersTryFirstIfItHasNoRoom() {
+    HandGroup group = new HandGroup(A, B, C);
+    group.get(A).replica().room(Room.SCARCE);
+    group.pass(3 * Timing.WIDE_AREA.suspectMicros());
+    group.get(A).tick();
+    assertEquals(List.of(), group.lose(of(PaxosMessage.PreVote.class)));
+    group.get(B).tick();
+    assertEquals(2, group.lose(of(PaxosMessage.PreVote.class)).size());
+  }
+
   /// F1: who can write nothing can promise nothing.
   @Test
   void aReplicaThatCanWriteNothingNeverTriesToLead() {

@@ -23,7 +23,7 @@ final class Run implements Underway {
   /// Before a refused id is tried again under another clock, in microseconds.
   private static final long SKEW_MICROS = 5_000;
 
-  /// How old a transaction may be that is tried again though a shard had no room for it. A leader
+  /// For how long a transaction is tried again after a shard first had no room for it. A leader
   /// that has some takes over within that time; if there is none, people have to make room.
   private static final long NO_ROOM_MICROS = 2_000_000;
 
@@ -38,6 +38,7 @@ final class Run implements Underway {
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn = new TxnId(Timestamp.ZERO, 0, 0, 0);
   private int attempts;
+  private long roomDueMicros = Long.MAX_VALUE;
 
   /// What the next attempt reads at once, unless that is much: who reads key by key what is busy
   /// would be overtaken again (rule L6).
@@ -296,9 +297,11 @@ final class Run implements Underway {
   }
 
   private long retryUntil(AbortReason reason) {
-    return reason.kind() == Kind.OVERLOADED
-        ? Math.min(deadlineMicros, deadlineMicros - options.timeoutMicros() + NO_ROOM_MICROS)
-        : deadlineMicros;
+    if (reason.kind() != Kind.OVERLOADED) {
+      return deadlineMicros;
+    }
+    roomDueMicros = Math.min(roomDueMicros, nowMicros() + NO_ROOM_MICROS);
+    return Math.min(deadlineMicros, roomDueMicros);
   }
 
   /// Half of it is certain and half is chance, so that two who met do not meet again. It begins
