@@ -43,6 +43,10 @@ class GrowingClusterIT {
 
   private static final int LETTERS = 26;
   private static final Value LARGE = Value.of(new byte[100_000]);
+
+  /// 2.6 MB fit into so many shards of 1 MiB, if the first split comes while they are written.
+  private static final int SHARDS_LEAST = 3;
+
   private static final int BEGIN_WITH = 6;
   private static final long LOOK_MILLIS = 300;
   private static final int UNAVAILABLE = 69;
@@ -72,7 +76,7 @@ class GrowingClusterIT {
       awaitShards(
           at,
           shards ->
-              shards.size() >= 4
+              shards.size() >= SHARDS_LEAST
                   && shards.stream()
                           .flatMap(shard -> shard.getJsonArray("members").stream())
                           .distinct()
@@ -163,6 +167,7 @@ class GrowingClusterIT {
   /// Waits until the shards that have users' keys are as wanted.
   private static List<JsonObject> awaitShards(String at, Predicate<List<JsonObject>> wanted)
       throws InterruptedException {
+    long due = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (true) {
       List<JsonObject> shards =
           new JsonArray(admin(at, "shards", "--format", "json"))
@@ -173,6 +178,7 @@ class GrowingClusterIT {
       if (wanted.test(shards)) {
         return shards;
       }
+      assertTrue(System.nanoTime() < due, () -> shards + "\n" + admin(at, "events"));
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
   }
