@@ -27,7 +27,8 @@ public final class Contention {
   /// @param batches transactions that programs went as, each of one or more
   /// @param refused those among them that were refused, and whose programs went again
   /// @param waited programs that waited here for others before they went
-  public record Programs(long ended, long batches, long refused, long waited) {}
+  /// @param handedOn programs that another server was asked to put in order
+  public record Programs(long ended, long batches, long refused, long waited, long handedOn) {}
 
   /// A key and about how often somebody waited for it, or had to begin again because of it, within
   /// the last minute or two.
@@ -37,6 +38,7 @@ public final class Contention {
   private long batches;
   private long refused;
   private long waited;
+  private long handedOn;
 
   private Map<Key, Long> lately = new TreeMap<>();
   private Map<Key, Long> before = new TreeMap<>();
@@ -52,6 +54,10 @@ public final class Contention {
 
   void refused() {
     refused++;
+  }
+
+  void handedOn() {
+    handedOn++;
   }
 
   void waited() {
@@ -92,7 +98,7 @@ public final class Contention {
   }
 
   public Programs programs() {
-    return new Programs(ended, batches, refused, waited);
+    return new Programs(ended, batches, refused, waited, handedOn);
   }
 
   /// The keys that were wanted most, the most wanted first.

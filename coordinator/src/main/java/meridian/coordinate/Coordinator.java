@@ -4,9 +4,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.SequencerMessage;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -18,8 +19,8 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
-import meridian.program.Program;
 import meridian.rights.Gate;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
 /// Serves clients: reads for them, commits for them, finds out for them. Keeps nothing on disk;
@@ -28,7 +29,7 @@ public final class Coordinator implements Node {
   private static final long TIME_MICROS = 100_000;
 
   private final RegionId region;
-  private final IntSupplier language;
+  private final Predicate<Feature> isInUse;
   private final Gate gate;
   private final BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>>
       procedures;
@@ -64,12 +65,12 @@ public final class Coordinator implements Node {
         router,
         patience,
         bound,
-        () -> Program.VERSION_IN_BATCHES,
+        feature -> true,
         Gate.OPEN,
         (request, client) -> Optional.empty());
   }
 
-  /// @param language the last version of which every server can run programs, 0 for none
+  /// @param isInUse whether the cluster uses a feature
   /// @param gate which requests of whom are refused
   /// @param procedures answers what is asked of procedures and rights, unless it does so later
   public Coordinator(
@@ -79,12 +80,12 @@ public final class Coordinator implements Node {
       Router router,
       Patience patience,
       ClockBound bound,
-      IntSupplier language,
+      Predicate<Feature> isInUse,
       Gate gate,
       BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {
     this.region = region;
     this.procedures = procedures;
-    this.language = language;
+    this.isInUse = isInUse;
     this.gate = gate;
     this.hlc = hlc;
     this.router = router;
@@ -97,7 +98,7 @@ public final class Coordinator implements Node {
         new Commits(self, hlc, router, canvass, collector, patience, commitWait, contention);
     this.programs =
         new Programs(
-            self, hlc, router, canvass, collector, patience, commitWait, contention, language);
+            self, hlc, router, canvass, collector, patience, commitWait, contention, isInUse);
     this.fetches =
         new Fetches(self, hlc, router, canvass, collector, load, patience, bound, commitWait);
   }
@@ -161,6 +162,11 @@ public final class Coordinator implements Node {
           onRequest(m, deliver.from(), now, out);
         }
       }
+      case SequencerMessage m -> {
+        if (knowsTime) {
+          programs.on(m, deliver.from(), now, out);
+        }
+      }
       case CoordinatorMessage m -> onShard(m, deliver.from(), now, out);
       default -> {}
     }
@@ -185,7 +191,7 @@ public final class Coordinator implements Node {
                   hlc.tick(now.wallMicros()),
                   region,
                   router.map().epoch(),
-                  language.getAsInt() > 0 && !client.equals(NodeId.DIRECTORY_CLIENT),
+                  isInUse.test(Feature.PROGRAMS) && !client.equals(NodeId.DIRECTORY_CLIENT),
                   true,
                   true,
                   true));

@@ -20,7 +20,9 @@ import meridian.sequence.Sequencer;
 /// A program that a client waits for, or waited for.
 final class PendingProgram {
   /// A request of a client that waits for its end.
-  record Waiter(NodeId client, long request, long dueMicros) {}
+  ///
+  /// @param isCoordinator whether that client is a coordinator, which has handed the program on
+  record Waiter(NodeId client, long request, long dueMicros, boolean isCoordinator) {}
 
   final ProgramCall call;
   final BatchedProgram code;
@@ -41,6 +43,17 @@ final class PendingProgram {
   /// Whether a batch with it was refused that by itself it may be fit for: one that read too much.
   boolean goesAlone;
 
+  /// The server whose answer is awaited until `retryMicros`, and whether there ever was one.
+  Optional<NodeId> handedTo = Optional.empty();
+
+  boolean wasHandedOn;
+
+  /// Whether its last batch had programs from elsewhere.
+  boolean isShared;
+
+  /// How often a batch with it was refused since another program of that batch had ended.
+  int endedCompanions;
+
   /// When to put it in order again; nothing while it waits there or is under way.
   Optional<Long> retryMicros = Optional.empty();
 
@@ -60,6 +73,13 @@ final class PendingProgram {
 
   int codeHash() {
     return code.code().hashCode();
+  }
+
+  /// The coordinator that has handed it on; NONE for a program of a client.
+  NodeId origin() {
+    return waiters.isEmpty() || !waiters.getFirst().isCoordinator()
+        ? NodeId.NONE
+        : waiters.getFirst().client();
   }
 
   /// Whether one shard can run it by itself.

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import meridian.commit.SequencerMessage;
 import meridian.ledger.ProgramEffects;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
@@ -20,11 +21,11 @@ import meridian.model.Value;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.program.Inputs;
-import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
 import meridian.sequence.Queued;
 import meridian.sequence.Sequencer;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Executed;
 import meridian.wire.ProgramCodec;
@@ -43,20 +44,17 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   private static final int DOUBLINGS_MAX = 5;
 
-  /// How a program ended, for whoever asks again.
-  private record Ended(
-      int codeHash, Outcome outcome, List<ShardId> participants, Optional<Executed> executed) {}
-
   private final NodeId self;
   private final Hlc hlc;
   private final Router router;
   private final Canvass canvass;
   private final VoteCollector collector;
   private final Patience patience;
-  private final CommitWait commitWait;
+  private final ProgramAnswers answers;
+  private final HandingOn handingOn;
   private final Admission admission;
   private final Contention contention;
-  private final IntSupplier language;
+  private final Predicate<Feature> isInUse;
   private final Sequencer sequencer = new Sequencer();
 
   private final NavigableMap<TxnId, PendingProgram> pending = new TreeMap<>();
@@ -67,10 +65,9 @@ final class Programs implements TwoPhaseCommit.Owner {
   /// Batches under way, by their ids.
   private final NavigableMap<TxnId, List<PendingProgram>> batches = new TreeMap<>();
 
-  private final Remembered<Ended> ended;
   private long tickedMicros;
 
-  /// @param language the last version of which every server can run programs
+  /// @param isInUse whether the cluster uses a feature
   Programs(
       NodeId self,
       Hlc hlc,
@@ -80,18 +77,18 @@ final class Programs implements TwoPhaseCommit.Owner {
       Patience patience,
       CommitWait commitWait,
       Contention contention,
-      IntSupplier language) {
+      Predicate<Feature> isInUse) {
     this.self = self;
-    this.language = language;
+    this.isInUse = isInUse;
     this.hlc = hlc;
     this.router = router;
     this.canvass = canvass;
     this.collector = collector;
     this.patience = patience;
-    this.commitWait = commitWait;
+    this.answers = new ProgramAnswers(hlc, patience, commitWait);
     this.contention = contention;
     this.admission = new Admission(hlc, patience, router);
-    this.ended = new Remembered<>(patience);
+    this.handingOn = new HandingOn(self, router, patience);
   }
 
   int inFlight() {
@@ -101,38 +98,44 @@ final class Programs implements TwoPhaseCommit.Owner {
   // --- from clients ---
 
   void on(ClientMessage.Execute m, NodeId client, Now now, Effects out) {
-    Optional<Ended> known = ended.find(m.txn());
-    if (isAnotherProgram(m, known)) {
-      out.send(client, admission.idInUse(m, now));
-      return;
+    var waiter = new PendingProgram.Waiter(client, m.id(), due(m.timeoutMicros(), now), false);
+    take(m, waiter, now, out).ifPresent(refusal -> out.send(client, refusal));
+  }
+
+  private static long due(long timeoutMicros, Now now) {
+    return now.monotonicMicros() + Admission.bounded(timeoutMicros);
+  }
+
+  /// @return why the program is not taken, if it is not
+  private Optional<ClientMessage.Refused> take(
+      ClientMessage.Execute m, PendingProgram.Waiter waiter, Now now, Effects out) {
+    if (isAnotherProgram(m)) {
+      return Optional.of(admission.idInUse(m, now));
     }
-    if (known.isPresent()) {
-      answer(client, m.id(), m.txn(), known.get(), now, out);
-      return;
+    if (answers.repeat(m.txn(), waiter, now, out)) {
+      return Optional.empty();
     }
-    long due = now.monotonicMicros() + Admission.bounded(m.timeoutMicros());
     PendingProgram program = pending.get(m.txn());
-    if (program == null) {
-      Optional<ClientMessage.Refused> refusal = admission.refusal(m, pending.size(), now);
-      if (refusal.isPresent()) {
-        out.send(client, refusal.get());
-        return;
-      }
+    if (program != null) {
+      await(program, waiter);
+      return Optional.empty();
+    }
+    Optional<ClientMessage.Refused> refusal = admission.refusal(m, pending.size(), now);
+    if (refusal.isEmpty()) {
       List<ShardId> participants = PendingProgram.participants(m.call(), router.map());
       program = new PendingProgram(m.txn(), m.call(), code(m.call(), participants), participants);
       program.after = m.after();
       pending.put(m.txn(), program);
-      await(program, new PendingProgram.Waiter(client, m.id(), due));
+      await(program, waiter);
       begin(program, now, out);
-    } else {
-      await(program, new PendingProgram.Waiter(client, m.id(), due));
     }
+    return refusal;
   }
 
   /// Whether the id is known here as that of another program, whose result would be a wrong answer.
-  private boolean isAnotherProgram(ClientMessage.Execute m, Optional<Ended> known) {
-    return known
-        .map(Ended::codeHash)
+  private boolean isAnotherProgram(ClientMessage.Execute m) {
+    return answers
+        .codeHash(m.txn())
         .or(() -> Optional.ofNullable(pending.get(m.txn())).map(first -> first.codeHash()))
         .filter(hash -> hash != ProgramCodec.encode(m.call()).hashCode())
         .filter(hash -> hash != ProgramCodec.encode(m.call().inBatches()).hashCode())
@@ -141,8 +144,7 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   /// What the shards are sent. A program of one shard never goes with others.
   private Value code(ProgramCall call, List<ShardId> participants) {
-    boolean isBounded =
-        participants.size() > 1 && language.getAsInt() >= Program.VERSION_IN_BATCHES;
+    boolean isBounded = participants.size() > 1 && isInUse.test(Feature.BOUNDED_BATCHES);
     return ProgramCodec.encode(isBounded ? call.inBatches() : call);
   }
 
@@ -155,23 +157,49 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   /// Whether a program of this id is or was run here.
   boolean knows(TxnId txn) {
-    return pending.containsKey(txn) || ended.find(txn).isPresent();
+    return pending.containsKey(txn) || answers.codeHash(txn).isPresent();
   }
 
   /// A client wants to know how a program ended that is known here.
   void on(ClientMessage.Resolve m, NodeId client, Now now, Effects out) {
     TxnId txn = m.token().txn();
-    Optional<Ended> known = ended.find(txn);
-    if (known.isPresent()) {
-      answer(client, m.id(), txn, known.get(), now, out);
+    var waiter = new PendingProgram.Waiter(client, m.id(), due(m.timeoutMicros(), now), false);
+    if (answers.repeat(txn, waiter, now, out)) {
       return;
     }
     PendingProgram program = Optional.ofNullable(pending.get(txn)).orElseThrow();
-    long due = now.monotonicMicros() + Admission.bounded(m.timeoutMicros());
-    await(program, new PendingProgram.Waiter(client, m.id(), due));
+    await(program, waiter);
     if (sequencer.isWaiting(txn) || program.retryMicros.isPresent()) {
       resolve(program, now, out);
     }
+  }
+
+  // --- from other coordinators ---
+
+  void on(SequencerMessage message, NodeId from, Now now, Effects out) {
+    switch (message) {
+      case SequencerMessage.HandOn(ClientMessage.Execute m) -> {
+        var waiter = new PendingProgram.Waiter(from, m.id(), due(m.timeoutMicros(), now), true);
+        if (take(m, waiter, now, out).isPresent()) {
+          out.send(from, new SequencerMessage.Declined(m.txn()));
+        }
+      }
+      case SequencerMessage.Declined(TxnId txn) ->
+          handedTo(from, txn).ifPresent(program -> order(program, now, out));
+      case SequencerMessage.Ran m when m.ended().outcome() instanceof Outcome.Unknown -> {}
+      case SequencerMessage.Ran m ->
+          handedTo(from, m.ended().txn())
+              .ifPresent(
+                  program -> {
+                    handingOn.ran(program, m, now);
+                    end(program, m.ended().outcome(), m.ended().executed(), now, out);
+                  });
+    }
+  }
+
+  private Optional<PendingProgram> handedTo(NodeId server, TxnId txn) {
+    return Optional.ofNullable(pending.get(txn))
+        .filter(program -> program.handedTo.equals(Optional.of(server)));
   }
 
   // --- sending ---
@@ -186,12 +214,23 @@ final class Programs implements TwoPhaseCommit.Owner {
       send(program.txn(), List.of(program), now, out);
     } else {
       Optional<Key> obstacle = sequencer.obstacle(program.queued());
-      sequencer.add(program.queued());
+      order(program, now, out);
       sendNext(now, out);
       if (sequencer.isWaiting(program.txn())) {
         contention.waited();
         obstacle.ifPresent(key -> contention.wanted(key, now));
       }
+    }
+  }
+
+  /// Has a program wait for its turn, here or at the server whose batches have its keys.
+  private void order(PendingProgram program, Now now, Effects out) {
+    program.retryMicros = Optional.empty();
+    if (isInUse.test(Feature.HANDING_ON) && handingOn.send(program, now, out)) {
+      contention.handedOn();
+      alarms.set(program.txn(), program.alarmMicros());
+    } else {
+      sequencer.add(program.queued());
     }
   }
 
@@ -222,7 +261,10 @@ final class Programs implements TwoPhaseCommit.Owner {
   private void send(TxnId id, List<PendingProgram> programs, Now now, Effects out) {
     Timestamp after = Timestamp.ZERO;
     long dueMicros = 0;
+    NodeId origin = programs.getFirst().origin();
+    boolean isShared = programs.stream().anyMatch(program -> !program.origin().equals(origin));
     for (PendingProgram program : programs) {
+      program.isShared = isShared;
       program.attempts++;
       program.batchSize = programs.size();
       after = Timestamp.max(after, program.after);
@@ -294,6 +336,9 @@ final class Programs implements TwoPhaseCommit.Owner {
       return;
     }
     contention.refused();
+    handingOn.refused(programs, reason, now);
+    boolean hasEnded =
+        programs.stream().anyMatch(program -> reason.holder().equals(Optional.of(program.txn())));
     for (PendingProgram program : programs) {
       boolean isOver = reason.holder().equals(Optional.of(program.txn()));
       boolean isHopeless =
@@ -301,7 +346,10 @@ final class Programs implements TwoPhaseCommit.Owner {
               && (!reason.kind().isRetriable() || reason.kind() == AbortReason.Kind.OVERLOADED);
       program.refusal = isOver ? Optional.empty() : Optional.of(reason);
       program.goesAlone |= !reason.kind().isRetriable();
-      if (isOver || isHopeless || now.monotonicMicros() >= program.dueMicros()) {
+      program.endedCompanions += hasEnded ? 1 : 0;
+      // A refusal names one program, and a sequencer that died may have run hundreds of these.
+      boolean mayBeOver = isOver || program.endedCompanions > 1;
+      if (mayBeOver || isHopeless || now.monotonicMicros() >= program.dueMicros()) {
         resolve(program, now, out);
       } else {
         long pause = RETRY_MICROS << Math.min(program.attempts - 1, DOUBLINGS_MAX);
@@ -315,6 +363,7 @@ final class Programs implements TwoPhaseCommit.Owner {
   private void resolve(PendingProgram program, Now now, Effects out) {
     sequencer.remove(program.txn());
     program.retryMicros = Optional.empty();
+    program.handedTo = Optional.empty();
     long untilMicros = Math.max(program.dueMicros(), now.monotonicMicros());
     collector.resolve(
         TwoPhaseCommit.ofAnother(this, program.token),
@@ -328,6 +377,7 @@ final class Programs implements TwoPhaseCommit.Owner {
     if (program == null) {
       return;
     }
+    program.batchSize = 0; // its record does not tell in whose batch it ran
     switch (decision) {
       case Decision.Commit commit -> {
         ProgramEnd end =
@@ -351,36 +401,17 @@ final class Programs implements TwoPhaseCommit.Owner {
   private void end(
       PendingProgram program, Decision.Commit commit, ProgramEnd end, Now now, Effects out) {
     contention.ended();
-    Executed executed = new Executed(end, program.attempts, program.batchSize);
+    Executed executed =
+        new Executed(
+            end, program.attempts, program.batchSize, program.batchSize > 0 ? self : NodeId.NONE);
     end(program, new Outcome.Committed(commit.ts()), Optional.of(executed), now, out);
   }
 
   private void end(
       PendingProgram program, Outcome outcome, Optional<Executed> executed, Now now, Effects out) {
-    Ended end = new Ended(program.codeHash(), outcome, program.token.participants(), executed);
     pending.remove(program.txn());
     alarms.clear(program.txn());
-    ended.put(program.txn(), end, now);
-    for (PendingProgram.Waiter waiter : program.waiters) {
-      answer(waiter.client(), waiter.request(), program.txn(), end, now, out);
-    }
-  }
-
-  private void answer(NodeId client, long request, TxnId txn, Ended end, Now now, Effects out) {
-    Timestamp revealed =
-        end.outcome() instanceof Outcome.Committed(Timestamp ts) ? ts : Timestamp.ZERO;
-    commitWait.answer(
-        client,
-        new ClientMessage.Ended(
-            request,
-            txn,
-            end.outcome(),
-            end.participants(),
-            hlc.peek(now.wallMicros()),
-            end.executed()),
-        revealed,
-        now,
-        out);
+    answers.end(program, outcome, executed, now, out);
   }
 
   @Override
@@ -417,36 +448,20 @@ final class Programs implements TwoPhaseCommit.Owner {
       Optional.ofNullable(pending.get(txn)).ifPresent(program -> look(program, now, out));
     }
     sendNext(now, out);
-    ended.tick(now);
+    answers.tick(now);
+    handingOn.tick(now);
   }
 
   private void look(PendingProgram program, Now now, Effects out) {
-    expireWaiters(program, now, out);
-    if (program.retryMicros.filter(due -> due <= now.monotonicMicros()).isPresent()) {
-      program.retryMicros = Optional.empty();
-      sequencer.add(program.queued());
-    }
+    answers.expire(program, now, out);
     if (program.waiters.isEmpty()) {
       letGo(program);
-    } else {
-      alarms.set(program.txn(), program.alarmMicros());
+      return;
     }
-  }
-
-  private void expireWaiters(PendingProgram program, Now now, Effects out) {
-    for (PendingProgram.Waiter waiter : List.copyOf(program.waiters)) {
-      if (now.monotonicMicros() >= waiter.dueMicros()) {
-        program.waiters.remove(waiter);
-        out.send(
-            waiter.client(),
-            new ClientMessage.Ended(
-                waiter.request(),
-                program.txn(),
-                new Outcome.Unknown(program.token),
-                program.token.participants(),
-                hlc.peek(now.wallMicros())));
-      }
+    if (program.retryMicros.filter(due -> due <= now.monotonicMicros()).isPresent()) {
+      order(program, now, out);
     }
+    alarms.set(program.txn(), program.alarmMicros());
   }
 
   /// Nobody waits for it any more. What is under way goes on, what is not is never sent.

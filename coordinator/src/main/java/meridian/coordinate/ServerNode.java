@@ -1,6 +1,7 @@
 package meridian.coordinate;
 
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.SequencerMessage;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Input;
@@ -40,6 +41,7 @@ public final class ServerNode implements Node {
         switch (deliver.message()) {
           case ClientMessage m -> coordinator.step(input, now, out);
           case CoordinatorMessage m -> coordinator.step(input, now, out);
+          case SequencerMessage m -> coordinator.step(input, now, out);
           default -> shards.stepAt(input, now, out);
         }
       }

@@ -35,7 +35,6 @@ import meridian.node.Now;
 import meridian.paxos.Distances;
 import meridian.paxos.FastPath;
 import meridian.paxos.PaxosMessage;
-import meridian.program.Program;
 import meridian.rights.Grant;
 import meridian.runtime.CachedStateStore;
 import meridian.runtime.Cluster;
@@ -288,17 +287,9 @@ public final class HostedNode {
         router(config),
         config.patience(),
         config.cluster().clocks(),
-        () -> language(features),
+        features::isInUse,
         people.logins(),
         people::answer);
-  }
-
-  /// The last version of the language of programs that all servers know.
-  private static int language(Features features) {
-    if (!features.isInUse(Feature.PROGRAMS)) {
-      return 0;
-    }
-    return features.isInUse(Feature.BOUNDED_BATCHES) ? Program.VERSION_IN_BATCHES : Program.VERSION;
   }
 
   private static NodeServer listen(
@@ -442,6 +433,7 @@ public final class HostedNode {
         .with(Meter.COMMITS_FAST, view.committed().fast())
         .with(Meter.PROGRAMS, view.programs().ended())
         .with(Meter.PROGRAMS_WAITED, view.programs().waited())
+        .with(Meter.PROGRAMS_HANDED_ON, view.programs().handedOn())
         .with(Meter.PROGRAM_BATCHES, view.programs().batches())
         .with(Meter.PROGRAM_BATCHES_REFUSED, view.programs().refused());
   }

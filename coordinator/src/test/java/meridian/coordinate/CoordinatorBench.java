@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
@@ -30,11 +32,11 @@ import meridian.node.ClockBound;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Now;
-import meridian.program.Program;
 import meridian.rights.Gate;
 import meridian.rights.Rights;
 import meridian.rights.User;
 import meridian.shard.Layout;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 
@@ -68,6 +70,7 @@ final class CoordinatorBench {
   private static final Ballot FIRST = new Ballot(1, A);
 
   final List<Effects.Send> sent = new ArrayList<>();
+  final Set<Feature> unused = EnumSet.noneOf(Feature.class);
   private final Hlc hlc = new Hlc(Timestamp.ZERO, 500);
   private final Coordinator coordinator;
   private long micros = 1;
@@ -107,7 +110,7 @@ final class CoordinatorBench {
             router,
             patience,
             bound,
-            () -> Program.VERSION_IN_BATCHES,
+            feature -> !unused.contains(feature),
             gate,
             (request, client) -> Optional.empty());
     step(new Input.Tick());

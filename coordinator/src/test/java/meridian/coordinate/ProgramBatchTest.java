@@ -19,12 +19,14 @@ import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.CoordinatorMessage.Choice;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.SequencerMessage;
 import meridian.commit.TxnStatus;
 import meridian.log.Ballot;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.BatchedProgram;
+import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -35,6 +37,7 @@ import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import meridian.wire.BadMessage;
@@ -302,5 +305,87 @@ class ProgramBatchTest {
     bench.status(LOW, program, new TxnStatus.Settled(fenced));
     var aborted = (Outcome.Aborted) bench.takeOne(ClientMessage.Ended.class).outcome();
     assertEquals("it reads too much", aborted.reason().detail());
+  }
+
+  /// A program whose batch has met one of another node, and whose pause is over.
+  private TxnId refusedBecauseOf(NodeId sequencer) {
+    TxnId txn = move();
+    refusesBecauseOf(new TxnId(Timestamp.ZERO, ~sequencer.number(), bench.clock().packed(), 0));
+    return txn;
+  }
+
+  private void refusesBecauseOf(TxnId holder) {
+    TxnPart part = bench.part(LOW);
+    bench.sent.clear();
+    refuses(
+        part, new AbortReason(Kind.LOCK_CONFLICT, Optional.empty(), Optional.of(holder), "in use"));
+    bench.pass(100_000);
+  }
+
+  private void ran(NodeId server, TxnId txn, Outcome outcome) {
+    bench.from(
+        server,
+        new SequencerMessage.Ran(
+            new ClientMessage.Ended(0, txn, outcome, List.of(LOW, HIGH), bench.clock()), false));
+  }
+
+  /// Q13.
+  @Test
+  void programsGoToTheServerWhoseBatchesHaveTheirKeysForAWhile() {
+    List<TxnId> both = List.of(refusedBecauseOf(C), move());
+    assertEquals(List.of(C, C), bench.receivers(SequencerMessage.HandOn.class));
+    assertEquals(List.of(), bench.receivers(ParticipantMessage.PrepareTxn.class));
+    Outcome committed = new Outcome.Committed(bench.clock());
+    both.forEach(txn -> ran(C, txn, committed));
+    assertEquals(List.of(committed, committed), bench.outcomes());
+
+    bench.pass(2_000_000);
+    TxnId later = move();
+    assertEquals(List.of(later), programs(bench.part(LOW)));
+  }
+
+  /// Q13.
+  @Test
+  void whatIsHandedOnAndNotAnsweredIsPutInOrderHere() {
+    TxnId txn = refusedBecauseOf(C);
+    bench.takeOne(SequencerMessage.HandOn.class);
+    bench.pass(1_900_000);
+    assertEquals(List.of(txn), programs(bench.part(LOW)));
+    assertEquals(List.of(), bench.outcomes());
+  }
+
+  @Test
+  void aServerThatDeclinesAProgramGetsNoMore() {
+    TxnId txn = refusedBecauseOf(C);
+    bench.takeOne(SequencerMessage.HandOn.class);
+    bench.from(C, new SequencerMessage.Declined(txn));
+    bench.pass(20_000);
+    assertEquals(List.of(txn), programs(bench.part(LOW)));
+    move();
+    assertEquals(List.of(), bench.take(SequencerMessage.HandOn.class));
+  }
+
+  @Test
+  void nothingIsHandedOnBeforeAllServersKnowHow() {
+    bench.unused.add(Feature.HANDING_ON);
+    TxnId txn = refusedBecauseOf(C);
+    assertEquals(List.of(txn), programs(bench.part(LOW)));
+  }
+
+  /// A refusal names one of them, so that a thousand would take as many round trips.
+  @Test
+  void whereSeveralProgramsOfABatchHaveEndedElsewhereAllAreAskedAbout() {
+    TxnId first = move();
+    List<TxnId> others = List.of(move(), move(), move(), move());
+    refusesBecauseOf(first);
+    refusesBecauseOf(others.get(0));
+    refusesBecauseOf(others.get(1));
+    assertEquals(
+        others.subList(1, 4),
+        bench.take(ParticipantMessage.QueryOrFence.class).stream()
+            .map(m -> m.txn())
+            .distinct()
+            .sorted()
+            .toList());
   }
 }

@@ -15,7 +15,7 @@ import meridian.node.Now;
 import org.junit.jupiter.api.Test;
 
 class OverseerTest {
-  private static final Contention.Programs NOTHING = new Contention.Programs(0, 0, 0, 0);
+  private static final Contention.Programs NOTHING = new Contention.Programs(0, 0, 0, 0, 0);
   private static final NodeId SELF = new NodeId(1);
 
   private Timestamp bound = Timestamp.ZERO;

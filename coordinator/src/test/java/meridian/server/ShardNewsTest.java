@@ -18,7 +18,7 @@ import meridian.model.ShardId;
 import org.junit.jupiter.api.Test;
 
 class ShardNewsTest {
-  private static final Contention.Programs NOTHING = new Contention.Programs(0, 0, 0, 0);
+  private static final Contention.Programs NOTHING = new Contention.Programs(0, 0, 0, 0, 0);
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
 

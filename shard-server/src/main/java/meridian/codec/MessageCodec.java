@@ -2,6 +2,7 @@ package meridian.codec;
 
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.SequencerMessage;
 import meridian.ledger.StateMessage;
 import meridian.model.Message;
 import meridian.paxos.PaxosMessage;
@@ -38,6 +39,7 @@ public final class MessageCodec {
       case StateMessage state -> StateCodec.write(out, state);
       case ParticipantMessage participant -> ParticipantCodec.write(out, participant);
       case CoordinatorMessage coordinator -> CoordinatorCodec.write(out, coordinator);
+      case SequencerMessage sequencer -> SequencerCodec.write(out, sequencer);
       case ClientMessage client -> out.message(CLIENT, client, ClientCodec::write);
       default -> throw new IllegalArgumentException("no message of this protocol: " + message);
     }
@@ -49,6 +51,7 @@ public final class MessageCodec {
       case 3, 5, 6, 8, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49 -> ParticipantCodec.read(in);
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58 -> CoordinatorCodec.read(in);
       case 24, 25, 26, 29, 30, 34, 35 -> StateCodec.read(in);
+      case 60, 61, 62 -> SequencerCodec.read(in);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);
       default -> PaxosCodec.read(in);
     };

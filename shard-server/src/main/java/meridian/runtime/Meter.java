@@ -62,6 +62,8 @@ public enum Meter {
   PROGRAMS,
   /// Those that waited there for others, which wanted the same keys.
   PROGRAMS_WAITED,
+  /// Programs that another server was asked to put in order.
+  PROGRAMS_HANDED_ON,
   /// Transactions that it sent programs as, each of one or more.
   PROGRAM_BATCHES,
   /// Those that were refused, so that their programs went again.

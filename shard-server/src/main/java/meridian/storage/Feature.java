@@ -27,6 +27,9 @@ public enum Feature {
   /// Programs that leave a batch for which they are too large.
   BOUNDED_BATCHES("bounded-batches", true),
 
+  /// Coordinators that hand programs on to each other.
+  HANDING_ON("handing-on", true),
+
   /// Procedures, which are kept among the directory's keys.
   PROCEDURES("procedures", true);
 

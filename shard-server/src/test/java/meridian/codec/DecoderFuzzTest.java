@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import meridian.client.Endpoint;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.SequencerMessage;
 import meridian.ledger.StateMessage;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
@@ -152,6 +153,7 @@ class DecoderFuzzTest {
             StateMessage.class,
             ParticipantMessage.class,
             CoordinatorMessage.class,
+            SequencerMessage.class,
             ClientMessage.class)) {
       all.add(
           wire(

@@ -13,6 +13,7 @@ import java.util.Random;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.QueryOrFence;
+import meridian.commit.SequencerMessage;
 import meridian.ledger.StateMessage.RepairFetch;
 import meridian.log.Ballot;
 import meridian.model.AbortReason;
@@ -218,6 +219,7 @@ class MessageCodecTest {
             PaxosMessage.class,
             ParticipantMessage.class,
             CoordinatorMessage.class,
+            SequencerMessage.class,
             ClientMessage.class)) {
       for (Class<?> leaf : Samples.leavesOf(family)) {
         all.add(leaf.asSubclass(meridian.model.Message.class));

@@ -66,8 +66,8 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.Contention",
           "meridian.shard.ShardReplica.chosenElsewhere",
           // Asked when a client connects or sends a program: the same at all times.
-          "meridian.coordinate.Coordinator.language",
-          "meridian.coordinate.Programs.language",
+          "meridian.coordinate.Coordinator.isInUse",
+          "meridian.coordinate.Programs.isInUse",
           "meridian.coordinate.Coordinator.gate",
           "meridian.coordinate.Coordinator.procedures",
           // Read when a coordinator loses its patience, which each does once.

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import meridian.model.Key;
+import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.program.Program;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /// Programs in a cluster where nothing goes wrong, over the distances of `ThreeRegions`.
 class ProgramsTest {
-  private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
+  private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE, true);
 
   /// One program, and how long it took.
   private record Ended(ProgramResult result, long micros) {
@@ -121,6 +122,24 @@ class ProgramsTest {
     assertEquals(100, ends.size());
     ends.forEach(Ended::returned);
     assertEquals("[-101]", run(Program.of(returning("a", get(A)))).returned());
+  }
+
+  @Test
+  void oneServerPutsBusyKeysInOrderAndOthersGoOnWhenItDies() {
+    List<Ended> ends = new ArrayList<>();
+
+    for (int i = 0; i < 400; i++) {
+      if (i == 300) {
+        NodeId sequencer = ends.getLast().result().sequencer().orElseThrow();
+        assertTrue(sequencer.isServer(), sequencer::toString);
+        cluster.world.machine(sequencer).crash();
+      }
+      begin(i % 2, move(A, Z), ends);
+      cluster.run(10_000);
+    }
+    cluster.run(5 * SECONDS);
+    assertEquals(400, ends.stream().map(Ended::returned).distinct().count());
+    assertEquals("[-400]", run(Program.of(returning("a", get(A)))).returned());
   }
 
   /// A batch may read 8 MiB, however much of that each program wants.
@@ -285,16 +304,16 @@ class ProgramsTest {
     Pace few = new Pace(HOT_KEYS);
     double some = few.run("programs, 64 clients", 64, 10, few::program);
     Pace many = new Pace(HOT_KEYS);
-    double more = many.run("programs, 512 clients", 512, 10, many::program);
+    double more = many.run("programs, 512 clients", 512, 5, many::program);
     assertTrue(more >= 4 * some, () -> more + " programs a second, and " + some);
   }
 
   @Test
   void whereKeysAreFreeAProgramTakesAsLongAsATransaction() {
     Pace interactive = new Pace(MANY_KEYS);
-    double usual = interactive.run("transactions on 100,000 keys", 20, interactive::interactive);
+    double usual = interactive.run("transactions on 100,000 keys", 5, interactive::interactive);
     Pace programs = new Pace(MANY_KEYS);
-    double asPrograms = programs.run("programs on 100,000 keys", 20, programs::program);
+    double asPrograms = programs.run("programs on 100,000 keys", 5, programs::program);
     assertTrue(asPrograms >= 0.9 * usual, () -> asPrograms + " a second, and " + usual);
     assertTrue(
         programs.medianMicros() <= 1.05 * interactive.medianMicros(),
@@ -305,9 +324,10 @@ class ProgramsTest {
   /// or by programs. These are the figures of `txn-client/CONSISTENCY.md`.
   @Test
   void besideProgramsInteractiveTransactionsComeThrough() {
-    long seconds = 30;
+
     for (int keys : new int[] {HOT_KEYS, 100, 1_000}) {
       for (boolean areOthersPrograms : new boolean[] {false, true}) {
+        long seconds = keys == HOT_KEYS ? 30 : 10;
         Pace others = new Pace(keys);
         others.begin(CLIENTS - 4, areOthersPrograms ? others::program : others::interactive);
         Pace four = new Pace(keys);

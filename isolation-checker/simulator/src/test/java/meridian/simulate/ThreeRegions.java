@@ -10,6 +10,7 @@ import meridian.coordinate.Coordinator;
 import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.Patience;
 import meridian.coordinate.Router;
+import meridian.coordinate.ServerNode;
 import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -80,12 +81,20 @@ final class ThreeRegions {
 
   private final Tuning tuning;
   private final ClockBound clocks;
+  private final boolean serversCoordinate;
   private final List<Client> clients = new ArrayList<>();
 
   /// Starts it, and waits until it has leaders.
   ///
   /// @param places in how many regions a coordinator and a client are
   ThreeRegions(int places, Tuning tuning, ClockBound clocks) {
+    this(places, tuning, clocks, false);
+  }
+
+  /// @param serversCoordinate whether servers have coordinators too, which programs are handed on
+  ///   to
+  ThreeRegions(int places, Tuning tuning, ClockBound clocks, boolean serversCoordinate) {
+    this.serversCoordinate = serversCoordinate;
     this.tuning = tuning;
     this.clocks = clocks;
     // As streams do: where nothing breaks, what was sent first arrives first.
@@ -115,32 +124,36 @@ final class ThreeRegions {
   }
 
   private Node server(Machine.Boot boot) {
-    return new ShardNode(
-        boot.id(),
-        LAYOUT,
-        tuning.under(clocks),
-        new Hlc(boot.log().recoveredClockBound(), OFFSET_MILLIS_MAX),
-        boot.log().recoveredClockBound(),
-        boot.log().recovered(),
-        boot.state(),
-        boot.chance(),
-        boot.now());
+    Hlc hlc = new Hlc(boot.log().recoveredClockBound(), OFFSET_MILLIS_MAX);
+    ShardNode shards =
+        new ShardNode(
+            boot.id(),
+            LAYOUT,
+            tuning.under(clocks),
+            hlc,
+            boot.log().recoveredClockBound(),
+            boot.log().recovered(),
+            boot.state(),
+            boot.chance(),
+            boot.now());
+    return serversCoordinate ? new ServerNode(shards, coordinator(boot, hlc)) : shards;
   }
 
   private Node coordinator(Machine.Boot boot) {
+    Hlc hlc = new Hlc(Timestamp.ZERO, OFFSET_MILLIS_MAX);
+    return new CoordinatorNode(coordinator(boot, hlc), hlc, SERVERS.size());
+  }
+
+  private Coordinator coordinator(Machine.Boot boot, Hlc hlc) {
     Map<NodeId, Long> distances = new TreeMap<>();
     SERVERS.forEach(id -> distances.put(id, 2 * oneWayMicros(boot.id(), id)));
-    Hlc hlc = new Hlc(Timestamp.ZERO, OFFSET_MILLIS_MAX);
-    return new CoordinatorNode(
-        new Coordinator(
-            boot.id(),
-            new RegionId("region-" + region(boot.id())),
-            hlc,
-            new Router(LAYOUT, distances),
-            Patience.DEFAULT,
-            clocks),
+    return new Coordinator(
+        boot.id(),
+        new RegionId("region-" + region(boot.id())),
         hlc,
-        SERVERS.size());
+        new Router(LAYOUT, distances),
+        Patience.DEFAULT,
+        clocks);
   }
 
   void run(long micros) {

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import meridian.model.NodeId;
 import meridian.model.Value;
 
 /// What a program has returned.
@@ -11,9 +12,15 @@ import meridian.model.Value;
 /// @param values by name, in the order in which it returned them; without those that had no value
 /// @param batch how many programs were run as one transaction with it, itself included; 0 where
 ///   nobody remembers, or it was run by the client
-public record Returned(SequencedMap<String, Value> values, int batch) {
+/// @param sequencer the node that put it in order, if that is known
+public record Returned(SequencedMap<String, Value> values, int batch, Optional<NodeId> sequencer) {
   public Returned {
     values = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(values));
+  }
+
+  /// By a sequencer that is not known.
+  public Returned(SequencedMap<String, Value> values, int batch) {
+    this(values, batch, Optional.empty());
   }
 
   /// One of the values.
@@ -28,9 +35,12 @@ public record Returned(SequencedMap<String, Value> values, int batch) {
     return get(name).map(value -> value.asNumber().orElseThrow()).orElse(0L);
   }
 
-  static Returned of(Iterable<meridian.program.ProgramEnd.Returning> returned, int batch) {
+  static Returned of(
+      Iterable<meridian.program.ProgramEnd.Returning> returned,
+      int batch,
+      Optional<NodeId> sequencer) {
     SequencedMap<String, Value> values = new LinkedHashMap<>();
     returned.forEach(one -> one.value().ifPresent(value -> values.put(one.name(), value)));
-    return new Returned(values, batch);
+    return new Returned(values, batch, sequencer);
   }
 }

@@ -8,6 +8,7 @@ import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
+import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
@@ -295,7 +296,13 @@ public sealed interface ClientMessage extends Message {
   ///
   /// @param attempts how many batches it took until one was not refused
   /// @param batch how many programs shared the last one; 0 where nobody remembers
-  record Executed(ProgramEnd end, int attempts, int batch) {}
+  /// @param sequencer who sent that batch; NONE where nobody remembers
+  record Executed(ProgramEnd end, int attempts, int batch, NodeId sequencer) {
+    /// By a sequencer that is not known.
+    public Executed(ProgramEnd end, int attempts, int batch) {
+      this(end, attempts, batch, NodeId.NONE);
+    }
+  }
 
   /// The request was not carried out, and nothing has changed.
   record Refused(long id, Code code, String message, long retryAfterMicros, Timestamp clock)

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
+import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -202,7 +203,10 @@ final class Execution implements Underway {
         new ProgramResult(
             result,
             executed.map(ClientMessage.Executed::end),
-            executed.map(ClientMessage.Executed::batch).orElse(0)));
+            executed.map(ClientMessage.Executed::batch).orElse(0),
+            executed
+                .map(ClientMessage.Executed::sequencer)
+                .filter(node -> !node.equals(NodeId.NONE))));
   }
 
   private long nowMicros() {

@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import java.util.Optional;
+import meridian.model.NodeId;
 import meridian.program.ProgramEnd;
 
 /// What is known of a program at its end.
@@ -9,4 +10,11 @@ import meridian.program.ProgramEnd;
 /// @param end what it came to, if it was run
 /// @param batch how many programs were run as one transaction with it, itself included; 0 where
 ///   that is not known, or it was run here
-public record ProgramResult(TxnResult transaction, Optional<ProgramEnd> end, int batch) {}
+/// @param sequencer the node that put it in order, if that is known
+public record ProgramResult(
+    TxnResult transaction, Optional<ProgramEnd> end, int batch, Optional<NodeId> sequencer) {
+  /// By a sequencer that is not known.
+  public ProgramResult(TxnResult transaction, Optional<ProgramEnd> end, int batch) {
+    this(transaction, end, batch, Optional.empty());
+  }
+}

@@ -1,6 +1,7 @@
 package meridian.wire;
 
 import meridian.model.Limits;
+import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
@@ -170,7 +171,7 @@ public final class ClientCodec {
     return new Resolve(in.number(1), in.message(2, ModelCodec::token), in.number(3));
   }
 
-  private static void execute(WireWriter out, Execute execute) {
+  public static void execute(WireWriter out, Execute execute) {
     out.number(1, execute.id());
     out.message(2, execute.txn(), ModelCodec::txnId);
     out.bytes(3, ProgramCodec.encode(execute.call()).unsafeBytes());
@@ -178,7 +179,7 @@ public final class ClientCodec {
     out.number(5, execute.timeoutMicros());
   }
 
-  private static Execute execute(WireReader in) throws BadMessage {
+  public static Execute execute(WireReader in) throws BadMessage {
     return new Execute(
         in.number(1),
         in.message(2, ModelCodec::txnId),
@@ -247,7 +248,7 @@ public final class ClientCodec {
     return new RangeResult(in.list(1, ModelCodec::page), in.optional(2, ModelCodec::range));
   }
 
-  private static void ended(WireWriter out, Ended ended) {
+  public static void ended(WireWriter out, Ended ended) {
     out.number(1, ended.id());
     out.message(2, ended.txn(), ModelCodec::txnId);
     out.message(3, ended.outcome(), ModelCodec::outcome);
@@ -256,7 +257,7 @@ public final class ClientCodec {
     out.optional(6, ended.executed(), ClientCodec::executed);
   }
 
-  private static Ended ended(WireReader in) throws BadMessage {
+  public static Ended ended(WireReader in) throws BadMessage {
     return new Ended(
         in.number(1),
         in.message(2, ModelCodec::txnId),
@@ -270,10 +271,15 @@ public final class ClientCodec {
     out.message(1, executed.end(), ProgramCodec::end);
     out.number(2, executed.attempts());
     out.number(3, executed.batch());
+    out.number(4, executed.sequencer().number());
   }
 
   private static Executed executed(WireReader in) throws BadMessage {
-    return new Executed(in.message(1, ProgramCodec::end), in.smallNatural(2), in.smallNatural(3));
+    return new Executed(
+        in.message(1, ProgramCodec::end),
+        in.smallNatural(2),
+        in.smallNatural(3),
+        new NodeId(in.number(4)));
   }
 
   private static void refused(WireWriter out, Refused refused) {

@@ -1,0 +1,98 @@
+package meridian.coordinate;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.commit.SequencerMessage;
+import meridian.model.AbortReason;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.sequence.Sequencers;
+import meridian.txn.ClientMessage;
+
+/// Hands programs on to the server whose batches have their keys (rule Q13). The coordinator that
+/// was asked stays responsible: it puts in order itself what is not answered in time. That is safe
+/// since shards run a program once, whoever sends it (rule Q5).
+final class HandingOn {
+  /// The way there and back, the batch before, and the program's own: each may take a round trip.
+  private static final int PATIENCE_TIMES = 3;
+
+  /// In the id of a batch the sequence is a reading of a clock (rule Q8). No client counts that
+  /// far.
+  private static final long CLIENT_SEQUENCE_MAX = 1L << 40;
+
+  private final NodeId self;
+  private final Router router;
+  private final Patience patience;
+  private final Sequencers sequencers;
+
+  HandingOn(NodeId self, Router router, Patience patience) {
+    this.self = self;
+    this.router = router;
+    this.patience = patience;
+    this.sequencers = new Sequencers(self);
+  }
+
+  /// A batch was refused, perhaps because of another node's.
+  void refused(List<PendingProgram> batch, AbortReason reason, Now now) {
+    Optional<NodeId> other =
+        reason
+            .holder()
+            .filter(holder -> holder.sequence() > CLIENT_SEQUENCE_MAX)
+            .map(holder -> new NodeId(~holder.incarnation()))
+            .filter(node -> !node.equals(self));
+    if (other.isEmpty()) {
+      return;
+    }
+    // Coordinators without shards cannot reach each other, so they meet at a server.
+    ShardId shard = batch.getFirst().token.participants().getFirst();
+    Optional<NodeId> server =
+        other.get().isServer() || self.isServer()
+            ? other
+            : router.byDistance(shard).stream().findFirst();
+    server.ifPresent(node -> batch.forEach(program -> learn(program, node, now)));
+  }
+
+  private void learn(PendingProgram program, NodeId sequencer, Now now) {
+    sequencers.learn(program.call.footprint().keys(), sequencer, now.monotonicMicros());
+  }
+
+  /// Sends a program to another server, if there is one for its keys. That is tried once.
+  boolean send(PendingProgram program, Now now, Effects out) {
+    if (program.wasHandedOn) {
+      takeBack(program, now);
+      return false;
+    }
+    program.handedTo = sequencers.of(program.call.footprint());
+    if (program.handedTo.isEmpty()) {
+      return false;
+    }
+    program.wasHandedOn = true;
+    program.retryMicros =
+        Optional.of(now.monotonicMicros() + PATIENCE_TIMES * patience.resendMicros());
+    long leftMicros = Math.max(0, program.dueMicros() - now.monotonicMicros());
+    out.send(
+        program.handedTo.get(),
+        new SequencerMessage.HandOn(
+            new ClientMessage.Execute(0, program.txn(), program.call, program.after, leftMicros)));
+    return true;
+  }
+
+  private void takeBack(PendingProgram program, Now now) {
+    program.handedTo.ifPresent(server -> sequencers.avoid(server, now.monotonicMicros()));
+    program.handedTo = Optional.empty();
+  }
+
+  /// The answer has come. It names the server that ran the program, which may be a third one.
+  void ran(PendingProgram program, SequencerMessage.Ran m, Now now) {
+    program.isShared = m.isShared();
+    if (m.isShared()) {
+      m.ended().executed().ifPresent(executed -> learn(program, executed.sequencer(), now));
+    }
+  }
+
+  void tick(Now now) {
+    sequencers.tick(now.monotonicMicros());
+  }
+}

@@ -1,0 +1,94 @@
+package meridian.coordinate;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.commit.SequencerMessage;
+import meridian.model.Hlc;
+import meridian.model.Outcome;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.txn.ClientMessage;
+import meridian.txn.ClientMessage.Executed;
+
+/// Tells clients and other coordinators how their programs ended, and remembers that for whoever
+/// asks again.
+final class ProgramAnswers {
+  private record Ended(
+      int codeHash,
+      Outcome outcome,
+      List<ShardId> participants,
+      Optional<Executed> executed,
+      boolean isShared) {
+    Ended(PendingProgram program, Outcome outcome, Optional<Executed> executed) {
+      this(program.codeHash(), outcome, program.token.participants(), executed, program.isShared);
+    }
+  }
+
+  private final Hlc hlc;
+  private final CommitWait commitWait;
+  private final Remembered<Ended> ended;
+
+  ProgramAnswers(Hlc hlc, Patience patience, CommitWait commitWait) {
+    this.hlc = hlc;
+    this.commitWait = commitWait;
+    this.ended = new Remembered<>(patience);
+  }
+
+  /// Of the program that has ended under an id, if that is remembered.
+  Optional<Integer> codeHash(TxnId txn) {
+    return ended.find(txn).map(Ended::codeHash);
+  }
+
+  /// Tells the end of a program again.
+  ///
+  /// @return whether it is remembered
+  boolean repeat(TxnId txn, PendingProgram.Waiter waiter, Now now, Effects out) {
+    Optional<Ended> known = ended.find(txn);
+    known.ifPresent(end -> answer(waiter, txn, end, now, out));
+    return known.isPresent();
+  }
+
+  void end(
+      PendingProgram program, Outcome outcome, Optional<Executed> executed, Now now, Effects out) {
+    Ended end = new Ended(program, outcome, executed);
+    ended.put(program.txn(), end, now);
+    program.waiters.forEach(waiter -> answer(waiter, program.txn(), end, now, out));
+  }
+
+  /// Tells those whose time is up that the end is unknown.
+  void expire(PendingProgram program, Now now, Effects out) {
+    for (PendingProgram.Waiter waiter : List.copyOf(program.waiters)) {
+      if (now.monotonicMicros() >= waiter.dueMicros()) {
+        program.waiters.remove(waiter);
+        Ended unknown = new Ended(program, new Outcome.Unknown(program.token), Optional.empty());
+        answer(waiter, program.txn(), unknown, now, out);
+      }
+    }
+  }
+
+  private void answer(PendingProgram.Waiter waiter, TxnId txn, Ended end, Now now, Effects out) {
+    var answer =
+        new ClientMessage.Ended(
+            waiter.request(),
+            txn,
+            end.outcome(),
+            end.participants(),
+            hlc.peek(now.wallMicros()),
+            end.executed());
+    if (waiter.isCoordinator()) {
+      // That one waits for the clock, before it tells its client.
+      out.send(waiter.client(), new SequencerMessage.Ran(answer, end.isShared()));
+      return;
+    }
+    Timestamp revealed =
+        end.outcome() instanceof Outcome.Committed(Timestamp ts) ? ts : Timestamp.ZERO;
+    commitWait.answer(waiter.client(), answer, revealed, now, out);
+  }
+
+  void tick(Now now) {
+    ended.tick(now);
+  }
+}
