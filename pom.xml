@@ -57,10 +57,11 @@
     <archive.skip>false</archive.skip>
 
     <!-- Product flags: LMDB, Netty and protobuf reach into the JDK, and a newer JDK would warn or refuse.
-         The launcher passes the same ones. -->
+         The launcher passes the same ones, and says why it inlines less. -->
     <meridian.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
       --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
-      -XX:+UseCompactObjectHeaders</meridian.jvm>
+      -XX:+UseCompactObjectHeaders
+      -XX:FreqInlineSize=50 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500</meridian.jvm>
     <!-- One javac argument, on one line because javac takes line breaks literally. Off: a record
          here may hold a byte[], for it copies it in and brings its own equals. The excluded fields are filled in by
          picocli and JUnit before any code of ours reads them. -->

@@ -24,7 +24,7 @@ final class MeasuredCommand implements AutoCloseable {
     List<String> command = new ArrayList<>(ServerProcesses.thisRelease());
     // The launcher gives commands that end another collector than servers and `bench`.
     command.removeIf(
-        option -> option.matches("-XX:(\\+Use\\w+GC|G1.*|MaxGCPause.*|MaxTenuring.*|AOTCache.*)"));
+        option -> option.matches("-XX:(\\+Use\\w+GC|G1.*|MaxGCPause.*|MaxTenuring.*)"));
     command.add(1, "-XX:+UseSerialGC");
     command.addAll(arguments);
     command.add("--connect=" + cluster);
