@@ -208,6 +208,7 @@ public final class NodeServer {
               loop.runOnContext(go -> silence());
               fatal.stopped(why);
             });
+    peers.endIfOdd(fatal);
     directoryClient =
         new LocalTransport(
             action -> loop.runOnContext(now -> action.run()),

@@ -25,8 +25,10 @@ import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeClaims;
+import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
+import meridian.storage.StoreUnusable;
 import meridian.tls.Certificates;
 import meridian.wire.BadMessage;
 
@@ -45,6 +47,9 @@ final class Peers {
   private static final long BACKLOG_BYTES_MAX = 48L * 1024 * 1024;
 
   private static final int NANOS_PER_MICRO = 1_000;
+
+  /// Every release refuses with these words, and they are all that the refused one is told.
+  private static final String OTHER_FILE = "were started with different cluster files";
 
   private final PeerFrame.Hello us;
   private final Features features;
@@ -67,6 +72,9 @@ final class Peers {
   private NodeAdmission admission = NodeAdmission.CLOSED;
   private final RecentWarnings refusals = new RecentWarnings();
   private long pingTimer;
+
+  /// Told if this server is new and its cluster file is the odd one; nobody once a stream was open.
+  private Optional<NodeDriver.Fatal> whenOdd = Optional.empty();
 
   /// @param measured told how long a node took to answer, in microseconds
   Peers(
@@ -110,6 +118,12 @@ final class Peers {
     List<PeerLink> links = new ArrayList<>(dialled.values());
     links.addAll(accepted.values());
     links.forEach(link -> link.sendControl(PeerFrame.ofInUse(features.greeting())));
+  }
+
+  /// Has a server with an empty disk end once most servers have refused its cluster file. One that
+  /// has data stays, since the others may be wrong.
+  void endIfOdd(NodeDriver.Fatal fatal) {
+    whenOdd = Optional.of(fatal).filter(any -> features.greeting().isNew());
   }
 
   /// Who lets new servers in.
@@ -282,8 +296,8 @@ final class Peers {
               .formatted(us.node(), us.protocol(), them.node(), them.protocol()));
     } else if (them.cluster() != us.cluster()) {
       return Optional.of(
-          "%s and %s were started with different cluster files (%016x and %016x): give both the same"
-              .formatted(us.node(), them.node(), us.cluster(), them.cluster()));
+          "%s and %s %s (%016x and %016x): give both the same"
+              .formatted(us.node(), them.node(), OTHER_FILE, us.cluster(), them.cluster()));
     } else if (them.node().equals(us.node())) {
       return Optional.of(us.node() + " is there already: give each node a number of its own");
     } else if (them.node().equals(NodeId.NONE)) {
@@ -306,6 +320,22 @@ final class Peers {
     if (before != null && !before.trouble().equals(why)) {
       LOG.log(Level.INFO, "{0} has no stream to {1}: {2}", us.node(), node, why);
       status.put(node, new PeerStatus(node, before.region(), false, Optional.empty(), why));
+      whenOdd.ifPresent(this::endIfMostRefuse);
+    }
+  }
+
+  private void endIfMostRefuse(NodeDriver.Fatal fatal) {
+    List<NodeId> refusing =
+        status.values().stream()
+            .filter(peer -> peer.trouble().contains(OTHER_FILE))
+            .map(PeerStatus::node)
+            .toList();
+    if (2 * refusing.size() > diallers.size() + 1) {
+      whenOdd = Optional.empty();
+      fatal.stopped(
+          new StoreUnusable(
+              "%s and %s %s. Start %s with theirs, and with a new data directory."
+                  .formatted(us.node(), refusing, OTHER_FILE, us.node())));
     }
   }
 
@@ -313,6 +343,7 @@ final class Peers {
     PeerLink link = new PeerLink(us, them, stream, wan, loop.nettyEventLoop(), meters);
     PeerLink before = links.put(them.node(), link);
     features.heard(them.node(), them.features());
+    whenOdd = Optional.empty();
     if (before != null) {
       before.cancel(); // the other side has started anew, or given that stream up
     }

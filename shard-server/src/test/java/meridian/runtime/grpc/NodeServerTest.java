@@ -215,6 +215,20 @@ class NodeServerTest {
   }
 
   @Test
+  void aNewServerEndsOnceMostOthersHaveAnotherClusterFileAndOneWithDataStays() throws Exception {
+    var others =
+        new Cluster(
+            List.of(Nodes.member(nodes.start(A, probeA)), Nodes.member(nodes.start(B, probeB))));
+    var old = nodes.start(new NodeId(3), 0xbadL, false);
+    old.join(others).await(10, TimeUnit.SECONDS);
+    Nodes.await(
+        () -> old.peers().values().stream().allMatch(peer -> peer.trouble().contains("files")));
+    nodes.start(new NodeId(4), 0xbadL, true).join(others).await(10, TimeUnit.SECONDS);
+    String why = nodes.fatal.poll(10, TimeUnit.SECONDS).getMessage();
+    assertTrue(why.startsWith("n4 and [n1, n2] were started with different cluster files"), why);
+  }
+
+  @Test
   void aSecondNodeOfTheSameNumberIsRefusedAndToldSo() throws Exception {
     var a = nodes.start(A, probeA);
     var b = nodes.start(B, probeB);

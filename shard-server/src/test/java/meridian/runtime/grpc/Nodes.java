@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,15 @@ final class Nodes implements AutoCloseable {
         new NodeServer.Setup(
             id, region(id), cluster, HOST, port, List.of(), Features.ofCoordinator(), settings);
     return started(NodeServer.start(vertx, setup, probe, Optional.empty(), wan, fatal::add));
+  }
+
+  /// One of three servers.
+  NodeServer start(NodeId id, long cluster, boolean isNew) throws Exception {
+    var features = new Features(2, Set.of(), isNew, feature -> {});
+    var setup =
+        new NodeServer.Setup(
+            id, region(id), cluster, HOST, 0, List.of(), features, NodeDriver.Settings.DEFAULT);
+    return started(NodeServer.start(vertx, setup, new Probe(), Optional.empty(), wan, fatal::add));
   }
 
   NodeServer start(NodeId id, Probe probe, ClientSessions.Patience patience) throws Exception {
