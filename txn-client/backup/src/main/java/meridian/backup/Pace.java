@@ -5,7 +5,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /// Has threads that read much leave the cluster to others. Together they read so many bytes a
@@ -20,7 +19,7 @@ final class Pace {
   private static final long REST_NANOS_MAX = 100_000_000;
 
   /// One late answer may be chance. The cluster is busy when half of so many come late, and until
-  /// none of them does.
+  /// one at most does.
   private static final int QUESTIONS = 6;
 
   /// Before those questions our own threads get time to compress what they have read, since they
@@ -115,12 +114,11 @@ final class Pace {
   private void look(Runnable small) throws InterruptedException {
     turns.writeLock().lockInterruptibly();
     try {
-      if (isBusy) {
-        isBusy = IntStream.range(0, QUESTIONS).anyMatch(i -> isLate(ask(small)));
-      } else if (quickestNanos == Long.MAX_VALUE || isLate(ask(small))) {
+      if (isBusy || quickestNanos == Long.MAX_VALUE || isLate(ask(small))) {
         Thread.sleep(SETTLE_MILLIS);
         long[] answers = LongStream.generate(() -> ask(small)).limit(QUESTIONS).toArray();
-        isBusy = 2 * LongStream.of(answers).filter(this::isLate).count() >= QUESTIONS;
+        long late = LongStream.of(answers).filter(this::isLate).count();
+        isBusy = isBusy ? late > 1 : 2 * late >= QUESTIONS;
       }
     } finally {
       lookAgainLater();
