@@ -1,10 +1,17 @@
 package meridian.model;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /// A 64-bit hash of content, the same on every machine and in every version: for the hash a
 /// transaction carries, for comparing states of replicas, for the trace of a simulation. It guards
 /// against accidents, not against an adversary.
 public final class Digest {
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private long state = 0x243f6a8885a308d3L;
 
@@ -22,15 +29,15 @@ public final class Digest {
 
   public Digest add(byte[] bytes) {
     add(bytes.length);
-    long word = 0;
-    for (int i = 0; i < bytes.length; i++) {
-      word = (word << 8) | (bytes[i] & 0xff);
-      if ((i & 7) == 7) {
-        add(word);
-        word = 0;
-      }
+    int i = 0;
+    for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
+      add((long) WORDS.get(bytes, i));
     }
-    return add(word);
+    long rest = 0;
+    for (; i < bytes.length; i++) {
+      rest = (rest << 8) | (bytes[i] & 0xff);
+    }
+    return add(rest);
   }
 
   public Digest add(String text) {
