@@ -37,7 +37,7 @@ final class SqlBench {
   /// As many as `.import` puts into a transaction.
   private static final int ROWS_A_BATCH = 5_000;
 
-  private static final int IMPORTS = 5;
+  private static final int IMPORTS = 9;
   private static final int JOINS = 9;
   private static final double NANOS_PER_MILLI = 1_000_000.0;
 
@@ -57,7 +57,7 @@ final class SqlBench {
               Meridian.connect(
                   cluster.endpoints(), Options.defaults().withTimeout(Duration.ofMinutes(1)));
           Connection sql = MeridianDriver.connect(kv)) {
-        single(kv, sql, isWide ? 15 : 400, isWide ? ", between regions" : "");
+        single(kv, sql, isWide ? 15 : 1_500, isWide ? ", between regions" : "");
         if (!isWide) {
           imports(kv, sql, false);
           imports(kv, sql, true);

@@ -162,6 +162,9 @@ public final class TxnBuffer {
 
   /// What a range would hold if the store had nothing in it: the transaction's own writes.
   public List<Entry> own(KeyRange range, boolean reverse) {
+    if (range.isPoint()) {
+      return overlay(range.start(), Optional.empty()).map(List::of).orElse(List.of());
+    }
     var rows = new ArrayList<Entry>();
     overlaid(range, new TreeMap<>(), reverse).forEach(rows::add);
     return rows;

@@ -83,18 +83,33 @@ final class CsvReader {
   }
 
   private Optional<String> field() throws IOException {
+    if (next != '"' && !endsField(next)) {
+      // Most fields have no quotes, and lie in the buffer as a whole.
+      for (int end = at; end < buffered; end++) {
+        if (endsField(buffer[end])) {
+          String plain = new String(buffer, at - 1, end - at + 1);
+          at = end;
+          advance();
+          return Optional.of(plain);
+        }
+      }
+    }
     var text = new StringBuilder();
     boolean isQuoted = next == '"';
     if (isQuoted) {
       advance();
       quoted(text);
     }
-    while (next != separator && next != '\n' && next != '\r' && next != END) {
+    while (!endsField(next)) {
       text.append((char) next);
       advance();
       checkLength(text);
     }
     return text.isEmpty() && !isQuoted ? Optional.empty() : Optional.of(text.toString());
+  }
+
+  private boolean endsField(int c) {
+    return c == separator || c == '\n' || c == '\r' || c == END;
   }
 
   private void quoted(StringBuilder text) throws IOException {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import meridian.shell.Exit;
 import meridian.shell.ShellError;
@@ -93,17 +94,7 @@ public final class Import {
     skip(csv, progress.rowsDone(), columns.size());
     begun = System.nanoTime();
     reported = begun;
-    String sql =
-        "INSERT INTO %s(%s) VALUES (%s)"
-            .formatted(
-                SchemaText.name(tableName),
-                columns.stream()
-                    .map(column -> SchemaText.name(column.name()))
-                    .collect(Collectors.joining(", ")),
-                columns.stream()
-                    .map(column -> column.type().equals("JSON") ? "? FORMAT JSON" : "?")
-                    .collect(Collectors.joining(", ")));
-    try (PreparedStatement insert = connection.prepareStatement(sql)) {
+    try (PreparedStatement insert = connection.prepareStatement(insertInto(tableName, columns))) {
       var batch = new ArrayList<Line>();
       boolean isAtEnd = false;
       long chars = 0;
@@ -127,6 +118,22 @@ public final class Import {
     progress.finish();
     return "%d rows imported%s, %d a second"
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
+  }
+
+  /// One statement for many rows, with an array for each column. A statement for each row would
+  /// cost more than the row.
+  private static String insertInto(String table, List<ColumnDefinition> columns) {
+    var names = new StringJoiner(", ");
+    var values = new StringJoiner(", ");
+    var arrays = new StringJoiner(", ");
+    for (int i = 0; i < columns.size(); i++) {
+      ColumnDefinition column = columns.get(i);
+      names.add(SchemaText.name(column.name()));
+      values.add("c" + i + (column.type().equals("JSON") ? " FORMAT JSON" : ""));
+      arrays.add("c" + i + (isBinary(column) ? " VARBINARY" : " VARCHAR") + " = ?");
+    }
+    return "INSERT INTO %s(%s) SELECT %s FROM TABLE(%s)"
+        .formatted(SchemaText.name(table), names, values, arrays);
   }
 
   /// The next record. An empty line is one only where there is one column, which is NULL then.
@@ -241,12 +248,15 @@ public final class Import {
   private static int execute(
       PreparedStatement insert, List<ColumnDefinition> columns, List<Line> rows)
       throws SQLException {
-    insert.clearBatch();
-    for (Line row : rows) {
-      set(insert, columns, row);
-      insert.addBatch();
+    var arrays = new Object[columns.size()][rows.size()];
+    for (int i = 0; i < rows.size(); i++) {
+      fill(arrays, i, columns, rows.get(i));
     }
-    return insert.executeBatch().length;
+    for (int i = 0; i < arrays.length; i++) {
+      insert.setObject(i + 1, arrays[i]);
+    }
+    insert.executeUpdate();
+    return rows.size();
   }
 
   /// Whether the row is not to blame.
@@ -258,7 +268,7 @@ public final class Import {
         || state.equals("57014");
   }
 
-  private static void set(PreparedStatement insert, List<ColumnDefinition> columns, Line row)
+  private static void fill(Object[][] arrays, int at, List<ColumnDefinition> columns, Line row)
       throws SQLException {
     if (row.fields().size() != columns.size()) {
       throw new SQLException(
@@ -266,15 +276,24 @@ public final class Import {
     }
     for (int i = 0; i < columns.size(); i++) {
       Optional<String> field = row.fields().get(i);
-      boolean isBytes =
-          columns.get(i).type().startsWith("BINARY")
-              && field.filter(text -> text.matches("0x([0-9a-fA-F]{2})*")).isPresent();
-      if (isBytes) {
-        insert.setBytes(i + 1, HexFormat.of().parseHex(field.orElseThrow().substring(2)));
-      } else {
-        insert.setString(i + 1, field.orElse(null));
+      if (field.isPresent()) {
+        arrays[i][at] = isBinary(columns.get(i)) ? bytes(field.get()) : field.get();
       }
     }
+  }
+
+  private static boolean isBinary(ColumnDefinition column) {
+    return column.type().startsWith("BINARY");
+  }
+
+  private static byte[] bytes(String text) {
+    boolean isHex =
+        text.startsWith("0x")
+            && text.length() % 2 == 0
+            && text.chars().skip(2).allMatch(HexFormat::isHexDigit);
+    return isHex
+        ? HexFormat.of().parseHex(text, 2, text.length())
+        : text.getBytes(StandardCharsets.UTF_8);
   }
 
   private void report() {

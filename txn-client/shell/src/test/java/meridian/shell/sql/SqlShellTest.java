@@ -208,6 +208,20 @@ class SqlShellTest {
     assertEquals("name\n\"a,b\"\n", run("select name from city where id = 7"));
   }
 
+  @Test
+  void anImportKeepsDefaultsAndConstraints(@TempDir Path folder) throws IOException {
+    run(
+        "create table staff(id int primary key, boss int references staff, since date, pay decimal(5, 2) check (pay > 0), team int default 7)");
+    Path file =
+        Files.writeString(
+            folder.resolve("staff.csv"),
+            "id,boss,since,pay\n1,,2020-02-29,1.5\n2,1,,2\n3,9,,2\n4,2,,-1\n2,1,,3\n5,2,soon,1\n");
+    assertEquals(Exit.OK, shell.run(".import --skip " + file + " staff"), err::toString);
+    assertEquals(
+        "id,boss,since,pay,team\n1,,2020-02-29,1.50,7\n2,1,,2.00,7\n",
+        run(".mode csv\nselect * from staff"));
+  }
+
   /// Ctrl-C comes while rows are on their way to the terminal.
   @Test
   void stopsPrintingWhenItIsTold() throws SQLException {

@@ -76,7 +76,11 @@ final class TableIndexes {
   /// All that have to be written, but for the one that walks over all rows.
   List<KvIndex> named() {
     var named = new ArrayList<KvIndex>(unfilled);
-    read.stream().filter(index -> !index.equals(scan)).forEach(index -> named.add((KvIndex) index));
+    for (Index index : read) { // no stream, since this is asked for each row
+      if (!index.equals(scan)) {
+        named.add((KvIndex) index);
+      }
+    }
     return named;
   }
 
