@@ -338,7 +338,12 @@ public final class Database implements AutoCloseable {
   ///
   /// @param age how long ago; less than a second costs waiting
   public Snapshot snapshot(Duration age) {
-    return new Snapshot(this, driver, now().minusMillis(age.toMillis()));
+    return snapshotAt(now().minusMillis(age.toMillis()));
+  }
+
+  /// The state as of a timestamp, kept until it is closed. Reads fail if it was gone before.
+  public Snapshot snapshotAt(Timestamp at) {
+    return new Snapshot(this, driver, at);
   }
 
   /// Sets a value.

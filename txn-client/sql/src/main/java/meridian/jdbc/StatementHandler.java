@@ -158,7 +158,7 @@ final class StatementHandler implements InvocationHandler {
       return run(what, work);
     }
     if (isToStream) {
-      return cancellably(() -> session.stream(this, work));
+      return cancellably(() -> session.stream(this, what, work));
     }
     try {
       return run(what, work);
@@ -166,7 +166,8 @@ final class StatementHandler implements InvocationHandler {
       if (!isTooLarge(tooLarge)) {
         throw tooLarge;
       }
-      return cancellably(() -> session.stream(this, work)); // more than a transaction may read
+      return cancellably(
+          () -> session.stream(this, what, work)); // more than a transaction may read
     }
   }
 

@@ -9,7 +9,6 @@ import java.time.ZoneId;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.client.ReadOptions;
 import meridian.model.Timestamp;
 
 /// What `AS OF SYSTEM TIME` is followed by: `-5s`, `-1m`, or a time of the clock.
@@ -19,12 +18,12 @@ final class AsOf {
   private AsOf() {}
 
   /// @param now the store's time
-  static ReadOptions parse(String text, Timestamp now) throws SQLException {
+  static Timestamp parse(String text, Timestamp now) throws SQLException {
     Optional<Duration> ago =
         text.strip().startsWith("-") ? duration(text.strip().substring(1)) : Optional.empty();
     if (ago.isPresent()) {
       long age = ago.get().toMillis();
-      return age < now.millis() ? ReadOptions.at(now.minusMillis(age)) : at(0);
+      return age < now.millis() ? now.minusMillis(age) : at(0);
     }
     String iso = text.strip().replace(' ', 'T');
     try {
@@ -58,7 +57,7 @@ final class AsOf {
 
   /// The store knows how far back it remembers, and that there is no future; before 1970 and after
   /// the year 6000 it has no time to say so with.
-  private static ReadOptions at(long millis) {
-    return ReadOptions.at(Timestamp.ofMillis(Math.clamp(millis, 1, Timestamp.MAX.millis())));
+  private static Timestamp at(long millis) {
+    return Timestamp.ofMillis(Math.clamp(millis, 1, Timestamp.MAX.millis()));
   }
 }

@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -27,9 +26,9 @@ final class OpenQuery implements AutoCloseable {
   }
 
   /// Runs a query whose rows are read as they are asked for, until it is closed.
-  <T> T open(Object owner, SqlSession.Work<T> work) throws SQLException {
+  <T> T open(Object owner, Optional<String> asOf, SqlSession.Work<T> work) throws SQLException {
     try {
-      Snapshot then = kv.snapshot(Duration.ZERO);
+      Snapshot then = kv.snapshotAt(asOf.isPresent() ? AsOf.parse(asOf.get(), kv.now()) : kv.now());
       reader = Optional.of(new Reader(owner, then));
       known.refresh(then.reads());
       engine.stream(then);

@@ -46,7 +46,7 @@ final class SingleStatement {
 
   private <T> T query(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
     if (plan.asOf().isPresent()) {
-      return readAt(AsOf.parse(plan.asOf().get(), kv.now()), plan, work, cost);
+      return readAt(ReadOptions.at(AsOf.parse(plan.asOf().get(), kv.now())), plan, work, cost);
     }
     if (!reads.isStrict()) {
       return readAt(reads.how(), plan, work, cost);

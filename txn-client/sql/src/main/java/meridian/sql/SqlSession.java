@@ -155,18 +155,15 @@ public final class SqlSession implements AutoCloseable {
 
   /// Whether a query may be of any size: it reads one moment, outside of transactions.
   public boolean canStream(Plan plan) {
-    return plan.kind() == Kind.QUERY
-        && plan.asOf().isEmpty()
-        && !transaction.isOpen()
-        && isAutoCommit();
+    return plan.kind() == Kind.QUERY && !transaction.isOpen() && isAutoCommit();
   }
 
   /// Runs a query whose rows are read as they are asked for, until another statement runs or its
   /// owner ends it.
-  public <T> T stream(Object owner, Work<T> work) throws SQLException {
+  public <T> T stream(Object owner, Plan plan, Work<T> work) throws SQLException {
     openQuery.close();
     cost = new Cost();
-    return openQuery.open(owner, work);
+    return openQuery.open(owner, plan.asOf(), work);
   }
 
   /// Ends the query that its owner has not read to its end, if that runs still.

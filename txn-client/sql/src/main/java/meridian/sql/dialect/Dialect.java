@@ -164,7 +164,7 @@ public final class Dialect {
       return new Spoken(sql, Optional.empty());
     }
     int value = at + 4;
-    if (value >= tokens.size() || !tokens.get(value).word().startsWith("'")) {
+    if (value >= tokens.size() || !tokens.get(value).word().matches("'[^']*'")) {
       throw new SQLException(
           "AS OF SYSTEM TIME wants a text after it, such as '-5s' or '2024-01-01 12:00:00'",
           "42601");

@@ -3,6 +3,7 @@ package meridian.sql.dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /// `INSERT ... ON CONFLICT (k) DO UPDATE SET n = excluded.n` as a MERGE: the rows to insert are a
@@ -108,6 +109,9 @@ final class Upsert {
           }
         }
         rows.add("(" + String.join(", ", values) + ")");
+      } else if (tokens.get(i).depth() == 0 && !Set.of(",", "ROW").contains(tokens.get(i).word())) {
+        throw wrong(
+            "ON CONFLICT wants each row in parentheses, and %s is not".formatted(text(i, i + 1)));
       }
     }
     return "VALUES " + String.join(", ", rows);
@@ -121,7 +125,7 @@ final class Upsert {
         .type();
   }
 
-  private String tableName() {
+  private String tableName() throws SQLException {
     int name = 2;
     while (name + 2 < tokens.size() && tokens.get(name + 1).is(".")) {
       name += 2;
@@ -130,11 +134,15 @@ final class Upsert {
   }
 
   private static String unquoted(String name) {
-    return name.startsWith("\"") ? name.substring(1, name.length() - 1) : name;
+    return name.length() > 1 && name.startsWith("\"") ? name.substring(1, name.length() - 1) : name;
   }
 
   /// The text from one token up to another.
-  private String text(int from, int to) {
+  private String text(int from, int to) throws SQLException {
+    if (from >= to || to > tokens.size()) {
+      throw wrong(
+          "a part is missing: write INSERT INTO t VALUES (...) ON CONFLICT (id) DO UPDATE SET n = 1");
+    }
     return sql.substring(tokens.get(from).start(), tokens.get(to - 1).end());
   }
 
