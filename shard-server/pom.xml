@@ -55,6 +55,27 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <!-- The launcher builds without tests, and then there is no archive of them. -->
+    <profile>
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.meridian</groupId>
+          <artifactId>meridian-client</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
   <build>
     <plugins>
       <plugin>

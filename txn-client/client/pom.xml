@@ -72,6 +72,7 @@
             <configuration>
               <includes>
                 <include>meridian/client/fake/**</include>
+                <include>meridian/fuzz/**</include>
                 <include>meridian/program/**</include>
                 <include>meridian/txn/**</include>
               </includes>

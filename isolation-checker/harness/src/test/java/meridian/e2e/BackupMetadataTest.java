@@ -29,6 +29,7 @@ import meridian.model.Value;
 import meridian.program.Procedure;
 import meridian.rights.Grant;
 import meridian.rights.Right;
+import meridian.server.AdminCommand;
 import meridian.server.HostedNode;
 import meridian.txn.MetadataRow;
 import org.junit.jupiter.api.AfterAll;
@@ -117,6 +118,33 @@ class BackupMetadataTest {
         assertEquals(
             4, root.procedures().create(visit(4)).signature().version(), "3 was used once");
       }
+    }
+  }
+
+  @Test
+  void whatAnOperatorHasSetCountsInTheRestoredCluster() throws Exception {
+    String files = folder.resolve("settings").toString();
+    try (LocalCluster old = LocalCluster.start(folder.resolve("old"), 1)) {
+      run(
+          0,
+          new AdminCommand(),
+          "policy",
+          "eu/",
+          "--replicas",
+          "1",
+          "--no-wait",
+          "--at",
+          old.endpoints());
+      run(0, new AdminCommand(), "settings", "leaders.follow-load=true", "--at", old.endpoints());
+      run(0, new BackupCommand(), "-c", old.endpoints(), "--to", files);
+    }
+    try (LocalCluster target = LocalCluster.start(folder.resolve("new"), 1)) {
+      String at = target.endpoints();
+      run(0, new RestoreCommand(), "-c", at, "--from", files, "--with", "settings");
+      Look.await(
+          "the policy has a shard",
+          () -> run(0, new AdminCommand(), "shards", "--at", at).contains("eu/"));
+      assertSays("true", run(0, new AdminCommand(), "settings", "--at", at));
     }
   }
 

@@ -68,7 +68,11 @@ final class Csv {
               .with(CsvParser.Feature.WRAP_AS_ARRAY)
               .with(CsvParser.Feature.SKIP_EMPTY_LINES)
               .with(CsvSchema.emptySchema().withColumnSeparator(separator(text)));
-      in = isWide(text) ? reader.readValues(text) : reader.readValues(utf8(text));
+      try {
+        in = isWide(text) ? reader.readValues(text) : reader.readValues(utf8(text));
+      } catch (CharConversionException notText) {
+        throw new BackupException(Exit.DATA, "the file is not text: save it as CSV in UTF-8");
+      }
       columns = record().orElse(List.of());
       if (!columns.contains(TextRow.KEY) || !columns.contains(TextRow.VALUE)) {
         throw new BackupException(

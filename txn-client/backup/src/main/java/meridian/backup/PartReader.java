@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,10 +23,15 @@ final class PartReader implements Rows {
 
   PartReader(Path path) throws IOException {
     this.path = path;
-    this.in =
-        new DataInputStream(
-            new BufferedInputStream(
-                new GZIPInputStream(Files.newInputStream(path), BUFFER_BYTES), BUFFER_BYTES));
+    InputStream file = Files.newInputStream(path);
+    try {
+      this.in =
+          new DataInputStream(
+              new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES));
+    } catch (EOFException | ZipException noGzip) {
+      file.close();
+      throw damaged();
+    }
   }
 
   @Override
