@@ -209,6 +209,20 @@ class SqlShellTest {
   }
 
   @Test
+  void anImportBetweenOtherRowsFindsTheOneThatIsThereAlready(@TempDir Path folder)
+      throws IOException {
+    run("create table n(id int primary key, old boolean)");
+    run("insert into n select 2 * x, true from system_range(1, 2500)");
+    var text = new StringBuilder("id\n");
+    for (int id = 1; id < 5_000; id += 2) {
+      text.append(id == 3_001 ? 3_000 : id).append('\n');
+    }
+    Path file = Files.writeString(folder.resolve("odd.csv"), text);
+    assertEquals(Exit.OK, shell.run(".import --skip " + file + " n"), err::toString);
+    assertEquals("a,b\n4999,2500\n", run(".mode csv\nselect count(*) a, count(old) b from n"));
+  }
+
+  @Test
   void anImportKeepsDefaultsAndConstraints(@TempDir Path folder) throws IOException {
     run(
         "create table staff(id int primary key, boss int references staff, since date, pay decimal(5, 2) check (pay > 0), team int default 7)");
