@@ -55,13 +55,15 @@
     <!-- Below each module; the quick profile has its own. -->
     <target.folder>target</target.folder>
     <archive.skip>false</archive.skip>
+    <!-- The JVM's own default; see the profile huge-pages. -->
+    <meridian.pages>-XX:-UseLargePages</meridian.pages>
 
     <!-- Product flags: LMDB, Netty and protobuf reach into the JDK, and a newer JDK would warn or refuse.
          The launcher passes the same ones, and says why it inlines less. -->
     <meridian.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
       --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
       -XX:+UseCompactObjectHeaders
-      -XX:FreqInlineSize=50 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500</meridian.jvm>
+      -XX:FreqInlineSize=50 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 ${meridian.pages}</meridian.jvm>
     <!-- One javac argument, on one line because javac takes line breaks literally. Off: a record
          here may hold a byte[], for it copies it in and brings its own equals. The excluded fields are filled in by
          picocli and JUnit before any code of ours reads them. -->
@@ -417,6 +419,19 @@
   </build>
 
   <profiles>
+    <!-- As in the launcher. Only a JVM for Linux knows the option. -->
+    <profile>
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <meridian.pages>-XX:+UseTransparentHugePages</meridian.pages>
+      </properties>
+    </profile>
+
     <!-- On unless -Dlint.skip is given. -->
     <profile>
       <id>lint</id>
@@ -443,6 +458,7 @@
                 <!-- This JVM ends before its optimizing compiler would pay. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J${meridian.pages}</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

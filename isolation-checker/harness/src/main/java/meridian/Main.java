@@ -1,6 +1,7 @@
 package meridian;
 
 import java.io.PrintWriter;
+import java.util.List;
 import meridian.backup.BackupCommand;
 import meridian.backup.ExportCommand;
 import meridian.backup.ImportCommand;
@@ -38,32 +39,33 @@ import picocli.CommandLine.Spec;
     description = "A sharded, geo-distributed, transactional key-value store.",
     mixinStandardHelpOptions = true,
     versionProvider = Main.ReleaseVersion.class,
-    subcommands = {
-      DevCommand.class,
-      ServerCommand.class,
-      CoordinatorCommand.class,
-      AdminCommand.class,
-      CertCommand.class,
-      InitUsersCommand.class,
-      ShellCommand.class,
-      SqlCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      ExportCommand.class,
-      ImportCommand.class,
-      BenchCommand.class,
-      SimulateCommand.class,
-      ExploreCommand.class,
-      CheckCommand.class,
-      VerifyCertificateCommand.class,
-      TortureCommand.class,
-      SoakCommand.class,
-      QuickStart.class
-    },
     exitCodeOnInvalidInput = Main.USAGE)
 public final class Main implements Runnable {
   /// The exit code of a call that makes no sense (`EX_USAGE` of sysexits).
   public static final int USAGE = 64;
+
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          DevCommand.class,
+          ServerCommand.class,
+          CoordinatorCommand.class,
+          AdminCommand.class,
+          CertCommand.class,
+          InitUsersCommand.class,
+          ShellCommand.class,
+          SqlCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          ExportCommand.class,
+          ImportCommand.class,
+          BenchCommand.class,
+          SimulateCommand.class,
+          ExploreCommand.class,
+          CheckCommand.class,
+          VerifyCertificateCommand.class,
+          TortureCommand.class,
+          SoakCommand.class,
+          QuickStart.class);
 
   @Spec private CommandSpec spec;
 
@@ -80,15 +82,24 @@ public final class Main implements Runnable {
     }
     Output output = Output.standard();
     PrintWriter out = new PrintWriter(System.out, true, System.out.charset());
-    int code = commandLine().setOut(out).execute(args);
+    int code = commandLine(args).setOut(out).execute(args);
     out.flush();
     output.complaint().ifPresent(complaint -> System.err.println("meridian: " + complaint));
     System.exit(output.exitCode(code));
   }
 
-  /// The whole tree of commands, ready to execute.
-  static CommandLine commandLine() {
-    return new CommandLine(new Main()).setParameterExceptionHandler(Main::refuse);
+  /// The command that the arguments name, or else the whole tree. To read the options of all would
+  /// take a quarter of a shell's start.
+  static CommandLine commandLine(String... args) {
+    List<Class<?>> named =
+        COMMANDS.stream()
+            .filter(
+                command ->
+                    args.length > 0 && command.getAnnotation(Command.class).name().equals(args[0]))
+            .toList();
+    CommandLine line = new CommandLine(new Main());
+    (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
+    return line.setParameterExceptionHandler(Main::refuse);
   }
 
   /// Says what is wrong and where help is, as the help itself would push that off the screen.
