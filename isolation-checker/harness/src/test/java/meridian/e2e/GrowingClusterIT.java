@@ -42,10 +42,9 @@ class GrowingClusterIT {
       List.of("oregon", "belgium", "taiwan", "oregon", "belgium", "taiwan", "taiwan");
 
   private static final int LETTERS = 26;
-  private static final Value LARGE = Value.of(new byte[100_000]);
 
-  /// 2.6 MB fit into so many shards of 1 MiB, if the first split comes while they are written.
-  private static final int SHARDS_LEAST = 3;
+  /// One for each letter does not fit into three shards of 1 MiB, wherever those are cut.
+  private static final Value LARGE = Value.of(new byte[140_000]);
 
   private static final int BEGIN_WITH = 6;
   private static final long LOOK_MILLIS = 300;
@@ -76,7 +75,7 @@ class GrowingClusterIT {
       awaitShards(
           at,
           shards ->
-              shards.size() >= SHARDS_LEAST
+              shards.size() >= 4
                   && shards.stream()
                           .flatMap(shard -> shard.getJsonArray("members").stream())
                           .distinct()

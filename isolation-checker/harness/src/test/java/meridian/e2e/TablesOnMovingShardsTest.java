@@ -20,6 +20,7 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.server.AdminCommand;
+import meridian.sql.SqlSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,9 +62,10 @@ class TablesOnMovingShardsTest {
 
       sql.setFetchSize(100);
       long first = 3_000 * 3_001 / 2;
-      assertEquals(
-          first,
-          sum(sql, "select n from t as of system time '" + Instant.ofEpochMilli(then) + "'"));
+      String past = "select n from t as of system time '" + Instant.ofEpochMilli(then) + "'";
+      SqlSession session = connection.unwrap(SqlSession.class);
+      assertTrue(session.canStream(session.plan(past)));
+      assertEquals(first, sum(sql, past));
       assertEquals(1, sql.executeUpdate("insert into later values (1)"));
       assertEquals(first + 20_000L * rounds, sum(sql, "select n from t"));
       try (ResultSet verdict = sql.executeQuery("check table t")) {

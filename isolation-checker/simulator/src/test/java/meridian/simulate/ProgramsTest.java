@@ -304,16 +304,16 @@ class ProgramsTest {
     Pace few = new Pace(HOT_KEYS);
     double some = few.run("programs, 64 clients", 64, 10, few::program);
     Pace many = new Pace(HOT_KEYS);
-    double more = many.run("programs, 512 clients", 512, 5, many::program);
+    double more = many.run("programs, 512 clients", 512, 10, many::program);
     assertTrue(more >= 4 * some, () -> more + " programs a second, and " + some);
   }
 
   @Test
   void whereKeysAreFreeAProgramTakesAsLongAsATransaction() {
     Pace interactive = new Pace(MANY_KEYS);
-    double usual = interactive.run("transactions on 100,000 keys", 5, interactive::interactive);
+    double usual = interactive.run("transactions on 100,000 keys", 20, interactive::interactive);
     Pace programs = new Pace(MANY_KEYS);
-    double asPrograms = programs.run("programs on 100,000 keys", 5, programs::program);
+    double asPrograms = programs.run("programs on 100,000 keys", 20, programs::program);
     assertTrue(asPrograms >= 0.9 * usual, () -> asPrograms + " a second, and " + usual);
     assertTrue(
         programs.medianMicros() <= 1.05 * interactive.medianMicros(),
@@ -324,10 +324,9 @@ class ProgramsTest {
   /// or by programs. These are the figures of `txn-client/CONSISTENCY.md`.
   @Test
   void besideProgramsInteractiveTransactionsComeThrough() {
-
+    long seconds = 30;
     for (int keys : new int[] {HOT_KEYS, 100, 1_000}) {
       for (boolean areOthersPrograms : new boolean[] {false, true}) {
-        long seconds = keys == HOT_KEYS ? 30 : 10;
         Pace others = new Pace(keys);
         others.begin(CLIENTS - 4, areOthersPrograms ? others::program : others::interactive);
         Pace four = new Pace(keys);

@@ -27,7 +27,7 @@ class SimulationTest {
 
   /// A run judges itself and throws if anything was wrong, or if it was idle.
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13, 14, 15})
+  @ValueSource(longs = {11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
   void aHostileRunKeepsEveryPromise(long seed) {
     Summary summary = run(seed);
     assertTrue(summary.commits() >= 200, summary.line());
@@ -40,7 +40,7 @@ class SimulationTest {
   @CsvSource({"3, 2", "3, 3", "5, 3", "5, 5"})
   void everyElectorateKeepsEveryPromise(int replicas, int members) {
     Optional<Electors> sizes = Optional.of(new Electors(replicas, members));
-    for (long seed = 21; seed <= 22; seed++) {
+    for (long seed = 21; seed <= 26; seed++) {
       Options options = new Options(seed, Options.ALL, Optional.empty(), sizes);
       Summary summary = Simulation.run(options, Optional.empty());
       assertTrue(summary.fast() > 0, summary.line());

@@ -19,7 +19,7 @@ final class Pace {
   private static final long REST_NANOS_MAX = 100_000_000;
 
   /// One late answer may be chance. The cluster is busy when half of so many come late, and until
-  /// one at most does.
+  /// none of them does.
   private static final int QUESTIONS = 6;
 
   /// Before those questions our own threads get time to compress what they have read, since they
@@ -118,7 +118,7 @@ final class Pace {
         Thread.sleep(SETTLE_MILLIS);
         long[] answers = LongStream.generate(() -> ask(small)).limit(QUESTIONS).toArray();
         long late = LongStream.of(answers).filter(this::isLate).count();
-        isBusy = isBusy ? late > 1 : 2 * late >= QUESTIONS;
+        isBusy = isBusy ? late > 0 : 2 * late >= QUESTIONS;
       }
     } finally {
       lookAgainLater();

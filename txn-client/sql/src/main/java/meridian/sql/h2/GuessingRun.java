@@ -15,7 +15,6 @@ import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.Wanted;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.txn.Entry;
@@ -38,11 +37,6 @@ public final class GuessingRun implements Run {
   private static final int FIRST_GUESSES_MAX = 1_000;
 
   private static final int GUESSES_MAX = 20_000;
-
-  /// To read so many rows pays where it shows so many new keys to be free.
-  private static final int ROWS_BETWEEN = 1_000;
-
-  private static final int SETTLED_LEAST = 250;
 
   /// The client limits the bytes that a transaction reads, but a small row takes far more memory
   /// than it has bytes. This allows a kilobyte of heap for each.
@@ -100,31 +94,12 @@ public final class GuessingRun implements Run {
     // Where a range of several keys holds a row, each key has to be read by itself.
     List<FreeKeys.Span> taken = spans.stream().filter(span -> !wasEmpty(span.wanted())).toList();
     List<Wanted> doubtful =
-        taken.stream().flatMap(span -> unsettled(span.keys()).stream()).map(Wanted::key).toList();
-    if (!doubtful.isEmpty() && taken.stream().anyMatch(span -> span.keys().size() > 1)) {
+        taken.stream().flatMap(span -> span.keys().stream()).map(Wanted::key).toList();
+    if (doubtful.size() > taken.size()) {
       fetch(doubtful);
     }
     return !isGivenUp
         && Stream.concat(guesses.stream(), doubtful.stream()).allMatch(this::wasEmpty);
-  }
-
-  /// Reads the rows between the keys of a bulk load, for as long as they are few. A row of a range
-  /// costs the store a fraction of what a key by itself does.
-  ///
-  /// @return the keys that are not known to be free after that
-  private List<Key> unsettled(List<Key> keys) {
-    int from = 0;
-    boolean pays = isBulkLoad;
-    while (pays && keys.size() - from >= SETTLED_LEAST) {
-      KeyRange rest = KeyRange.of(keys.get(from), keys.getLast().next());
-      fetch(List.of(new Wanted(rest, ROWS_BETWEEN, false)));
-      int before = from;
-      while (from < keys.size() && wasEmpty(Wanted.key(keys.get(from)))) {
-        from++;
-      }
-      pays = from - before >= SETTLED_LEAST;
-    }
-    return keys.subList(from, keys.size());
   }
 
   private boolean wasEmpty(Wanted wanted) {
