@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,6 +48,9 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
   private static final String MAP_FILE = "MAP";
 
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
+
+  /// A server says that it listens before others have dialled it, which they try once a second.
+  private static final long NEWCOMER_NANOS = 5_000_000_000L;
 
   private final Vertx vertx;
   private final NodeConfig config;
@@ -130,9 +134,25 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
     return map.changes() == 0 ? first() : map;
   }
 
-  /// Plans by that map. It may wait for the directory.
+  /// Plans by that map. It may wait for the directory, and for servers that have just joined.
   public Planner planner() {
+    long due = System.nanoTime() + NEWCOMER_NANOS;
+    while (lacksNewcomer()
+        && System.nanoTime() - due < 0
+        && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(NEWCOMER_NANOS / 100);
+    }
     return new Planner(map(), this::isUp, reports());
+  }
+
+  private boolean lacksNewcomer() {
+    ClusterMap known = map();
+    return known.nodes().values().stream()
+        .anyMatch(
+            one ->
+                one.state() == ClusterMap.State.IN
+                    && !isUp(one.id())
+                    && known.replicasOf(one.id()) == 0);
   }
 
   /// Plans splits and merges by a map.
