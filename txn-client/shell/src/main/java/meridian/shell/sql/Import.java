@@ -42,6 +42,7 @@ public final class Import {
   private long bad;
 
   private long begun;
+  private boolean isAllIn;
   private long reported;
 
   /// @param skipsBadRows whether a row that cannot be is named and left out, and the rest goes on
@@ -75,9 +76,10 @@ public final class Import {
       throw new ShellError(
           trouble.exitCode(),
           trouble.text().lines().findFirst().orElse("")
-              + "\nhint: at least "
-              + imported
-              + " rows are in; the same command goes on after them");
+              + "\nhint: "
+              + (isAllIn
+                  ? "all rows are in; do not import the file again"
+                  : "at least " + imported + " rows are in; the same command goes on after them"));
     }
   }
 
@@ -115,6 +117,8 @@ public final class Import {
         }
       }
     }
+    // If this fails, the store may have forgotten how far we came.
+    isAllIn = true;
     progress.finish();
     return "%d rows imported%s, %d a second"
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());

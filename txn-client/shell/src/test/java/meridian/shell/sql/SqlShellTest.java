@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
@@ -309,24 +309,38 @@ class SqlShellTest {
     assertTrue(run("select count(*) n from city").endsWith("3\n"));
   }
 
+  /// Presses Ctrl-C during the first commit of so many writes. That commit never arrives, however
+  /// often the client sends it before the shell wakes up.
+  private void cancelAtCommitOf(int writes) {
+    var cancelled = new AtomicLong(-1);
+    transport.lose(
+        0,
+        request -> {
+          if (request instanceof ClientMessage.Commit commit
+              && commit.writes().size() == writes
+              && cancelled.compareAndSet(-1, commit.id())) {
+            shell.cancel();
+          }
+          return request instanceof ClientMessage.Commit && request.id() == cancelled.get();
+        },
+        reply -> false);
+  }
+
+  @Test
+  void anImportThatIsCancelledAfterItsLastRowIsNotToBeRepeated(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("n.csv"), "n\n1\n2\n");
+    run("create table numbers(n int primary key)");
+    cancelAtCommitOf(1);
+    assertNotEquals(Exit.OK, shell.run(".import " + file + " numbers"));
+    assertTrue(err.toString().contains("all rows are in; do not import"), err::toString);
+  }
+
   @Test
   void anImportGoesOnAfterCtrlC(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(5_010));
     run("create table numbers(n int)");
-    var commits = new AtomicInteger();
-    transport.lose(
-        0,
-        request -> {
-          boolean isSecond =
-              request instanceof ClientMessage.Commit commit
-                  && commit.writes().size() == 11
-                  && commits.incrementAndGet() == 1;
-          if (isSecond) {
-            shell.cancel();
-          }
-          return isSecond;
-        },
-        reply -> false);
+    cancelAtCommitOf(11);
     assertNotEquals(Exit.OK, shell.run(".import " + file + " numbers"));
     assertTrue(err.toString().contains("at least 5000 rows are in"), err::toString);
     run(".import " + file + " numbers");
