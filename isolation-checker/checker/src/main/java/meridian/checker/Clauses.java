@@ -36,6 +36,10 @@ final class Clauses {
   /// By clause: the clauses that it follows from; empty for those that were given.
   final List<int[]> origins = new ArrayList<>();
 
+  /// By clause: where its last watch was found. The next search goes on there, or a long clause
+  /// would cost the square of its length (Gent, JAIR 2013).
+  private final IntList lastWatched = new IntList();
+
   private IntList[] watches = new IntList[16];
   private byte[] value = new byte[8];
   private int[] reason = new int[8];
@@ -226,8 +230,11 @@ final class Clauses {
     if (isTrue(clause[0])) {
       return false;
     }
-    for (int i = 2; i < clause.length; i++) {
+    int i = lastWatched.get(id);
+    for (int left = clause.length - 2; left > 0; left--) {
+      i = i + 1 < clause.length ? i + 1 : 2;
       if (!isFalse(clause[i])) {
+        lastWatched.set(id, i);
         clause[1] = clause[i];
         clause[i] = falsified;
         watches[clause[1]].add(id);
@@ -251,6 +258,7 @@ final class Clauses {
     int id = clauses.size();
     clauses.add(clause);
     origins.add(from);
+    lastWatched.add(1);
     if (clause.length > 1) {
       watches[clause[0]].add(id);
       watches[clause[1]].add(id);
@@ -368,6 +376,7 @@ final class Clauses {
     for (int literal : clauses.get(conflict)) {
       if (!marked[literal >> 1]) {
         marked[literal >> 1] = true;
+    lastWatched.add(1);
         explainFixed(literal >> 1, from);
       }
     }

@@ -111,21 +111,27 @@ final class Graph {
     int[] best = {};
     long spent = 0;
     var reachedBy = new int[nodes];
+    var distance = new int[nodes];
     var seen = new int[nodes];
     for (int start = 0; start < nodes && (best.length == 0 || spent < effort); start++) {
       if (size[component[start]] > 1) {
         var queue = new ArrayDeque<Integer>();
         seen[start] = start + 1;
         queue.add(start);
+        distance[start] = 0;
         int closing = -1;
         while (closing < 0 && !queue.isEmpty()) {
           int node = queue.remove();
+          if (best.length > 0 && distance[node] + 1 >= best.length) {
+            break; // what closes from here on is no shorter
+          }
           for (int edge = first[node]; edge < first[node + 1] && closing < 0; edge++) {
             int to = target[edge];
             spent++;
             if (to == start) {
               closing = edge;
             } else if (component[to] == component[start] && seen[to] != start + 1) {
+              distance[to] = distance[node] + 1;
               seen[to] = start + 1;
               reachedBy[to] = edge;
               queue.add(to);

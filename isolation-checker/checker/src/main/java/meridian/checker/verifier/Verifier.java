@@ -10,6 +10,8 @@ import meridian.checker.verifier.Certificate.Claim;
 
 /// Checks a certificate against the raw history: an execution is evaluated, a refutation replayed.
 public final class Verifier {
+  private static final JsonMapper JSON = new JsonMapper();
+
   private final Certificate certificate;
   private final Reads reads;
 
@@ -27,7 +29,7 @@ public final class Verifier {
   /// @throws JsonProcessingException if it is no certificate
   public static Map<String, String> verify(History history, String text)
       throws JsonProcessingException {
-    var verifier = new Verifier(history, new JsonMapper().readValue(text, Certificate.class));
+    var verifier = new Verifier(history, JSON.readValue(text, Certificate.class));
     var result = new LinkedHashMap<String, String>();
     for (var claim : verifier.certificate.levels().entrySet()) {
       var said = claim.getKey() + (claim.getValue().holds() ? " holds" : " is violated");
