@@ -18,6 +18,9 @@ for variable in "${!MERIDIAN_@}"; do
   esac
 done
 
+# All servers share this machine. On few processors their optimizing compilers would take most of it.
+FEW_PROCESSORS=4
+
 # ---- The cluster's folder ------------------------------------------------------------------------
 
 # Whether it was made for this cluster of this Terraform state.
@@ -78,7 +81,12 @@ write_files() { # folder, the node's own file
 server() {
   local delays=()
   [ "$DELAYS" = false ] || delays=(--delays)
-  "$MERIDIAN" server --config "$PWD/node.yaml" --data data "${delays[@]}" "$@"
+  local options=${MERIDIAN_JAVA_OPTS:-}
+  # Not for --print-config: with no options the launcher makes its cache for quick starts then.
+  if [ $# = 0 ] && [ "$(getconf _NPROCESSORS_ONLN)" -le $FEW_PROCESSORS ]; then
+    options=${options:--XX:TieredStopAtLevel=1}
+  fi
+  MERIDIAN_JAVA_OPTS=$options "$MERIDIAN" server --config "$PWD/node.yaml" --data data "${delays[@]}" "$@"
 }
 
 # Runs the server, and again when it was killed or has crashed. One that was told to stop, or that cannot
