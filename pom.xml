@@ -55,6 +55,9 @@
     <!-- Below each module; the quick profile has its own. -->
     <target.folder>target</target.folder>
     <archive.skip>false</archive.skip>
+    <formatter.java>${java.home}/bin/java</formatter.java>
+    <!-- Most tests end before the optimizing compiler would pay. A module whose tests search for long says 4. -->
+    <meridian.test.tier>1</meridian.test.tier>
     <!-- The JVM's own default; see the profile huge-pages. -->
     <meridian.pages>-XX:-UseLargePages</meridian.pages>
 
@@ -266,7 +269,7 @@
           <version>${surefire.version}</version>
           <configuration>
             <!-- Unit tests want throughput, and do not mind pauses. -->
-            <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC</argLine>
+            <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=${meridian.test.tier}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -274,7 +277,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${meridian.jvm} ${meridian.test.heap}</argLine>
+            <argLine>${meridian.jvm} ${meridian.test.heap} -XX:TieredStopAtLevel=${meridian.test.tier}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -361,24 +364,6 @@
 
     <plugins>
       <plugin>
-        <!-- Maven itself may run on an older JDK: compiler, tests and formatter use the one found here. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-              <!-- Set one even when Maven's own JDK would do: the formatter would otherwise take `java` from the PATH. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- When this build began: the launcher runs what came out of it only if no source is newer. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -419,6 +404,37 @@
   </build>
 
   <profiles>
+    <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler
+         for each module, so the launcher and .ci/run give Maven the right JDK instead. -->
+    <profile>
+      <id>toolchain</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <formatter.java>java</formatter.java>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,)</version>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- As in the launcher. Only a JVM for Linux knows the option. -->
     <profile>
       <id>huge-pages</id>
@@ -446,9 +462,8 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <!-- javac of the toolchain's JDK in its own JVM: Error Prone needs its internals opened, and only
-                   there; Maven's own JVM may be older. -->
-              <fork>true</fork>
+              <!-- Error Prone needs the compiler's internals. The -J options open those of a toolchain's
+                   compiler, and .mvn/jvm.config those of Maven's own. -->
               <compilerArgs>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -549,7 +564,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${formatter.java}</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-XX:+UseParallelGC</argument>
@@ -631,7 +646,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${formatter.java}</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-XX:+UseParallelGC</argument>

@@ -15,6 +15,10 @@
   <name>Meridian: checker</name>
   <description>The oracle. It depends on nothing else here: one that shared code with the store would share its bugs.</description>
 
+  <properties>
+    <meridian.test.tier>4</meridian.test.tier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.clojure</groupId>

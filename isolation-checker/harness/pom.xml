@@ -125,6 +125,28 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- Tests start more than a hundred processes, each in half the time with the launcher's cache. -->
+            <id>quick-start</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="${maven.multiModuleProjectDirectory}/meridian" failonerror="true">
+                  <arg value="quick-start"/>
+                </exec>
+                <loadfile property="launcher.current" srcFile="${maven.multiModuleProjectDirectory}/target/launcher/current">
+                  <filterchain>
+                    <striplinebreaks/>
+                  </filterchain>
+                </loadfile>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -133,6 +155,7 @@
         <configuration>
           <systemPropertyVariables>
             <meridian.archive>${project.build.directory}/meridian-${project.version}.tar.gz</meridian.archive>
+            <meridian.libraries>${maven.multiModuleProjectDirectory}/target/launcher/${launcher.current}</meridian.libraries>
           </systemPropertyVariables>
         </configuration>
       </plugin>

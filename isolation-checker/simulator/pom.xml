@@ -15,6 +15,10 @@
   <name>Meridian: simulator</name>
   <description>Whole clusters in virtual time, explored schedules, and the bank of mutants.</description>
 
+  <properties>
+    <meridian.test.tier>4</meridian.test.tier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>

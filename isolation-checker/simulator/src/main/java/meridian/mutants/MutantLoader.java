@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import javax.tools.DiagnosticCollector;
 import javax.tools.FileObject;
@@ -26,6 +27,13 @@ public final class MutantLoader extends ClassLoader {
 
   /// An oracle that depends on nothing of ours; there is no need to load it again.
   private static final String CHECKER = "meridian.checker.";
+
+  private static final JavaCompiler COMPILER =
+      Objects.requireNonNull(ToolProvider.getSystemJavaCompiler(), "mutants need a JDK");
+
+  /// Kept open: to list all libraries takes longer than to compile a mutant.
+  private static final ThreadLocal<StandardJavaFileManager> CLASS_PATH =
+      ThreadLocal.withInitial(() -> COMPILER.getStandardFileManager(null, null, null));
 
   private final Map<String, byte[]> mutated;
 
@@ -71,29 +79,19 @@ public final class MutantLoader extends ClassLoader {
   }
 
   private static Map<String, byte[]> compile(String type, String source) {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    if (compiler == null) {
-      throw new IllegalStateException("mutants need a JDK, this is a JRE");
-    }
     var diagnostics = new DiagnosticCollector<JavaFileObject>();
-    try (StandardJavaFileManager standard =
-        compiler.getStandardFileManager(diagnostics, null, null)) {
-      var outputs = new Outputs(standard);
-      List<String> options =
-          List.of("-classpath", System.getProperty("java.class.path"), "-proc:none", "-nowarn");
-      boolean compiled =
-          compiler
-              .getTask(null, outputs, diagnostics, options, null, List.of(new Source(type, source)))
-              .call();
-      if (!compiled) {
-        throw new IllegalStateException(type + ": " + diagnostics.getDiagnostics());
-      }
-      var classes = new TreeMap<String, byte[]>();
-      outputs.compiled.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
-      return classes;
-    } catch (IOException e) {
-      throw new IllegalStateException(e);
+    var outputs = new Outputs(CLASS_PATH.get());
+    List<String> options = List.of("-proc:none", "-nowarn");
+    boolean compiled =
+        COMPILER
+            .getTask(null, outputs, diagnostics, options, null, List.of(new Source(type, source)))
+            .call();
+    if (!compiled) {
+      throw new IllegalStateException(type + ": " + diagnostics.getDiagnostics());
     }
+    var classes = new TreeMap<String, byte[]>();
+    outputs.compiled.forEach((name, bytes) -> classes.put(name, bytes.toByteArray()));
+    return classes;
   }
 
   private static URI uri(String type, JavaFileObject.Kind kind) {

@@ -7,13 +7,11 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /// Commands of `meridian` as processes of their own, which may be killed. Each writes what it says
 /// to a file of its name. All of them end with this process, however it ends.
@@ -66,11 +64,12 @@ public final class Processes implements AutoCloseable {
 
   private void start(String name, Map<String, String> environment, File input, String... arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of(java(), "-cp", classPath()));
-    command.addAll(1, JVM);
+    List<String> command = new ArrayList<>(List.of(java()));
+    command.addAll(JVM);
+    command.addAll(Libraries.options());
     String options = environment.getOrDefault(JVM_OPTIONS, "");
     if (!options.isBlank()) {
-      command.addAll(1 + JVM.size(), List.of(options.strip().split("\\s+", -1)));
+      command.addAll(List.of(options.strip().split("\\s+", -1)));
     }
     command.add("meridian.Main");
     command.addAll(List.of(arguments));
@@ -87,13 +86,6 @@ public final class Processes implements AutoCloseable {
 
   private static String java() {
     return Path.of(System.getProperty("java.home"), "bin", "java").toString();
-  }
-
-  /// Ours, for a process that runs in another folder.
-  private static String classPath() {
-    return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-        .map(entry -> Path.of(entry).toAbsolutePath().toString())
-        .collect(Collectors.joining(File.pathSeparator));
   }
 
   private Process process(String name) {

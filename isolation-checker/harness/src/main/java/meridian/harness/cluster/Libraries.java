@@ -1,0 +1,37 @@
+package meridian.harness.cluster;
+
+import java.io.File;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// Where a process that we start finds its classes.
+final class Libraries {
+  /// A system property: a folder of the launcher's libraries, in place of our own class path.
+  private static final String FOLDER = "meridian.libraries";
+
+  /// What `meridian quick-start` leaves beside the libraries.
+  private static final String CACHE = "kept.aot";
+
+  private Libraries() {}
+
+  /// Options for a JVM that runs in another folder. A JVM leaves out a cache that does not fit.
+  static List<String> options() {
+    String classPath =
+        Optional.ofNullable(System.getProperty(FOLDER))
+            .map(folder -> folder + "/*")
+            .orElse(System.getProperty("java.class.path"));
+    List<String> entries =
+        Arrays.stream(classPath.split(File.pathSeparator))
+            .map(entry -> new File(entry).getAbsolutePath())
+            .toList();
+    List<String> options =
+        new ArrayList<>(List.of("-cp", String.join(File.pathSeparator, entries)));
+    File cache = new File(new File(entries.getFirst()).getParent(), CACHE);
+    if (cache.exists()) {
+      options.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off"));
+    }
+    return options;
+  }
+}
