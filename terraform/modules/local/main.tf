@@ -3,7 +3,8 @@
 locals {
   folder   = abspath(var.folder)
   meridian = abspath(coalesce(var.meridian, "${path.module}/../../../meridian"))
-  connect  = [for node in var.topology.nodes : "${node.host}:${node.port}"]
+  connect  = [for name, node in var.topology.nodes : "${node.host}:${node.port}" if !contains(var.retired, name)]
+  admin    = [for name, url in var.topology.health : trimsuffix(url, "/healthz") if !contains(var.retired, name)][0]
 
   first   = { for name, node in var.topology.nodes : name => node if !node.joins }
   joining = { for name, node in var.topology.nodes : name => node if node.joins }
@@ -123,7 +124,26 @@ resource "terraform_data" "ready" {
     environment = {
       MERIDIAN = local.meridian
       ROOT     = var.topology.tls ? local.root : ""
-      HEALTH   = trimsuffix(values(var.topology.health)[0], "/healthz")
+      HEALTH   = local.admin
+    }
+  }
+}
+
+# After new nodes have joined, so that one apply can replace a node. One at a time.
+resource "terraform_data" "retired" {
+  count = length(var.retired) > 0 ? 1 : 0
+
+  triggers_replace = var.retired
+  depends_on       = [terraform_data.ready, terraform_data.joined]
+
+  provisioner "local-exec" {
+    interpreter = ["bash", "${path.module}/server.sh", "retire"]
+    command     = local.folder
+    environment = {
+      MERIDIAN = local.meridian
+      ROOT     = var.topology.tls ? local.root : ""
+      HEALTH   = local.admin
+      NODES    = join(" ", var.retired)
     }
   }
 }

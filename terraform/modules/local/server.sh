@@ -121,6 +121,7 @@ signal() { # its name, node
 }
 
 start() {
+  [ ! -e "$1/retired" ] || return 0
   stop "$1" # what an interrupted apply may have left
   set -m    # a process group of its own, which no Ctrl-C at the terminal reaches
   bash "$0" run "$1" </dev/null >"$1/log" 2>&1 &
@@ -157,13 +158,17 @@ stop() {
 
 # ---- The cluster ---------------------------------------------------------------------------------
 
-# Waits until every shard answers. With certificates there are users from then on, first ROOT.
-ready() {
+become_root() {
   if [ -n "$ROOT" ]; then
     [ -s "$ROOT.password" ] || (umask 077 && od -An -N 12 -t x1 /dev/urandom | tr -d ' \n' >"$ROOT.password")
     MERIDIAN_PASSWORD=$(cat "$ROOT.password")
     export MERIDIAN_TLS=$ROOT MERIDIAN_USER=${ROOT##*/} MERIDIAN_PASSWORD
   fi
+}
+
+# Waits until every shard answers. With certificates there are users from then on, first ROOT.
+ready() {
+  become_root
   local look=("$MERIDIAN" shell --connect "$1" --timeout $READY_SECONDS -e 'scan limit 1')
   "${look[@]}" >/dev/null 2>&1 || "${look[@]}" >/dev/null
   [ -z "$ROOT" ] || add_administrator
@@ -177,6 +182,20 @@ add_administrator() {
     esac
     [ $SECONDS -lt $end ] || fail "$said"
     sleep 1
+  done
+}
+
+# The cluster refuses to drain a node that it cannot do without, and the node then runs on.
+retire() {
+  become_root
+  local node
+  for node in $NODES; do
+    if [ ! -e "$1/$node/retired" ]; then
+      "$MERIDIAN" admin drain "$node" --at "$HEALTH"
+      "$MERIDIAN" admin retire "$node" --at "$HEALTH"
+      touch "$1/$node/retired"
+    fi
+    stop "$1/$node"
   done
 }
 

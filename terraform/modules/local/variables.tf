@@ -34,6 +34,18 @@ variable "delays" {
   nullable    = false
 }
 
+variable "retired" {
+  description = "Names of nodes that give all their replicas to others, retire and stop for good. They stay in the topology."
+  type        = set(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = length(setsubtract(var.retired, keys(var.topology.nodes))) == 0 && length(var.retired) < length(var.topology.nodes)
+    error_message = "Only some of the topology's nodes can retire: name them like \"n4\", and leave them in the topology."
+  }
+}
+
 variable "meridian" {
   description = "The program `meridian`, of a release or a source checkout; usually of the one that this module is part of."
   type        = string

@@ -18,6 +18,11 @@ variable "regions" {
   default = { oregon = { nodes = 1 }, iowa = { nodes = 1 }, montreal = { nodes = 1 } }
 }
 
+variable "retired" {
+  type    = set(string)
+  default = []
+}
+
 module "topology" {
   source = "../../modules/topology"
 
@@ -33,6 +38,7 @@ module "cluster" {
 
   topology = module.topology
   folder   = var.folder
+  retired  = var.retired
 }
 
 output "shell" {
