@@ -180,9 +180,11 @@ final class Execution implements Underway {
                     session.config().retryMicros(),
                     attempts - 1,
                     session.config().retryMicrosMax()));
+    // Another program of its batch had ended, which is no reason for this one to fail (rule Q7).
+    boolean isOfAnother = reason.kind() == AbortReason.Kind.PROGRAM_OVER;
     boolean isOver =
         !reason.kind().isRetriable()
-            || attempts >= options.attemptsMax()
+            || (attempts >= options.attemptsMax() && !isOfAnother)
             || nowMicros() + waitMicros >= deadlineMicros;
     if (isOver) {
       finish(new TxnEnd.Aborted(reason));

@@ -14,9 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.history.Recorder;
+import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.Outcome;
 import meridian.model.Value;
 import meridian.program.Program;
 import meridian.txn.ClientMessage;
@@ -149,5 +153,28 @@ class DatabaseProgramTest {
     CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS)
         .execute(() -> transport.restart(0));
     assertEquals(1, database.execute(Program.parse("add \"a\" 1")).value().batch());
+  }
+
+  @Test
+  void aProgramThatMayRunOnceDoesNotFailBecauseOfAnotherInItsBatch() {
+    var isFirst = new AtomicBoolean(true);
+    FakeStore store = transport.withStore(any -> any);
+    transport.lose(
+        0,
+        request -> {
+          if (request instanceof Execute execute && isFirst.getAndSet(false)) {
+            store
+                .outcomes()
+                .put(
+                    execute.txn(),
+                    new Outcome.Aborted(
+                        AbortReason.of(AbortReason.Kind.PROGRAM_OVER, "another has ended")));
+          }
+          return false;
+        },
+        reply -> false);
+    Result<Returned> result =
+        database.with(Options.defaults().withAttemptsMax(1)).execute(TAKE, take(0));
+    assertEquals(2, result.attempts());
   }
 }

@@ -154,6 +154,9 @@ public final class FakeStore {
   }
 
   private Ended run(Execute execute, Timestamp now) {
+    if (outcomes.get(execute.txn()) instanceof Outcome.Aborted fenced) {
+      return new Ended(execute.id(), execute.txn(), fenced, List.of(), now, Optional.empty());
+    }
     Map<Key, Optional<Value>> held = new HashMap<>();
     execute.call().footprint().reads().forEach(key -> held.put(key, value(key)));
     ProgramBatch batch = ProgramBatch.run(List.of(execute.call()), held);
