@@ -395,9 +395,12 @@ public final class VersionStore {
     NavigableMap<TxnId, TxnRecord> found = new TreeMap<>();
     Optional<TxnId> through = afterTxn;
     long bytes = 0;
+    // Mostly the first one is too young already, and each that is read is decoded.
+    int wanted = 1;
     boolean isAll = false;
     while (!isAll && found.size() < most && (found.isEmpty() || bytes < OUTCOME_BYTES_PER_READ)) {
-      List<TxnRecord> page = flushed.outcomesAfter(shard, through, most, OUTCOME_BYTES_PER_READ);
+      List<TxnRecord> page = flushed.outcomesAfter(shard, through, wanted, OUTCOME_BYTES_PER_READ);
+      wanted = (int) Math.min(most, 4L * wanted);
       for (TxnRecord record : page) {
         bytes += record.sizeBytes();
         if (!record.txn().begin().isAfter(begin) && !isForgotten(record.txn())) {
