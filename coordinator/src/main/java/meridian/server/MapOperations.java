@@ -179,7 +179,9 @@ final class MapOperations {
       node.map()
           .note(
               "an operator has %s the policy for %s"
-                  .formatted(wanted.isPresent() ? "set" : "removed", prefix));
+                  .formatted(
+                      wanted.isPresent() ? "set" : "removed",
+                      prefix.size() == 0 ? "all keys" : prefix));
     }
     return "told";
   }

@@ -68,8 +68,8 @@ final class Process {
             + protection());
     TreeSet<String> regions = new TreeSet<>();
     config.cluster().nodes().forEach(member -> regions.add(member.region().name()));
-    if (!regions.contains(config.region().name())) {
-      // It may stand far from all of them, or the name may be misspelt.
+    if (config.data().isEmpty() && !regions.contains(config.region().name())) {
+      // A coordinator may stand far from all of them, or the name may be misspelt.
       out.println(
           "meridian: there is no server in region '%s', only in %s: is the name right?"
               .formatted(config.region(), String.join(", ", regions)));

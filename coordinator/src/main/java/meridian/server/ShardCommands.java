@@ -189,7 +189,7 @@ final class ShardCommands {
                   + "?prefix="
                   + MapJson.hex(key)
                   + (removes ? "&remove" : wanted));
-      String what = "the policy for " + key;
+      String what = "the policy for " + (key.size() == 0 ? "all keys" : key);
       boolean isMet =
           sets && await(what, map -> !map.getJsonArray("unmetPolicies").contains(MapJson.hex(key)));
       say(
