@@ -376,7 +376,7 @@ final class Clauses {
     for (int literal : clauses.get(conflict)) {
       if (!marked[literal >> 1]) {
         marked[literal >> 1] = true;
-    lastWatched.add(1);
+        lastWatched.add(1);
         explainFixed(literal >> 1, from);
       }
     }

@@ -263,6 +263,11 @@ final class Cluster {
         plan.clocks());
   }
 
+  /// Frees the threads and connections that clients of SQL have.
+  void endClients() {
+    clients.values().forEach(SimClient::abandon);
+  }
+
   private Node client(Machine.Boot boot) {
     int number = plan.clients().indexOf(boot.id());
     long name = boot.id().number() * LIVES_PER_CLIENT + boot.life();

@@ -92,6 +92,30 @@ record Plan(
             && chance.split("members").percent(70));
   }
 
+  /// The same for clients of SQL, which are all strict, with shards that begin within their tables.
+  Plan forTables(List<Key> cuts) {
+    List<ShardMap.Shard> before = layout.map().shards();
+    List<ShardMap.Shard> shards = new ArrayList<>();
+    for (int i = 0; i < before.size(); i++) {
+      Key start = i == 0 ? Key.EMPTY : cuts.get(i - 1);
+      KeyRange range =
+          i == before.size() - 1 ? KeyRange.from(start) : KeyRange.of(start, cuts.get(i));
+      shards.add(new ShardMap.Shard(before.get(i).id(), range, 1, before.get(i).replicas()));
+    }
+    return new Plan(
+        servers,
+        coordinators,
+        clients,
+        delaysMicros,
+        new Layout(new ShardMap(1, shards), layout.directory()),
+        tuning,
+        thinkMicrosMax,
+        false,
+        clocks,
+        false,
+        changesMembers);
+  }
+
   /// In one run of four somebody vouches for the clocks. Now and then timestamps are closed too
   /// late for the present, which then is waited for.
   private static ClockBound clocks(Chance chance, long knownEverywhereMicros) {

@@ -67,6 +67,7 @@ final class SimClient implements Node {
   private static final long PAST_FROM_MICROS = 11_000_000;
 
   private final Session session;
+  private final SqlClient sql;
   private final List<NodeId> coordinators;
   private final Workload workload;
   private final Setting setting;
@@ -108,6 +109,7 @@ final class SimClient implements Node {
       Chance chance,
       boolean runsErrands) {
     this.session = session;
+    this.sql = new SqlClient(session);
     this.name = name;
     this.coordinators = List.copyOf(coordinators);
     this.workload = workload;
@@ -129,6 +131,7 @@ final class SimClient implements Node {
       case Input.Measured measured -> {}
       case Input.RoomLeft left -> {}
     }
+    sql.proceed();
   }
 
   private void deliver(Input.Deliver deliver) {
@@ -166,6 +169,7 @@ final class SimClient implements Node {
 
   /// The process is gone: nobody knows any more what becomes of what it had under way.
   void abandon() {
+    sql.abandon();
     open.ifPresent(trial -> record(trial, End.UNKNOWN, Optional.empty()));
     open = Optional.empty();
     openProgram.ifPresent(
@@ -195,6 +199,10 @@ final class SimClient implements Node {
 
   private void begin(Script script, boolean isErrand) {
     busy = true;
+    if (script instanceof Workload.Sql statements) {
+      execute(statements, isErrand);
+      return;
+    }
     TxnOptions plain = TxnOptions.within(chance.between(TIMEOUT_MICROS_MIN, TIMEOUT_MICROS_MAX));
     boolean isStrict =
         isErrand
@@ -220,6 +228,16 @@ final class SimClient implements Node {
     }
     session.transact(
         options, new Recorded(script, options), result -> ended(script, isErrand, result));
+  }
+
+  private void execute(Workload.Sql script, boolean isErrand) {
+    long invokedMicros = setting.trueMicros().getAsLong();
+    sql.begin(
+        script,
+        (end, ops) -> {
+          add(new TxnId(Timestamp.ZERO, name, invokedMicros, 0), invokedMicros, ops, end);
+          ended(script, isErrand, end == End.COMMITTED);
+        });
   }
 
   private void execute(Sent sent, TxnOptions options, boolean isErrand) {
@@ -307,10 +325,14 @@ final class SimClient implements Node {
   }
 
   private void ended(Script script, boolean isErrand, TxnResult result) {
+    ended(script, isErrand, result.end() instanceof TxnEnd.Committed);
+  }
+
+  private void ended(Script script, boolean isErrand, boolean isCommitted) {
     busy = false;
     restUntilMicros = 0;
     if (isErrand) {
-      if (result.end() instanceof TxnEnd.Committed) {
+      if (isCommitted) {
         setting.stage().done(script);
       }
     } else {

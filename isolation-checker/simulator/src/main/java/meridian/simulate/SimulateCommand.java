@@ -51,7 +51,7 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--workload",
       paramLabel = "NAME",
       defaultValue = Simulation.Options.ALL,
-      description = "list-append, bank, registers, scans, or all (the default).")
+      description = "list-append, bank, registers, scans, all (these four, the default), or sql.")
   private String workload = Simulation.Options.ALL;
 
   @Option(

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -138,7 +139,8 @@ public final class Simulation {
         options
             .servers()
             .or(() -> options.electors().map(sizes -> Math.max(SERVERS_MIN, sizes.replicas())));
-    this.plan = Plan.draw(chance, servers, options.electors());
+    Plan drawn = Plan.draw(chance, servers, options.electors());
+    this.plan = isSql() ? drawn.forTables(Tables.cuts()) : drawn;
     this.workloads = workloads(options.workload(), plan);
     this.stage = new Stage(workloads);
     this.world = new World(options.seed(), new Cluster.ProductionWire(), plan.delays(), trace);
@@ -147,9 +149,13 @@ public final class Simulation {
     world.observe(new Claims(cluster.chosenLog()));
   }
 
+  private boolean isSql() {
+    return options.workload().equals(Tables.NAME);
+  }
+
   /// The names of all workloads.
   public static List<String> workloadNames() {
-    return all().stream().map(Workload::name).toList();
+    return Stream.concat(all().stream().map(Workload::name), Stream.of(Tables.NAME)).toList();
   }
 
   private static List<Workload> all() {
@@ -158,6 +164,9 @@ public final class Simulation {
 
   /// Those that were asked for; in some runs nothing but one register in each shard.
   private static List<Workload> workloads(String name, Plan plan) {
+    if (name.equals(Tables.NAME)) {
+      return List.of(new Tables());
+    }
     Registers few = Registers.onePerShard(plan.layout().map());
     if (plan.oneKeyShards() && (name.equals(Options.ALL) || name.equals(few.name()))) {
       return List.of(few);
@@ -179,7 +188,13 @@ public final class Simulation {
   /// @throws SimulationFailed if anything was wrong
   public static Summary run(Options options, Optional<Consumer<String>> printer) {
     try {
-      return new Simulation(options, printer.map(Trace::to).orElseGet(Trace::silent)).run();
+      Simulation simulation =
+          new Simulation(options, printer.map(Trace::to).orElseGet(Trace::silent));
+      try {
+        return simulation.run();
+      } finally {
+        simulation.cluster.endClients();
+      }
     } catch (World.Failure | Invariant.Broken failure) {
       throw new SimulationFailed(
           options.seed(), String.valueOf(failure.getMessage()), options.command(), failure);
@@ -335,7 +350,7 @@ public final class Simulation {
     require(
         !plan.mixesLevels() || cluster.promises().snapshots() > 0, "idle: no snapshot was read");
     require(
-        !plan.clocks().isKnown() || cluster.promises().presents() > 0,
+        !plan.clocks().isKnown() || isSql() || cluster.promises().presents() > 0,
         "idle: nobody read the present by the clock");
     requireFault("crash");
     requireFault("partition");

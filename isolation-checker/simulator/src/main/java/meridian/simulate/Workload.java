@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Isolation;
@@ -46,6 +47,16 @@ interface Workload {
     @Override
     default void run(Tx tx) {
       throw new IllegalStateException("it is run by the servers");
+    }
+  }
+
+  /// Statements of SQL, which wait for their answers.
+  interface Sql extends Script {
+    void run(SqlClient sql) throws SQLException;
+
+    @Override
+    default void run(Tx tx) {
+      throw new IllegalStateException("it is run over JDBC");
     }
   }
 

@@ -61,4 +61,12 @@ class SimulationTest {
   private static Summary run(long seed) {
     return Simulation.run(Simulation.Options.of(seed), Optional.empty());
   }
+
+  @Test
+  void tablesKeepTheirIndexesAndParentsUnderFaults() {
+    Options options = new Options(1, "sql", Optional.empty(), Optional.empty());
+    Summary once = Simulation.run(options, Optional.empty());
+    assertTrue(once.commits() >= 200 && once.aborts() > 0, once.line());
+    assertEquals(once.trace(), Simulation.run(options, Optional.empty()).trace());
+  }
 }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import meridian.model.Access;
@@ -284,12 +283,10 @@ public final class Database implements AutoCloseable {
     driver.enter(
         session -> session.resolve(memory, token, micros(options.timeout()), found::complete));
     try {
-      return found.get();
+      return driver.get(found);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return new Outcome.Unknown(token);
-    } catch (ExecutionException neverSo) {
-      throw new IllegalStateException(neverSo);
     }
   }
 

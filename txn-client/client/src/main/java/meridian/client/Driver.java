@@ -2,57 +2,25 @@ package meridian.client;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.model.AbortReason;
 import meridian.model.Timestamp;
 import meridian.txn.Answer;
 import meridian.txn.AttemptOver;
-import meridian.txn.ClientMessage.Reply;
 import meridian.txn.InvalidRequest;
-import meridian.txn.Output;
 import meridian.txn.Session;
 import meridian.txn.Underway;
 
-/// Lets threads, streams and the clock at one session: one at a time, under one lock, which nobody
-/// holds while waiting. Threads of the application wait outside of it for what the session calls
-/// back.
-final class Driver implements Transport.Events, AutoCloseable {
-  private final Session session;
-  private final Transport transport;
-  private final ReentrantLock lock = new ReentrantLock();
+/// Lets the application's threads use a session, and wait for what it calls back.
+final class Driver implements AutoCloseable {
+  private final SessionHost host;
 
-  /// Signalled when the timer thread must wake earlier than it meant to.
-  private final Condition sooner = lock.newCondition();
-
-  /// When the timer thread means to wake.
-  private long wakeAtMicros = Long.MAX_VALUE;
-
-  /// Why the last stream was lost, for people.
-  private volatile String lastTrouble = "";
-
-  /// Why this client is not let in, if that is so, and who wants to know at once.
-  private volatile Optional<String> notLetIn = Optional.empty();
-
-  private volatile Runnable whenNotLetIn = () -> {};
-
-  /// Set once, under the lock: nobody who found it open is left behind without a timer.
-  private boolean isClosed;
-
-  Driver(Session session, Transport transport) {
-    this.session = session;
-    this.transport = transport;
-  }
-
-  void start(long incarnation) {
-    transport.start(incarnation, this);
-    Thread.ofPlatform().daemon().name("meridian-client-timer").start(this::keepTime);
+  Driver(SessionHost host) {
+    this.host = host;
   }
 
   /// Does something with the session, and whatever that makes it want.
@@ -60,9 +28,9 @@ final class Driver implements Transport.Events, AutoCloseable {
   /// @throws PermanentException if the connection was closed, or this can never be done
   void enter(Consumer<Session> action) {
     try {
-      step(
+      host.step(
           session -> {
-            if (isClosed) {
+            if (host.isClosed()) {
               throw new PermanentException("the connection is closed: connect again");
             }
             action.accept(session);
@@ -83,12 +51,12 @@ final class Driver implements Transport.Events, AutoCloseable {
 
   /// Lets go of a moment that was kept.
   void letGo(Timestamp at) {
-    step(session -> session.letGo(at));
+    host.step(session -> session.letGo(at));
   }
 
   /// Ends the waiting for something, whether or not the connection was closed meanwhile.
   void letGo(Underway what) {
-    step(session -> what.letGo());
+    host.step(session -> what.letGo());
   }
 
   /// Waits for what an operation calls back with. The time that takes is bounded by the deadline of
@@ -101,16 +69,30 @@ final class Driver implements Transport.Events, AutoCloseable {
     return answer(waiting);
   }
 
-  private static <T> T answer(CompletableFuture<Answer<T>> waiting) {
+  /// Waits for what the session calls back with.
+  <T> T get(CompletableFuture<T> answer) throws InterruptedException {
+    host.beforeWaiting(answer::isDone);
     try {
-      return switch (waiting.get()) {
+      return answer.get();
+    } catch (ExecutionException neverCompletedSo) {
+      throw new IllegalStateException(neverCompletedSo);
+    }
+  }
+
+  /// The same for the next of several things.
+  <T> T take(BlockingQueue<T> answers) throws InterruptedException {
+    host.beforeWaiting(() -> !answers.isEmpty());
+    return answers.take();
+  }
+
+  private <T> T answer(CompletableFuture<Answer<T>> waiting) {
+    try {
+      return switch (get(waiting)) {
         case Answer.Ok<T>(T value) -> value;
         case Answer.Failed<T>(RuntimeException why) -> throw translated(why);
       };
     } catch (InterruptedException interrupted) {
       throw interrupted();
-    } catch (ExecutionException neverCompletedSo) {
-      throw new IllegalStateException(neverCompletedSo);
     }
   }
 
@@ -122,7 +104,7 @@ final class Driver implements Transport.Events, AutoCloseable {
       waiting.add(one);
       enter(any -> operation.accept(one::complete));
     }
-    waiting.forEach(Driver::answer);
+    waiting.forEach(this::answer);
   }
 
   /// What an interrupted thread throws, which stays interrupted.
@@ -162,109 +144,11 @@ final class Driver implements Transport.Events, AutoCloseable {
   }
 
   String lastTrouble() {
-    return lastTrouble;
+    return host.lastTrouble();
   }
 
-  @Override
-  public void onUp(int endpoint) {
-    step(any -> any.onUp(endpoint));
-  }
-
-  @Override
-  public void onDown(int endpoint, String why) {
-    lastTrouble = why;
-    step(any -> any.onDown(endpoint));
-  }
-
-  @Override
-  public void onNotLetIn(int endpoint, String why) {
-    notLetIn = Optional.of(why);
-    onDown(endpoint, why);
-    whenNotLetIn.run();
-  }
-
-  void whenNotLetIn(Runnable listener) {
-    whenNotLetIn = listener;
-  }
-
-  /// What the cluster said when it did not let this client in.
-  Optional<String> notLetIn() {
-    return notLetIn;
-  }
-
-  @Override
-  public void onHeldUp(int endpoint, boolean isHeldUp) {
-    step(any -> any.onHeldUp(endpoint, isHeldUp));
-  }
-
-  @Override
-  public void onReplies(int endpoint, List<Reply> replies) {
-    step(any -> replies.forEach(reply -> any.onReply(endpoint, reply)));
-  }
-
-  /// Accepts nothing more. What is under way ends with its deadline.
   @Override
   public void close() {
-    step(
-        session -> {
-          isClosed = true;
-          session.letGoOfAll();
-        });
-    transport.close();
-  }
-
-  private void step(Consumer<Session> action) {
-    lock.lock();
-    try {
-      session.tick(nowMicros());
-      action.accept(session);
-    } finally {
-      carryOut();
-      if (session.nextTickMicros().orElse(Long.MAX_VALUE) < wakeAtMicros || isClosed) {
-        sooner.signal();
-      }
-      lock.unlock();
-    }
-  }
-
-  private void carryOut() {
-    List<Output> outputs = session.takeOutputs();
-    if (isClosed) {
-      return; // and so is the transport, or about to be
-    }
-    for (Output output : outputs) {
-      switch (output) {
-        case Output.Open(int endpoint) -> transport.open(endpoint);
-        case Output.Send(int endpoint, var request) -> transport.send(endpoint, request);
-      }
-    }
-  }
-
-  /// Until the database is closed and nothing waits for the time any more.
-  private void keepTime() {
-    lock.lock();
-    try {
-      while (true) {
-        session.tick(nowMicros());
-        carryOut();
-        Optional<Long> next = session.nextTickMicros().stream().boxed().findFirst();
-        if (next.isEmpty() && isClosed) {
-          return;
-        }
-        wakeAtMicros = next.orElse(Long.MAX_VALUE);
-        long waitMicros = wakeAtMicros - nowMicros();
-        if (waitMicros > 0) {
-          var ignored = sooner.await(waitMicros, TimeUnit.MICROSECONDS);
-        }
-      }
-    } catch (InterruptedException nobodyInterruptsThisThread) {
-      Thread.currentThread().interrupt();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  static long nowMicros() {
-    return System.nanoTime() / 1_000;
+    host.close();
   }
 }

@@ -53,32 +53,38 @@ public final class Meridian {
       incarnation = chance.nextLong();
     }
     var config = SessionConfig.of(transport.endpoints());
-    var driver =
-        new Driver(new Session(config, incarnation, new Random(chance.nextLong())), transport);
-    driver.start(incarnation);
-    awaitConnection(driver, options.connectTimeout());
+    var host =
+        new StreamHost(new Session(config, incarnation, new Random(chance.nextLong())), transport);
+    host.start(incarnation);
+    awaitConnection(host, options.connectTimeout());
+    return over(host, options);
+  }
+
+  /// The library over a session that somebody else runs, such as the simulator.
+  public static Database over(SessionHost host, Options options) {
+    var driver = new Driver(host);
     return new Database(
         driver, driver.tell(Session::memory), options, options.recorder().map(Recording::new));
   }
 
-  private static void awaitConnection(Driver driver, Duration timeout) {
+  private static void awaitConnection(StreamHost host, Duration timeout) {
     var connected = new CountDownLatch(1);
     long micros = TimeUnit.MICROSECONDS.convert(timeout);
-    driver.whenNotLetIn(connected::countDown);
-    driver.enter(session -> session.connect(micros, connected::countDown));
+    host.whenNotLetIn(connected::countDown);
+    host.step(session -> session.connect(micros, connected::countDown));
     try {
-      if (connected.await(micros, TimeUnit.MICROSECONDS) && driver.notLetIn().isEmpty()) {
+      if (connected.await(micros, TimeUnit.MICROSECONDS) && host.notLetIn().isEmpty()) {
         return;
       }
     } catch (InterruptedException interrupted) {
-      driver.close();
+      host.close();
       throw Driver.interrupted();
     }
-    driver.close();
-    if (driver.notLetIn().isPresent()) {
-      throw new PermanentException("not let in: " + driver.notLetIn().get());
+    host.close();
+    if (host.notLetIn().isPresent()) {
+      throw new PermanentException("not let in: " + host.notLetIn().get());
     }
-    String trouble = driver.lastTrouble().isEmpty() ? "" : "; " + driver.lastTrouble();
+    String trouble = host.lastTrouble().isEmpty() ? "" : "; " + host.lastTrouble();
     throw new RetriableException(
         "no coordinator answered within " + timeout.toMillis() + " ms" + trouble,
         AbortReason.of(AbortReason.Kind.DEADLINE, "no coordinator answered"));

@@ -10,7 +10,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import meridian.history.Op;
 import meridian.history.Recorder;
@@ -90,13 +89,11 @@ final class ProgramRunner {
         driver.tell(session -> session.execute(memory, options, call, done::complete));
     boolean wasInterrupted = Thread.interrupted();
     try {
-      return done.get();
+      return driver.get(done);
     } catch (InterruptedException interrupted) {
       wasInterrupted = true;
       driver.letGo(underway);
       return done.join();
-    } catch (ExecutionException neverSo) {
-      throw new IllegalStateException(neverSo);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();

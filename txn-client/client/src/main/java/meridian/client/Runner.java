@@ -200,7 +200,7 @@ final class Runner implements Body {
     try {
       while (true) {
         try {
-          return steps.take();
+          return driver.take(steps);
         } catch (InterruptedException interrupted) {
           wasInterrupted = true;
           underway.ifPresent(driver::letGo);

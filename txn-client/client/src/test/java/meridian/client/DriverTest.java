@@ -17,8 +17,9 @@ class DriverTest {
   @Test
   void whoComesWhileItIsBeingClosedIsTurnedAway() {
     var transport = new InMemoryTransport(new FakeStore(1), "oregon");
-    var driver = new Driver(new Session(SessionConfig.of(1), -1, new Random(1)), transport);
-    driver.start(-1);
+    var host = new StreamHost(new Session(SessionConfig.of(1), -1, new Random(1)), transport);
+    host.start(-1);
+    var driver = new Driver(host);
     var late = new CompletableFuture<Boolean>();
     driver.enter(
         session -> {

@@ -27,8 +27,9 @@ class RecordingTest {
     Path file = folder.resolve("history.jsonl");
     var session = new Session(SessionConfig.of(2), -1, new Random(1));
     try (Recorder recorder = Recorder.to(file);
-        var driver = new Driver(session, InMemoryTransport.ofTwoRegions())) {
-      driver.start(-1);
+        var host = new StreamHost(session, InMemoryTransport.ofTwoRegions())) {
+      host.start(-1);
+      var driver = new Driver(host);
       var recording = Optional.of(new Recording(recorder));
       TxnOptions how = TxnOptions.within(10_000_000).readingAsOf(Moment.OF_LATE);
       Runner first = new Runner(driver, new Memory(), how, recording).start();

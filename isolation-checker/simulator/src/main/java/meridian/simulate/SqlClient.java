@@ -1,0 +1,114 @@
+package meridian.simulate;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.jdbc.MeridianDriver;
+import meridian.simulate.History.End;
+import meridian.simulate.History.Op;
+import meridian.txn.Session;
+
+/// A JDBC connection over a simulated client's session. The history gets what JDBC has returned,
+/// and nothing of the keys below it.
+final class SqlClient {
+  private final ApplicationThread thread;
+  private Optional<Connection> connection = Optional.empty();
+
+  /// Who waits for the end of the script that runs, and what that has done so far.
+  private Optional<BiConsumer<End, List<Op>>> waiter = Optional.empty();
+
+  private final List<Op> ops = new ArrayList<>();
+
+  SqlClient(Session session) {
+    this.thread = new ApplicationThread(session);
+  }
+
+  /// Runs a script once.
+  void begin(Workload.Sql script, BiConsumer<End, List<Op>> done) {
+    ops.clear();
+    waiter = Optional.of(done);
+    thread.start(() -> end(run(script)));
+  }
+
+  void proceed() {
+    thread.proceed();
+  }
+
+  /// The process is gone.
+  void abandon() {
+    end(End.UNKNOWN);
+    thread.close();
+    try {
+      if (connection.isPresent()) {
+        connection.get().close();
+      }
+    } catch (SQLException hadATransaction) {
+      // Its rollback reaches nobody.
+    }
+  }
+
+  private void end(End how) {
+    waiter.ifPresent(done -> done.accept(how, List.copyOf(ops)));
+    waiter = Optional.empty();
+  }
+
+  private End run(Workload.Sql script) {
+    try {
+      if (connection.isEmpty()) {
+        connection = Optional.of(MeridianDriver.connect(Meridian.over(thread, Options.defaults())));
+      }
+      script.run(this);
+      return End.COMMITTED;
+    } catch (SQLException error) {
+      return switch (String.valueOf(error.getSQLState())) {
+        case "40001" -> End.ABORTED;
+        case "40003" -> End.UNKNOWN;
+        default -> throw new IllegalStateException("no fault explains " + error, error);
+      };
+    }
+  }
+
+  // --- for scripts ---
+
+  void note(Op op) {
+    ops.add(op);
+  }
+
+  /// Runs a statement, and returns the last column of its rows.
+  List<String> execute(String sql) throws SQLException {
+    List<String> column = new ArrayList<>();
+    try (Statement statement = connection.orElseThrow().createStatement()) {
+      if (statement.execute(sql)) {
+        ResultSet rows = statement.getResultSet();
+        while (rows.next()) {
+          column.add(rows.getString(rows.getMetaData().getColumnCount()));
+        }
+      }
+    }
+    return column;
+  }
+
+  /// Runs scripts between BEGIN and COMMIT.
+  void transact(List<Workload.Sql> steps) throws SQLException {
+    execute("begin");
+    execute("savepoint start");
+    try {
+      for (Workload.Sql step : steps) {
+        step.run(this);
+      }
+    } catch (SQLException error) {
+      // A replica that lags may cause any error. The commit says 40001 then, and else it counts.
+      execute("rollback to start");
+      execute("40001".equals(error.getSQLState()) ? "rollback" : "commit");
+      throw error;
+    }
+    execute("commit");
+  }
+}

@@ -1,0 +1,160 @@
+package meridian.client;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import meridian.txn.ClientMessage.Reply;
+import meridian.txn.Output;
+import meridian.txn.Session;
+
+/// Lets threads, streams and the clock at one session: one at a time, under one lock, which nobody
+/// holds while waiting.
+final class StreamHost implements SessionHost, Transport.Events {
+  private final Session session;
+  private final Transport transport;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// Signalled when the timer thread must wake earlier than it meant to.
+  private final Condition sooner = lock.newCondition();
+
+  /// When the timer thread means to wake.
+  private long wakeAtMicros = Long.MAX_VALUE;
+
+  /// Why the last stream was lost, for people.
+  private volatile String lastTrouble = "";
+
+  /// Why this client is not let in, if that is so, and who wants to know at once.
+  private volatile Optional<String> notLetIn = Optional.empty();
+
+  private volatile Runnable whenNotLetIn = () -> {};
+
+  /// Set once, under the lock: nobody who found it open is left behind without a timer.
+  private boolean isClosed;
+
+  StreamHost(Session session, Transport transport) {
+    this.session = session;
+    this.transport = transport;
+  }
+
+  void start(long incarnation) {
+    transport.start(incarnation, this);
+    Thread.ofPlatform().daemon().name("meridian-client-timer").start(this::keepTime);
+  }
+
+  @Override
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  @Override
+  public String lastTrouble() {
+    return lastTrouble;
+  }
+
+  @Override
+  public void onUp(int endpoint) {
+    step(any -> any.onUp(endpoint));
+  }
+
+  @Override
+  public void onDown(int endpoint, String why) {
+    lastTrouble = why;
+    step(any -> any.onDown(endpoint));
+  }
+
+  @Override
+  public void onNotLetIn(int endpoint, String why) {
+    notLetIn = Optional.of(why);
+    onDown(endpoint, why);
+    whenNotLetIn.run();
+  }
+
+  void whenNotLetIn(Runnable listener) {
+    whenNotLetIn = listener;
+  }
+
+  /// What the cluster said when it did not let this client in.
+  Optional<String> notLetIn() {
+    return notLetIn;
+  }
+
+  @Override
+  public void onHeldUp(int endpoint, boolean isHeldUp) {
+    step(any -> any.onHeldUp(endpoint, isHeldUp));
+  }
+
+  @Override
+  public void onReplies(int endpoint, List<Reply> replies) {
+    step(any -> replies.forEach(reply -> any.onReply(endpoint, reply)));
+  }
+
+  /// Accepts nothing more. What is under way ends with its deadline.
+  @Override
+  public void close() {
+    step(
+        session -> {
+          isClosed = true;
+          session.letGoOfAll();
+        });
+    transport.close();
+  }
+
+  @Override
+  public void step(Consumer<Session> action) {
+    lock.lock();
+    try {
+      session.tick(nowMicros());
+      action.accept(session);
+    } finally {
+      carryOut();
+      if (session.nextTickMicros().orElse(Long.MAX_VALUE) < wakeAtMicros || isClosed) {
+        sooner.signal();
+      }
+      lock.unlock();
+    }
+  }
+
+  private void carryOut() {
+    List<Output> outputs = session.takeOutputs();
+    if (isClosed) {
+      return; // and so is the transport, or about to be
+    }
+    for (Output output : outputs) {
+      switch (output) {
+        case Output.Open(int endpoint) -> transport.open(endpoint);
+        case Output.Send(int endpoint, var request) -> transport.send(endpoint, request);
+      }
+    }
+  }
+
+  /// Until the database is closed and nothing waits for the time any more.
+  private void keepTime() {
+    lock.lock();
+    try {
+      while (true) {
+        session.tick(nowMicros());
+        carryOut();
+        Optional<Long> next = session.nextTickMicros().stream().boxed().findFirst();
+        if (next.isEmpty() && isClosed) {
+          return;
+        }
+        wakeAtMicros = next.orElse(Long.MAX_VALUE);
+        long waitMicros = wakeAtMicros - nowMicros();
+        if (waitMicros > 0) {
+          var ignored = sooner.await(waitMicros, TimeUnit.MICROSECONDS);
+        }
+      }
+    } catch (InterruptedException nobodyInterruptsThisThread) {
+      Thread.currentThread().interrupt();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static long nowMicros() {
+    return System.nanoTime() / 1_000;
+  }
+}
