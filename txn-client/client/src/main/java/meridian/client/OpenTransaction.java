@@ -21,7 +21,7 @@ public final class OpenTransaction extends Transaction implements AutoCloseable 
   /// @throws UnknownOutcomeException if nobody answered in time
   /// @throws PermanentException if it was ended before
   public Result<Optional<Void>> commit() {
-    driver().enter(session -> attempt().commit());
+    runner.ask(session -> attempt().commit());
     isOver = true;
     return runner.finish();
   }
@@ -30,7 +30,7 @@ public final class OpenTransaction extends Transaction implements AutoCloseable 
   ///
   /// @throws PermanentException if it was ended before
   public void rollback() {
-    driver().enter(session -> attempt().rollback());
+    runner.ask(session -> attempt().rollback());
     isOver = true;
     try {
       runner.finish();

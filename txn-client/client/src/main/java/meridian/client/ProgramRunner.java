@@ -85,9 +85,10 @@ final class ProgramRunner {
   /// Waits as [Runner] does.
   private ProgramResult await(ProgramCall call) {
     var done = new CompletableFuture<ProgramResult>();
+    boolean askedInterrupted = Thread.currentThread().isInterrupted();
     Underway underway =
         driver.tell(session -> session.execute(memory, options, call, done::complete));
-    boolean wasInterrupted = Thread.interrupted();
+    boolean wasInterrupted = askedInterrupted && Thread.interrupted();
     try {
       return driver.get(done);
     } catch (InterruptedException interrupted) {

@@ -3,11 +3,13 @@ package meridian.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
 import meridian.txn.Attempt;
 import meridian.txn.Body;
 import meridian.txn.Memory;
+import meridian.txn.Session;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
@@ -39,6 +41,9 @@ final class Runner implements Body {
   /// Whether the last attempt wanted anything written.
   private boolean hasWritten;
 
+  /// Whether the thread was interrupted already when it last asked for something.
+  private boolean askedInterrupted;
+
   Runner(Driver driver, Memory memory, TxnOptions options, Optional<Recording> recording) {
     this.driver = driver;
     this.memory = memory;
@@ -59,13 +64,19 @@ final class Runner implements Body {
 
   /// Starts the transaction.
   Runner start() {
-    driver.enter(
+    ask(
         session ->
             underway =
                 Optional.of(
                     session.transact(
                         memory, options, this, result -> steps.add(new Step.Finished(result)))));
     return this;
+  }
+
+  /// Has the session do something whose end this thread then waits for.
+  void ask(Consumer<Session> action) {
+    askedInterrupted = Thread.currentThread().isInterrupted();
+    driver.enter(action);
   }
 
   /// Runs code until there is an end.
@@ -127,10 +138,10 @@ final class Runner implements Body {
     } catch (
         Throwable error) { // of any kind: all are due to what was read, until that is validated
       thrown = Optional.of(error);
-      driver.enter(session -> attempt.fail(error));
+      ask(session -> attempt.fail(error));
       return Optional.empty();
     }
-    driver.enter(session -> attempt.commit());
+    ask(session -> attempt.commit());
     return Optional.of(new Returned<>(value));
   }
 
@@ -192,17 +203,18 @@ final class Runner implements Body {
         : "";
   }
 
-  /// The next step. Whoever is interrupted while he waits for it is let go: what was sent by then
-  /// has an unknown outcome. Who comes here interrupted waits like anybody else, for he may have
-  /// something to put in order.
+  /// The next step. A thread that is interrupted after it has asked is let go: what was sent by
+  /// then has an unknown outcome. One that asked when it was interrupted already waits like any
+  /// other, since it may be cleaning up.
   private Step take() {
-    boolean wasInterrupted = Thread.interrupted();
+    boolean wasInterrupted = askedInterrupted && Thread.interrupted();
     try {
       while (true) {
         try {
           return driver.take(steps);
         } catch (InterruptedException interrupted) {
           wasInterrupted = true;
+          askedInterrupted = true;
           underway.ifPresent(driver::letGo);
         }
       }

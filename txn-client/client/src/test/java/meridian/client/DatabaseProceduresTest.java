@@ -117,13 +117,9 @@ class DatabaseProceduresTest {
           return false;
         },
         reply -> false);
-    long endNanos = System.nanoTime() + Duration.ofMillis(100).toNanos();
-    int calls = 0;
-    while (System.nanoTime() < endNanos) {
+    for (int call = 0; call < 5; call++) {
       visits();
-      calls++;
     }
-    assertTrue(calls > 1, "too slow to tell");
     assertEquals(1, asked.get());
   }
 

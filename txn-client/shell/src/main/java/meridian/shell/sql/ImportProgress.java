@@ -71,6 +71,9 @@ final class ImportProgress {
 
   private void commit(SqlSession.Work<Optional<String>> work) throws SQLException {
     for (int attempt = 1; ; attempt++) {
+      if (Thread.currentThread().isInterrupted()) { // the client notices only when it has to wait
+        throw new SQLException("cancelled", "57014");
+      }
       session.setBulkLoad(attempt == 1); // later ones are in conflict with fewer
       try {
         noted = attempt(work);
