@@ -47,7 +47,7 @@ final class OperatorCall {
     this.certificates = certificates;
     this.out = spec.commandLine().getOut();
     this.err = spec.commandLine().getErr();
-    this.at = at;
+    this.at = at.replaceFirst("^http://", "");
     HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(PATIENCE);
     certificates.ifPresent(ours -> builder.sslContext(ours.context()));
     this.client = builder.build();

@@ -98,6 +98,7 @@ class HealthTest {
     var admin = new CommandLine(new AdminCommand()).setOut(new PrintWriter(out, true));
     assertEquals(0, admin.execute("hot-keys", "--at", "127.0.0.1:" + health.port()));
     assertEquals("nobody has waited for a key lately", out.toString().strip());
+    assertEquals(0, admin.execute("hot-keys", "--at", "http://127.0.0.1:" + health.port()));
     assertEquals(ExitCode.UNAVAILABLE, admin.execute("hot-keys", "--at", "127.0.0.1:1"));
   }
 
