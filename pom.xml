@@ -19,8 +19,9 @@
   </licenses>
 
   <modules>
-    <module>txn-client</module>
+    <!-- First, since it takes longest: a parallel build begins modules in this order. -->
     <module>shard-server</module>
+    <module>txn-client</module>
     <module>coordinator</module>
     <module>isolation-checker</module>
   </modules>
@@ -56,7 +57,7 @@
     <target.folder>target</target.folder>
     <archive.skip>false</archive.skip>
     <formatter.java>${java.home}/bin/java</formatter.java>
-    <!-- Most tests end before the optimizing compiler would pay. A module whose tests search for long says 4. -->
+    <!-- Most tests end before the optimizing compiler would pay. A module whose tests compute for long says 4. -->
     <meridian.test.tier>1</meridian.test.tier>
     <!-- The JVM's own default; see the profile huge-pages. -->
     <meridian.pages>-XX:-UseLargePages</meridian.pages>
@@ -404,6 +405,14 @@
   </build>
 
   <profiles>
+    <!-- The same tests in less time; see .ci/run. -->
+    <profile>
+      <id>ci</id>
+      <modules>
+        <module>.ci/simulations</module>
+      </modules>
+    </profile>
+
     <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler
          for each module, so the launcher and .ci/run give Maven the right JDK instead. -->
     <profile>

@@ -15,6 +15,10 @@
   <name>Meridian: shard server</name>
   <description>Paxos groups, the participant of transactions, storage, and the simulator they run under.</description>
 
+  <properties>
+    <meridian.test.tier>4</meridian.test.tier>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>

@@ -35,6 +35,14 @@
   </dependencies>
 
   <profiles>
+    <!-- The module .ci/simulations runs these tests then. -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+
     <!-- The launcher builds without tests, and then there is no archive of them. -->
     <profile>
       <id>with-tests</id>

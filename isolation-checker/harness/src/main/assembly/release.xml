@@ -17,6 +17,7 @@
         <include>README.md</include>
         <include>pom.xml</include>
         <include>.mvn/**</include>
+        <include>.ci/simulations/pom.xml</include>
         <include>coordinator/**</include>
         <include>isolation-checker/**</include>
         <include>shard-server/**</include>
@@ -44,6 +45,7 @@
       <includes>
         <include>meridian</include>
         <include>.ci/run</include>
+        <include>.ci/simulations/bin/java</include>
         <include>terraform/check</include>
         <include>terraform/image/build</include>
         <include>terraform/tests/image/run</include>

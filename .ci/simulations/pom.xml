@@ -1,0 +1,64 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.meridian</groupId>
+    <artifactId>meridian</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>meridian-simulations</artifactId>
+  <name>Meridian: simulations</name>
+  <description>
+    Runs the simulator's tests for the profile ci. Maven builds a module only after the tests of those that it needs,
+    and nothing needs this one. So these tests, in virtual time, run while those of the harness wait for real time.
+  </description>
+
+  <properties>
+    <meridian.test.tier>4</meridian.test.tier>
+    <jvm>${project.basedir}/bin/java</jvm>
+    <failIfNoTests>true</failIfNoTests>
+    <skipITs>true</skipITs>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-simulator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-coordinator</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-shard-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-client</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <testSourceDirectory>../../isolation-checker/simulator/src/test/java</testSourceDirectory>
+    <testResources>
+      <testResource>
+        <directory>../../isolation-checker/simulator/src/test/resources</directory>
+      </testResource>
+    </testResources>
+  </build>
+</project>
