@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -44,7 +45,17 @@ public final class Damage {
   /// Most of a key's versions that a peer is sent; of a key with more it gets the newest.
   private static final long REPAIR_BYTES_MAX = 4 * 1024 * 1024;
 
+  /// More answers do not wait for a flush. What is still damaged is asked for again.
+  private static final int ANSWERS_MAX = 8;
+
+  /// What a peer has sent in place of something damaged.
+  interface Answer {
+    /// What to write, given the tables on disk, if it helps.
+    Optional<StateFlush> repair(Tables flushed);
+  }
+
   private final ShardId shard;
+  private final ArrayDeque<Answer> answers = new ArrayDeque<>();
 
   /// The other replicas, as they are when one is asked.
   private final Supplier<List<NodeId>> others;
@@ -86,6 +97,21 @@ public final class Damage {
   /// How often all was read to find damage.
   public long passes() {
     return passes;
+  }
+
+  void keep(Answer answer) {
+    if (answers.size() < ANSWERS_MAX) {
+      answers.add(answer);
+    }
+  }
+
+  /// Takes answers that were kept, until one helps.
+  Optional<StateFlush> nextRepair(Tables flushed) {
+    Optional<StateFlush> repair = Optional.empty();
+    while (repair.isEmpty() && !answers.isEmpty()) {
+      repair = answers.remove().repair(flushed);
+    }
+    return repair;
   }
 
   void repaired() {

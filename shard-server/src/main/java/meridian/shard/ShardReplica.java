@@ -202,17 +202,9 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
       case StateMessage.RepairFetch m ->
           damage.onRepairFetch(m, from, flushedTables, ledger().horizon(), out);
-      case StateMessage.RepairRow m -> {
-        if (flushing.isEmpty()) {
-          damage.repair(m, flushedTables).ifPresent(flush -> repair(flush, out));
-        }
-      }
+      case StateMessage.RepairRow m -> answered(tables -> damage.repair(m, tables), out);
       case StateMessage.OutcomeFetch m -> orRepair(() -> tellOutcome(m, from, out), now, out);
-      case StateMessage.OutcomeRepair m -> {
-        if (flushing.isEmpty()) {
-          damage.repair(m, flushedTables).ifPresent(flush -> repair(flush, out));
-        }
-      }
+      case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
     }
   }
 
@@ -336,6 +328,7 @@ public final class ShardReplica implements StateMachine {
       }
       case REPAIR -> damage.repaired();
     }
+    repairNext(out);
   }
 
   private void cutLog(Now now, Effects out) {
@@ -399,6 +392,21 @@ public final class ShardReplica implements StateMachine {
         to,
         new StateMessage.OutcomeRepair(
             owned.id(), m.txn(), ledger().versions().outcome(m.txn()), ledger().watermark()));
+  }
+
+  /// An answer waits for the flush that is under way, since on a slow disk there always is one. It
+  /// does not wait for other repairs, or they could keep the state from being flushed.
+  private void answered(Damage.Answer answer, Effects out) {
+    if (flushing.filter(flush -> flush.cargo() == Cargo.REPAIR).isEmpty()) {
+      damage.keep(answer);
+      repairNext(out);
+    }
+  }
+
+  private void repairNext(Effects out) {
+    if (flushing.isEmpty()) {
+      damage.nextRepair(flushedTables).ifPresent(flush -> repair(flush, out));
+    }
   }
 
   /// Brings to disk what a peer has in place of something damaged.

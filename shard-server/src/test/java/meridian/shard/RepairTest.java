@@ -57,6 +57,18 @@ class RepairTest {
     assertTrue(isReadable(A, "k007"));
   }
 
+  @Test
+  void aReplicaThatAlwaysHasAFlushUnderWayIsRepairedToo() {
+    bench.leaveBehind();
+    bench.machines.get(A).isSlow = true;
+    bench.machines.get(A).disk.corruptVersion(SHARD, Key.utf8("k007"), new Random(1));
+    for (int tick = 0; tick < 200; tick++) {
+      bench.write(A, "busy", 1, A, B);
+      bench.run(50_000, A, B);
+    }
+    assertTrue(isReadable(A, "k007"));
+  }
+
   /// No copy of the key is whole, but together they are.
   @Test
   void replicasThatAreDamagedInDifferentVersionsRepairEachOther() {

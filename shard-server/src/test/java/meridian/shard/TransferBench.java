@@ -3,6 +3,7 @@ package meridian.shard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +67,11 @@ final class TransferBench {
     ShardNode node;
     boolean up = true;
 
+    /// Whether flushes take until the next tick, and those that are under way then.
+    boolean isSlow;
+
+    final ArrayDeque<StateFlush> flushes = new ArrayDeque<>();
+
     Machine(NodeId id, Now now) {
       node = boot(id, now);
     }
@@ -113,13 +119,25 @@ final class TransferBench {
     if (!machine.up) {
       return;
     }
+    if (input instanceof Input.Tick) {
+      endFlushes(id);
+    }
     Effects out = new Effects();
     machine.node.step(input, now(), out);
     machine.node.finish(now(), out);
     machine.log.commit(out.writes());
     out.sendsAhead().forEach(s -> letters.add(new Letter(id, s.to(), s.message())));
     out.sends().forEach(s -> letters.add(new Letter(id, s.to(), s.message())));
-    for (var flush : out.flushes()) {
+    machine.flushes.addAll(out.flushes());
+    if (!machine.isSlow) {
+      endFlushes(id);
+    }
+  }
+
+  private void endFlushes(NodeId id) {
+    Machine machine = machines.get(id);
+    while (!machine.flushes.isEmpty()) {
+      StateFlush flush = machine.flushes.remove();
       machine.state.flush(flush);
       step(id, new Input.Flushed(flush.shard(), flush.tables().slot()));
     }
