@@ -77,6 +77,11 @@ public final class Damage {
 
   private long passes;
 
+  /// A pass reads what was there when it began. It would never catch up with a busy shard.
+  private Key passLastKey = Key.EMPTY;
+
+  private Timestamp passBegun = Timestamp.ZERO;
+
   Damage(ShardId shard, Supplier<List<NodeId>> others, StateReader state) {
     this.shard = shard;
     this.others = others;
@@ -149,6 +154,10 @@ public final class Damage {
     if (now.monotonicMicros() < scrubAtMicros) {
       return;
     }
+    if (scrubFrom.equals(SCRUB_START)) {
+      passLastKey = lastKey();
+      passBegun = Timestamp.ofMicros(now.wallMicros());
+    }
     try {
       scrubFrom =
           switch (scrubFrom) {
@@ -164,9 +173,20 @@ public final class Damage {
     scrubAtMicros = now.monotonicMicros() + (isOver ? SCRUB_REST_MICROS : SCRUB_MICROS);
   }
 
+  private Key lastKey() {
+    try {
+      return state.rows(shard, KeyRange.ALL, true, 1).stream()
+          .map(SnapshotRow::key)
+          .findFirst()
+          .orElse(Key.EMPTY);
+    } catch (CorruptRecord damaged) {
+      return damaged.key().orElse(passLastKey); // the pass comes to it
+    }
+  }
+
   private StateMessage.Cursor scrub(StateMessage.Cursor.Keys keys) {
     List<SnapshotRow> rows = state.rows(shard, KeyRange.from(keys.from()), false, SCRUB_KEYS);
-    return rows.size() < SCRUB_KEYS
+    return rows.size() < SCRUB_KEYS || rows.getLast().key().compareTo(passLastKey) > 0
         ? StateMessage.Cursor.Outcomes.ALL
         : new StateMessage.Cursor.Keys(rows.getLast().key().next());
   }
@@ -174,7 +194,7 @@ public final class Damage {
   private StateMessage.Cursor scrub(StateMessage.Cursor.Outcomes outcomes) {
     List<TxnRecord> records =
         state.outcomesAfter(shard, Optional.of(outcomes.after()), SCRUB_OUTCOMES, SCRUB_BYTES_MAX);
-    return records.isEmpty()
+    return records.isEmpty() || records.getLast().txn().begin().isAfter(passBegun)
         ? SCRUB_START
         : new StateMessage.Cursor.Outcomes(records.getLast().txn());
   }

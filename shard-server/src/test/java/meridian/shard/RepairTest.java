@@ -69,6 +69,20 @@ class RepairTest {
     assertTrue(isReadable(A, "k007"));
   }
 
+  @Test
+  void scrubbingComesToAnEndWhileKeysAndOutcomesAreAddedFasterThanItReads() {
+    bench.leaveBehind();
+    Damage damage = bench.machines.get(A).replica().damage();
+    long before = damage.passes();
+    for (int key = 0; key < 1_500; key++) {
+      bench.write(A, "z%04d".formatted(key), 1, A, B);
+      if (key % 3 == 0) {
+        bench.run(50_000, A, B);
+      }
+    }
+    assertTrue(damage.passes() >= before + 2, () -> "passes: " + (damage.passes() - before));
+  }
+
   /// No copy of the key is whole, but together they are.
   @Test
   void replicasThatAreDamagedInDifferentVersionsRepairEachOther() {
