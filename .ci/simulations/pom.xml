@@ -60,5 +60,17 @@
         <directory>../../isolation-checker/simulator/src/test/resources</directory>
       </testResource>
     </testResources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- For bin/java. Surefire points JAVA_HOME at this folder, so with that the script would run itself. -->
+          <environmentVariables>
+            <BUILD_JAVA_HOME>${java.home}</BUILD_JAVA_HOME>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>
