@@ -117,9 +117,13 @@ class DatabaseProceduresTest {
           return false;
         },
         reply -> false);
-    for (int call = 0; call < 5; call++) {
+    long endNanos = System.nanoTime() + Duration.ofMillis(100).toNanos();
+    int calls = 0;
+    while (System.nanoTime() < endNanos) {
       visits();
+      calls++;
     }
+    assertTrue(calls > 1, "too slow to tell");
     assertEquals(1, asked.get());
   }
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class ShellTest {
   private final InMemoryTransport transport = InMemoryTransport.ofTwoRegions();
-  private final Database connected = Meridian.connect(transport, Options.defaults());
-  private Database database = connected;
+  private final Database database =
+      Meridian.connect(transport, Options.defaults().withTimeout(Duration.ofMillis(400)));
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private Shell shell = shell(Format.TABLE, ClusterCommands.NONE);
@@ -35,7 +35,7 @@ class ShellTest {
   @AfterEach
   void close() {
     shell.close();
-    connected.close();
+    database.close();
   }
 
   @Test
@@ -81,7 +81,6 @@ class ShellTest {
             errors);
     Thread script = Thread.ofPlatform().start(() -> shell.run("put a 1; put b 2", "", true));
     sent.await();
-
     shell.stop(Duration.ofSeconds(20));
     assertTrue(err.toString().contains("outcome "), err::toString);
     script.join();
@@ -274,8 +273,6 @@ class ShellTest {
 
   @Test
   void endsWithTheCodeForAnUnknownOutcomeAndFindsOut() {
-    database = connected.withTimeout(Duration.ofMillis(400));
-    shell = shell(Format.TABLE, ClusterCommands.NONE);
     transport.lose(0, request -> false, reply -> reply instanceof ClientMessage.Ended);
     transport.lose(1, request -> false, reply -> reply instanceof ClientMessage.Ended);
     assertFails(Exit.UNKNOWN, "ask again with: outcome ", "put a 1");
