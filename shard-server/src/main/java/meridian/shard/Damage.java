@@ -77,7 +77,7 @@ public final class Damage {
 
   private long passes;
 
-  /// A pass reads what was there when it began. It would never catch up with a busy shard.
+  /// A pass reads what was there when it began, or on a busy shard it would never end.
   private Key passLastKey = Key.EMPTY;
 
   private Timestamp passBegun = Timestamp.ZERO;
