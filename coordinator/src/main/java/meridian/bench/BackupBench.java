@@ -11,17 +11,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
-import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.Meridian;
-import meridian.model.Key;
 import meridian.model.Value;
 
 /// Measures backup and restore on clusters of its own.
@@ -39,11 +34,6 @@ record BackupBench(
     PrintWriter err) {
   private static final int MEGABYTE = 1_000_000;
   private static final int DISK_MEGABYTES_MAX = 1_000;
-  private static final int LETTERS = 26;
-  private static final long FIRST_ROW = 1_000_000_000_000L;
-  private static final int KEY_BYTES = key(0, 0).size();
-  private static final int LOADERS = 8;
-  private static final int BATCH_BYTES = 256 * 1024;
   private static final int LOAD_KEYS = 1_000;
   private static final Value LOAD_VALUE = Value.utf8("x".repeat(100));
   private static final Duration WARM_UP = Duration.ofSeconds(10);
@@ -62,7 +52,7 @@ record BackupBench(
       try (Target source = start(folder);
           Database db = Meridian.connect(address(source))) {
         err.printf("filling a cluster with %,d MB%n", megabytes);
-        fill(db.withTimeout(Duration.ofMinutes(1)), megabytes);
+        new Ballast(valueBytes, Ballast.LETTERS).write(db, (long) megabytes * MEGABYTE);
         figures.putAll(measure("backup", source, folder, megabytes, backUp(backup, 1)));
         figures.put("filesMB", megabytesIn(backup));
         Path plain = folder.resolve("uncompressed");
@@ -109,61 +99,21 @@ record BackupBench(
     return megabytes * 1e9 / (System.nanoTime() - begun);
   }
 
-  private static Key key(long letter, long row) {
-    return Key.utf8((char) ('a' + letter % LETTERS) + "/" + (FIRST_ROW + row));
-  }
-
-  private void fill(Database db, int megabytes) throws CannotMeasure, InterruptedException {
-    long rows = Math.ceilDiv((long) megabytes * MEGABYTE, KEY_BYTES + valueBytes);
-    int batchRows = Math.ceilDiv(BATCH_BYTES, KEY_BYTES + valueBytes);
-    var batches = new AtomicLong();
-    Runnable loader =
-        () -> {
-          for (long n = batches.getAndIncrement();
-              n * batchRows < rows;
-              n = batches.getAndIncrement()) {
-            var random = new SplittableRandom(n);
-            var batch = new Batch();
-            for (long row = n * batchRows; row < Math.min(rows, (n + 1) * batchRows); row++) {
-              batch.put(key(n, row), value(random));
-            }
-            db.batch(batch);
-          }
-        };
-    await(threads(LOADERS, loader));
-  }
-
-  /// Random bytes, and the same again.
-  private Value value(SplittableRandom random) {
-    var bytes = new byte[valueBytes];
-    random.nextBytes(bytes);
-    System.arraycopy(bytes, 0, bytes, valueBytes / 2, valueBytes / 2);
-    return Value.wrap(bytes);
-  }
-
   private Map<String, Double> measure(
       String name, Target cluster, Path folder, int megabytes, List<String> arguments)
       throws CannotMeasure, IOException, InterruptedException {
     err.printf("measuring: %s%n", name);
-    double serversBefore = cpuSeconds(cluster);
+    double serversBefore = cluster.cpuSeconds();
     try (var command =
         new MeasuredCommand(folder.resolve(name + ".log"), address(cluster), arguments)) {
       MeasuredCommand.Cost cost = command.await();
       var figures = new LinkedHashMap<String, Double>();
       figures.put(name + "MBPerSecond", megabytes / cost.seconds());
       figures.put(name + "CpuSeconds", cost.cpuSeconds());
-      figures.put(name + "ServerCpuSeconds", cpuSeconds(cluster) - serversBefore);
+      figures.put(name + "ServerCpuSeconds", cluster.cpuSeconds() - serversBefore);
       cost.peakMegabytes().ifPresent(peak -> figures.put(name + "MemoryMB", peak));
       return figures;
     }
-  }
-
-  private static double cpuSeconds(Target cluster) {
-    return Usage.at(List.of(), cluster.processes(), ProcessHandle.current())
-            .servers()
-            .orElseThrow()
-            .toNanos()
-        / 1e9;
   }
 
   /// @param compression how many bytes of rows a byte of a file holds
@@ -174,13 +124,13 @@ record BackupBench(
     var commits = new AtomicLong();
     var puts = new AtomicLong();
     var isOver = new AtomicBoolean();
-    List<Future<?>> writers =
-        threads(
+    Crew writers =
+        new Crew(
             clients,
             () -> {
               while (!isOver.get()) {
                 long n = puts.getAndIncrement();
-                db.put(key(n, n % LOAD_KEYS), LOAD_VALUE);
+                db.put(Ballast.key(n % Ballast.LETTERS, n % LOAD_KEYS), LOAD_VALUE);
                 commits.incrementAndGet();
               }
             });
@@ -192,7 +142,8 @@ record BackupBench(
       List<Round> counted = inTurns(backup, commits);
       if (counted.size() < rounds) {
         err.println(
-            "the backup ended before the last round, so there are no figures of it: use more --megabytes, or fewer --rounds");
+            "the backup ended before the last round, so there are no figures of it: use more"
+                + " --megabytes, or fewer --rounds");
         return Map.of();
       }
       var figures = new LinkedHashMap<String, Double>();
@@ -206,7 +157,7 @@ record BackupBench(
       return figures;
     } finally {
       isOver.set(true);
-      await(writers);
+      writers.await();
     }
   }
 
@@ -247,23 +198,6 @@ record BackupBench(
   private static double megabytesIn(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files.mapToDouble(file -> file.toFile().length()).sum() / MEGABYTE;
-    }
-  }
-
-  private static List<Future<?>> threads(int count, Runnable work) {
-    return Stream.<Future<?>>generate(
-            () -> CompletableFuture.runAsync(work, Thread::startVirtualThread))
-        .limit(count)
-        .toList();
-  }
-
-  private static void await(List<Future<?>> threads) throws CannotMeasure, InterruptedException {
-    try {
-      for (Future<?> thread : threads) {
-        thread.get();
-      }
-    } catch (ExecutionException failed) {
-      throw new CannotMeasure("a commit has failed: " + failed.getCause(), failed);
     }
   }
 }

@@ -1,16 +1,12 @@
 package meridian.bench;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import meridian.client.MeridianException;
 import meridian.model.Limits;
 import meridian.server.ExitCode;
@@ -28,8 +24,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Measures backup and restore: speed, memory, and what commits lose meanwhile.",
       "",
-      "Fills a cluster of its own with values that compress to half, backs it up idle and under load, and"
-          + " restores it into a new one. Each command is a process of its own, and its start counts."
+      "Fills a cluster of its own with values that compress to half, backs it up idle and under"
+          + " load, and restores it into a new one. Each command is a process of its own, and its"
+          + " start counts."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -88,16 +85,9 @@ final class BackupBenchCommand implements Callable<Integer> {
       paramLabel = "FORMAT",
       defaultValue = "table",
       description = "table, json or csv")
-  private Format format = Format.table;
+  private FigureFormat format = FigureFormat.table;
 
   @Spec private CommandSpec spec;
-
-  /// How the figures are printed.
-  enum Format {
-    table,
-    json,
-    csv
-  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -107,7 +97,7 @@ final class BackupBenchCommand implements Callable<Integer> {
       for (int megabytes : sizes) {
         runs.add(bench.run(megabytes, data));
       }
-      print(runs, spec.commandLine().getOut());
+      format.print(runs, spec.commandLine().getOut());
       return ExitCode.OK;
     } catch (CannotMeasure | MeridianException | IOException failure) {
       spec.commandLine().getErr().println("meridian: " + failure.getMessage());
@@ -139,32 +129,5 @@ final class BackupBenchCommand implements Callable<Integer> {
     if (!holds) {
       throw new ParameterException(spec.commandLine(), otherwise);
     }
-  }
-
-  private void print(List<Map<String, Double>> runs, PrintWriter out) throws IOException {
-    List<String> names = runs.stream().flatMap(run -> run.keySet().stream()).distinct().toList();
-    switch (format) {
-      case json ->
-          out.println(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(runs));
-      case csv -> {
-        out.println(String.join(",", names));
-        runs.forEach(
-            run ->
-                out.println(
-                    names.stream().map(name -> cell(run, name)).collect(Collectors.joining(","))));
-      }
-      case table -> {
-        for (String name : names) {
-          out.printf("%-30s", name);
-          runs.forEach(run -> out.printf("%12s", cell(run, name)));
-          out.println();
-        }
-      }
-    }
-    out.flush();
-  }
-
-  private static String cell(Map<String, Double> run, String name) {
-    return run.containsKey(name) ? String.format(Locale.ROOT, "%.2f", run.get(name)) : "";
   }
 }

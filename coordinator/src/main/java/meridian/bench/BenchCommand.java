@@ -32,13 +32,16 @@ import picocli.CommandLine.Spec;
 /// `meridian bench`: measures a cluster, and a peer in turn with it.
 @Command(
     name = "bench",
-    subcommands = BackupBenchCommand.class,
+    subcommands = {BackupBenchCommand.class, ChangesBenchCommand.class},
     mixinStandardHelpOptions = true,
     description = {
-      "Measures how many transactions a second a cluster does, how long each takes, and what it costs.",
+      "Measures how many transactions a second a cluster does, how long each takes, and what it"
+          + " costs.",
       "",
-      "Clients ask in a closed loop: each waits for its answer before it asks again. Without a word about",
-      "which cluster, it starts three servers of its own, with their files in a temporary folder. Keys",
+      "Clients ask in a closed loop: each waits for its answer before it asks again. Without a word"
+          + " about",
+      "which cluster, it starts three servers of its own, with their files in a temporary folder."
+          + " Keys",
       "are 17 characters that begin with a letter; with --connect, they overwrite what is there."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -107,7 +110,8 @@ public final class BenchCommand implements Callable<Integer> {
       converter = ModeName.class,
       defaultValue = "interactive",
       description = {
-        "Do transfer, hot and tpcc as interactive transactions or as programs: interactive, programs,",
+        "Do transfer, hot and tpcc as interactive transactions or as programs: interactive,"
+            + " programs,",
         "or both in turn (interactive)"
       })
   private List<Access.Mode> modes = List.of();
@@ -163,15 +167,16 @@ public final class BenchCommand implements Callable<Integer> {
       fallbackValue = "on",
       defaultValue = "off",
       description =
-          "Have nodes and clients speak TLS: off, on, or users for rights too; several in turn (off)")
+          "Have nodes and clients speak TLS: off, on, or users for rights too; several in turn"
+              + " (off)")
   private List<String> secure = List.of();
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "With --connect, certificates for TLS: FOLDER/NAME as `meridian cert` has written them, or"
-              + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS",
+          "With --connect, certificates for TLS: FOLDER/NAME as `meridian cert` has written them,"
+              + " or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -230,8 +235,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--rounds",
       paramLabel = "N",
       description =
-          "How often (3 with a peer or several modes, else 1), clusters and modes taking turns; ratios"
-              + " are medians of the rounds")
+          "How often (3 with a peer or several modes, else 1), clusters and modes taking turns;"
+              + " ratios are medians of the rounds")
   private Optional<Integer> rounds = Optional.empty();
 
   @Option(
@@ -397,8 +402,8 @@ public final class BenchCommand implements Callable<Integer> {
     if (where.connect.isPresent()) {
       if (!delays.equals(List.of("off")) || !electorates.equals(List.of(Electorates.USUAL))) {
         throw new IllegalArgumentException(
-            "--delays and --electorate are for clusters that are started for the purpose, not for one"
-                + " that is there");
+            "--delays and --electorate are for clusters that are started for the purpose, not for"
+                + " one that is there");
       }
       return new Settings.Theirs(where.connect.get(), TlsFiles.parse(tls, Path.of("")));
     }

@@ -13,20 +13,21 @@ import meridian.server.ClusterFile;
 /// the alphabet, over which records spread evenly.
 ///
 /// @param nodes 1 to 6, as many as there are regions whose distances are known
-/// @param shards 1 to 26
+/// @param shards 1 to 200
 record ClusterSize(int nodes, int shards) {
   static final List<String> REGIONS =
       List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
 
   private static final int LETTERS = 26;
   private static final int REPLICAS_MAX = 3;
+  private static final int SHARDS_MAX = 200;
 
   ClusterSize {
     if (nodes < 1 || nodes > REGIONS.size()) {
       throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " processes");
     }
-    if (shards < 1 || shards > LETTERS) {
-      throw new IllegalArgumentException("want 1 to " + LETTERS + " shards");
+    if (shards < 1 || shards > SHARDS_MAX) {
+      throw new IllegalArgumentException("want 1 to " + SHARDS_MAX + " shards");
     }
   }
 
@@ -38,6 +39,13 @@ record ClusterSize(int nodes, int shards) {
   /// How many replicas each shard has: two would survive no more failures than one.
   int replicas() {
     return nodes < REPLICAS_MAX ? 1 : REPLICAS_MAX;
+  }
+
+  /// A letter, and a digit too where there are more shards than letters.
+  private String firstKey(int shard) {
+    int tenths = 10 * LETTERS * shard / shards;
+    String letter = String.valueOf((char) ('a' + tenths / 10));
+    return shards > LETTERS ? letter + tenths % 10 : letter;
   }
 
   /// Writes the cluster file.
@@ -52,9 +60,7 @@ record ClusterSize(int nodes, int shards) {
               .formatted(node + 1, REGIONS.get(node), ports.get(node)));
     }
     String splits =
-        IntStream.range(1, shards)
-            .mapToObj(shard -> String.valueOf((char) ('a' + LETTERS * shard / shards)))
-            .collect(Collectors.joining(", "));
+        IntStream.range(1, shards).mapToObj(this::firstKey).collect(Collectors.joining(", "));
     text.append("shards: {split: [%s], replicas: %d}\n".formatted(splits, replicas()));
     try {
       return ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), text));

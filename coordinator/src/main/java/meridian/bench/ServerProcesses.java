@@ -2,6 +2,8 @@ package meridian.bench;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.cert.Authority;
 import meridian.client.Login;
 import meridian.login.Secrets;
@@ -23,8 +26,10 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meters;
+import meridian.server.AdminCommand;
 import meridian.server.ClusterFile;
 import meridian.tls.TlsFiles;
+import picocli.CommandLine;
 
 /// A cluster of server processes on loopback, as `meridian server` runs them, with their files in a
 /// folder that is gone afterwards.
@@ -37,19 +42,25 @@ final class ServerProcesses implements Target {
   private static final String CLIENT = "client";
   private static final Authority.Validity FOR_A_DAY = Authority.Validity.ofDays(1);
 
+  private final List<String> meridian;
   private final Path folder;
   private final ClusterFile file;
+
+  /// Of each node, then those of each node's health.
   private final List<Integer> ports;
-  private final boolean isSecure;
+
+  private final Variant variant;
   private final List<Child> children = new ArrayList<>();
+  private final List<Child> joined = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
 
-  /// @param ports of each node, then those of each node's health
-  private ServerProcesses(Path folder, ClusterFile file, List<Integer> ports, boolean isSecure) {
+  private ServerProcesses(
+      List<String> meridian, Path folder, ClusterFile file, List<Integer> ports, Variant variant) {
+    this.meridian = meridian;
     this.folder = folder;
     this.file = file;
     this.ports = ports;
-    this.isSecure = isSecure;
+    this.variant = variant;
   }
 
   /// How to run `meridian` as it is here.
@@ -69,13 +80,13 @@ final class ServerProcesses implements Target {
     Path folder = Files.createTempDirectory(parent, "meridian-");
     List<Integer> ports = Folders.freePorts(2 * layout.nodes());
     ClusterFile file = layout.write(folder, ports);
-    ServerProcesses servers = new ServerProcesses(folder, file, ports, variant.secure());
+    ServerProcesses servers = new ServerProcesses(meridian, folder, file, ports, variant);
     try {
       if (variant.secure()) {
-        servers.makeCertificates(variant);
+        servers.makeCertificates();
       }
       for (int node = 0; node < layout.nodes(); node++) {
-        servers.start(meridian, node, servers.ports.get(layout.nodes() + node), variant);
+        servers.start(node, servers.ports.get(layout.nodes() + node));
       }
       for (int node = 0; node < layout.nodes(); node++) {
         servers.awaitFit(node);
@@ -90,7 +101,7 @@ final class ServerProcesses implements Target {
     }
   }
 
-  private void makeCertificates(Variant variant) throws IOException {
+  private void makeCertificates() throws IOException {
     Authority authority = Authority.create(folder, file.name(), FOR_A_DAY);
     for (Cluster.Member node : file.nodes()) {
       authority.signNode(node, List.of(), FOR_A_DAY);
@@ -147,11 +158,10 @@ final class ServerProcesses implements Target {
 
   @Override
   public TlsFiles tls() {
-    return isSecure ? TlsFiles.parse(CLIENT, folder) : TlsFiles.NONE;
+    return variant.secure() ? TlsFiles.parse(CLIENT, folder) : TlsFiles.NONE;
   }
 
-  private void start(List<String> meridian, int node, int health, Variant variant)
-      throws IOException {
+  private void start(int node, int health) throws IOException {
     Path config = folder.resolve("node" + (node + 1) + ".yaml");
     Files.writeString(
         config,
@@ -164,26 +174,77 @@ final class ServerProcesses implements Target {
         tuning: {electorate: %s}
         %s
         """
-            .formatted(
-                node + 1,
-                node + 1,
-                health,
-                variant.delays(),
-                variant.electorate(),
-                // An earlier release does not know the key.
-                isSecure ? "tls: node" + (node + 1) : ""));
+                .formatted(
+                    node + 1,
+                    node + 1,
+                    health,
+                    variant.delays(),
+                    variant.electorate(),
+                    // An earlier release does not know the key.
+                    variant.secure() ? "tls: node" + (node + 1) : "")
+            + roundTrips());
     List<String> command = new ArrayList<>(meridian);
     command.addAll(List.of("server", "--config", config.toString()));
     children.add(Child.start(command, folder.resolve("node" + (node + 1) + ".log"), false));
   }
 
+  /// A line for a node's file.
+  private String roundTrips() {
+    return variant.roundTrips().isEmpty() ? "" : "rtt: " + variant.roundTrips() + "\n";
+  }
+
+  /// Starts one more server, without TLS, and waits until the cluster knows it.
+  void join(String region) throws CannotMeasure, IOException, InterruptedException {
+    String name = "node" + (children.size() + joined.size() + 1);
+    Path config =
+        Files.writeString(
+            folder.resolve(name + ".yaml"),
+            "data: %s\nlisten: 127.0.0.1:%d\ndelays: %s\n%s"
+                .formatted(name, Folders.freePorts(1).getFirst(), variant.delays(), roundTrips()));
+    List<String> command = new ArrayList<>(meridian);
+    command.addAll(
+        List.of(
+            "server",
+            "--config=" + config,
+            "--region=" + region,
+            "--join=" + endpoints().getFirst()));
+    Child child = Child.start(command, folder.resolve(name + ".log"), false);
+    joined.add(child);
+    await(child, () -> child.lastWords().contains(" listens on "));
+  }
+
+  /// Runs `meridian admin` on this cluster, and returns what it has printed.
+  String admin(String... arguments) throws CannotMeasure {
+    var out = new StringWriter();
+    var err = new StringWriter();
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--at=" + endpoints().getFirst()))
+            .toArray(String[]::new);
+    CommandLine admin =
+        new CommandLine(new AdminCommand())
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err));
+    if (admin.execute(all) != 0) {
+      throw new CannotMeasure(
+          "admin %s has failed: %s".formatted(String.join(" ", arguments), err));
+    }
+    return out.toString();
+  }
+
+  private interface Condition {
+    boolean holds() throws InterruptedException;
+  }
+
   private void awaitFit(int node) throws CannotMeasure, InterruptedException {
+    await(children.get(node), () -> isFit(node));
+  }
+
+  private static void await(Child child, Condition started)
+      throws CannotMeasure, InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
-    while (!isFit(node)) {
-      Child child = children.get(node);
+    while (!started.holds()) {
       if (!child.isAlive() || System.nanoTime() > end) {
-        throw new CannotMeasure(
-            "node %d does not start:%n%s".formatted(node + 1, child.lastWords()));
+        throw new CannotMeasure("a server does not start:%n%s".formatted(child.lastWords()));
       }
       Thread.sleep(LOOK_MILLIS);
     }
@@ -250,6 +311,7 @@ final class ServerProcesses implements Target {
   @Override
   public void close() {
     children.forEach(child -> child.process().destroy());
+    joined.forEach(Child::close);
     children.forEach(Child::close);
     http.close();
     Folders.delete(folder);

@@ -1,5 +1,6 @@
 package meridian.bench;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.Endpoint;
@@ -22,6 +23,15 @@ interface Target extends AutoCloseable {
 
   /// Its processes that are not this one, as far as they run on this machine and are ours.
   List<ProcessHandle> processes();
+
+  /// The processor time that those have taken so far.
+  default double cpuSeconds() {
+    return Usage.at(List.of(), processes(), ProcessHandle.current())
+            .servers()
+            .orElse(Duration.ZERO)
+            .toNanos()
+        / 1e9;
+  }
 
   @Override
   void close();

@@ -1,5 +1,6 @@
 package meridian.bench;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.paxos.FastPath;
 import meridian.runtime.RegionMatrix;
@@ -11,7 +12,9 @@ import meridian.server.Electorates;
 /// @param delays whether regions are as far from each other as they are in truth
 /// @param secure whether nodes and clients speak TLS
 /// @param users whether clients log in, as a user whose rights are checked
-record Variant(String electorate, boolean delays, boolean secure, boolean users) {
+/// @param roundTrips those that are not as measured, such as `oregon-taiwan=80ms`
+record Variant(
+    String electorate, boolean delays, boolean secure, boolean users, List<String> roundTrips) {
   static final Variant USUAL = new Variant(Electorates.USUAL, false, false);
 
   Variant {
@@ -22,6 +25,10 @@ record Variant(String electorate, boolean delays, boolean secure, boolean users)
 
   Variant(String electorate, boolean delays, boolean secure) {
     this(electorate, delays, secure, false);
+  }
+
+  Variant(String electorate, boolean delays, boolean secure, boolean users) {
+    this(electorate, delays, secure, users, List.of());
   }
 
   FastPath fastPath() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /// A closed loop: so many clients, each on a virtual thread of its own, each asking the next thing
@@ -22,6 +23,30 @@ public final class Loop {
 
     /// Measuring has ended; clients are about to.
     void ends();
+
+    /// Whether the run is to end before its time.
+    default boolean hasEnough() {
+      return false;
+    }
+
+    /// One who only says that.
+    static Watcher until(BooleanSupplier isOver) {
+      return new Watcher() {
+        @Override
+        public void begins() {}
+
+        @Override
+        public void goesOn(long millis, long ended) {}
+
+        @Override
+        public void ends() {}
+
+        @Override
+        public boolean hasEnough() {
+          return isOver.getAsBoolean();
+        }
+      };
+    }
   }
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -90,7 +115,7 @@ public final class Loop {
   }
 
   private void watch(long start, long untilMillis, Watcher watcher) throws InterruptedException {
-    for (long now = 0; now < untilMillis && failure.get() == null; ) {
+    for (long now = 0; now < untilMillis && failure.get() == null && !watcher.hasEnough(); ) {
       Thread.sleep(Math.min(LOOK_MILLIS, untilMillis - now));
       now = (System.nanoTime() - start) / NANOS_PER_MILLI;
       watcher.goesOn(now, ended.sum());

@@ -1,0 +1,44 @@
+package meridian.bench;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// How figures with names are printed.
+enum FigureFormat {
+  table,
+  json,
+  csv;
+
+  /// A table has a column for each run; JSON has an object for each, and CSV a line.
+  void print(List<Map<String, Double>> runs, PrintWriter out) throws IOException {
+    List<String> names = runs.stream().flatMap(run -> run.keySet().stream()).distinct().toList();
+    switch (this) {
+      case json ->
+          out.println(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(runs));
+      case csv -> {
+        out.println(String.join(",", names));
+        runs.forEach(
+            run ->
+                out.println(
+                    names.stream().map(name -> cell(run, name)).collect(Collectors.joining(","))));
+      }
+      case table -> {
+        for (String name : names) {
+          out.printf("%-30s", name);
+          runs.forEach(run -> out.printf("%12s", cell(run, name)));
+          out.println();
+        }
+      }
+    }
+    out.flush();
+  }
+
+  private static String cell(Map<String, Double> run, String name) {
+    return run.containsKey(name) ? String.format(Locale.ROOT, "%.2f", run.get(name)) : "";
+  }
+}
