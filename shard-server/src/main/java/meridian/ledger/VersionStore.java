@@ -76,12 +76,14 @@ public final class VersionStore {
       known.addFirst(version);
     }
 
-    NavigableMap<Key, List<Version>> inOrder() {
+    /// In the order of keys.
+    Map<Key, List<Version>> within(KeyRange range) {
       for (Key key : unsorted) {
         sorted.put(key, versions.getOrDefault(key, List.of()));
       }
       unsorted.clear();
-      return sorted;
+      NavigableMap<Key, List<Version>> tail = sorted.tailMap(range.start(), true);
+      return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
     }
 
     /// By transaction; in the order in which they ended.
@@ -135,6 +137,11 @@ public final class VersionStore {
   /// About how many bytes wait to be flushed.
   public long unflushedBytes() {
     return fresh.bytes;
+  }
+
+  /// The same, and what is being flushed.
+  public long bytesInMemory() {
+    return fresh.bytes + (flushing.isPresent() ? flushing.get().bytes : 0);
   }
 
   /// Bytes of keys and values that were written since this replica started.
@@ -289,14 +296,8 @@ public final class VersionStore {
       List<SnapshotRow> rows = flushed.rows(shard, rest, reverse, ROWS_PER_READ);
       boolean last = rows.size() < ROWS_PER_READ;
       KeyRange page = last ? rest : upTo(rest, rows.getLast().key(), reverse);
-      NavigableMap<Key, List<Version>> known = new TreeMap<>();
-      for (SnapshotRow row : rows) {
-        known.put(row.key(), row.versions());
-      }
-      flushing.ifPresent(f -> overlay(f, page, join, known));
-      overlay(fresh, page, join, known);
-      for (var entry : (reverse ? known.descendingMap() : known).entrySet()) {
-        if (!step.take(entry.getKey(), entry.getValue())) {
+      for (SnapshotRow row : withMemory(rows, page, reverse, join)) {
+        if (!step.take(row.key(), row.versions())) {
           return;
         }
       }
@@ -305,6 +306,23 @@ public final class VersionStore {
       }
       rest = beyond(rest, rows.getLast().key(), reverse);
     }
+  }
+
+  /// The flushed rows of a range with what memory has there, in the same order.
+  private List<SnapshotRow> withMemory(
+      List<SnapshotRow> rows, KeyRange range, boolean reverse, BinaryOperator<List<Version>> join) {
+    Map<Key, List<Version>> middle = flushing.map(f -> f.within(range)).orElse(Map.of());
+    Map<Key, List<Version>> young = fresh.within(range);
+    if (middle.isEmpty() && young.isEmpty()) {
+      return rows;
+    }
+    NavigableMap<Key, List<Version>> known = new TreeMap<>();
+    rows.forEach(row -> known.put(row.key(), row.versions()));
+    middle.forEach((key, versions) -> known.merge(key, versions, join));
+    young.forEach((key, versions) -> known.merge(key, versions, join));
+    List<SnapshotRow> all = new ArrayList<>(known.size());
+    known.forEach((key, versions) -> all.add(new SnapshotRow(key, versions)));
+    return reverse ? all.reversed() : all;
   }
 
   /// Told of keys and their newest versions.
@@ -325,17 +343,6 @@ public final class VersionStore {
 
   private static KeyRange beyond(KeyRange range, Key key, boolean reverse) {
     return reverse ? KeyRange.of(range.start(), key) : new KeyRange(key.next(), range.end());
-  }
-
-  private static void overlay(
-      Memtable table,
-      KeyRange range,
-      BinaryOperator<List<Version>> join,
-      NavigableMap<Key, List<Version>> known) {
-    NavigableMap<Key, List<Version>> tail = table.inOrder().tailMap(range.start(), true);
-    NavigableMap<Key, List<Version>> part =
-        range.end().map(end -> tail.headMap(end, false)).orElse(tail);
-    part.forEach((key, versions) -> known.merge(key, versions, join));
   }
 
   /// Remembers how a transaction ended.

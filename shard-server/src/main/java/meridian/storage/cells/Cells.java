@@ -50,6 +50,9 @@ public interface Cells extends AutoCloseable {
     /// The first bytes of that content, or all where it is shorter.
     byte[] contentStart(int bytesMax);
 
+    /// That content without its first bytes; nothing where it is shorter.
+    byte[] contentAfter(int bytes);
+
     /// The content of a cell, if it is there.
     Optional<byte[]> get(byte[] name);
 

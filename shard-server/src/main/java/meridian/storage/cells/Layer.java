@@ -61,24 +61,24 @@ final class Layer {
 
   /// What the names of all versions of a key that ends here begin with; before every one of them.
   byte[] versions(Key key) {
-    return name(chunkOf(key), ENDS, 0);
+    return name(key, ENDS, 0);
   }
 
   /// The name of a version; newer ones come first.
   byte[] version(Key key, Timestamp ts) {
-    byte[] name = name(chunkOf(key), ENDS, Long.BYTES);
+    byte[] name = name(key, ENDS, Long.BYTES);
     ByteBuffer.wrap(name).putLong(name.length - Long.BYTES, ~ts.packed());
     return name;
   }
 
   /// The name of the link by which a key leaves this layer.
   byte[] link(Key key) {
-    return name(chunkOf(key), LEADS_ON, 0);
+    return name(key, LEADS_ON, 0);
   }
 
   /// After that link, and before the next chunk.
   byte[] pastLink(Key key) {
-    return name(chunkOf(key), (byte) (LEADS_ON + 1), 0);
+    return name(key, (byte) (LEADS_ON + 1), 0);
   }
 
   /// Before every cell of the layer.
@@ -150,33 +150,36 @@ final class Layer {
     throw new CorruptRecord(shard, "the name of a cell is damaged");
   }
 
-  private byte[] chunkOf(Key key) {
-    int end = Math.min(key.size(), path.length + CHUNK_BYTES);
-    return Arrays.copyOfRange(key.unsafeBytes(), path.length, end);
-  }
-
-  private byte[] name(byte[] chunk, byte mark, int more) {
+  /// Of the chunk of a key that lies in this layer, with room for more bytes after the mark.
+  private byte[] name(Key key, byte mark, int more) {
+    byte[] bytes = key.unsafeBytes();
+    int end = Math.min(bytes.length, path.length + CHUNK_BYTES);
     int zeros = 0;
-    for (byte b : chunk) {
-      zeros += b == 0 ? 1 : 0;
+    for (int i = path.length; i < end; i++) {
+      zeros += bytes[i] == 0 ? 1 : 0;
     }
-    ByteBuffer name =
-        ByteBuffer.allocate(prefix.length + chunk.length + zeros + 2 + more).put(prefix);
-    for (byte b : chunk) {
-      name.put(b);
-      if (b == 0) {
-        name.put(ESCAPED_ZERO);
+    byte[] name = Arrays.copyOf(prefix, prefix.length + end - path.length + zeros + 2 + more);
+    int size = prefix.length;
+    for (int i = path.length; i < end; i++) {
+      name[size++] = bytes[i];
+      if (bytes[i] == 0) {
+        name[size++] = ESCAPED_ZERO;
       }
     }
-    return name.put((byte) 0).put(mark).array();
+    name[size + 1] = mark;
+    return name;
   }
 
   private static byte[] first(ShardId shard) {
-    return ByteBuffer.allocate(2 + Integer.BYTES)
-        .put(StateNames.VERSION)
-        .put(FIRST)
-        .putInt(shard.number())
-        .array();
+    int number = shard.number();
+    return new byte[] {
+      StateNames.VERSION,
+      FIRST,
+      (byte) (number >>> 24),
+      (byte) (number >>> 16),
+      (byte) (number >>> 8),
+      (byte) number
+    };
   }
 
   private static byte[] deeper(ShardId shard, byte[] path) {

@@ -1,6 +1,9 @@
 package meridian.storage.cells;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -13,16 +16,19 @@ import java.util.zip.CRC32C;
 final class Seal {
   private static final int CHECKSUM_BYTES = Integer.BYTES;
 
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
   private Seal() {}
 
   static byte[] seal(byte[] name, byte[] head, byte[] body) {
-    int bodyChecksum = checksum(body, 0);
-    return ByteBuffer.allocate(bytesBeforeBody(head.length) + body.length)
-        .putInt(headChecksum(name, head, bodyChecksum))
-        .put(head)
-        .putInt(bodyChecksum)
-        .put(body)
-        .array();
+    int start = bytesBeforeBody(head.length);
+    byte[] content = new byte[start + body.length];
+    System.arraycopy(head, 0, content, CHECKSUM_BYTES, head.length);
+    System.arraycopy(body, 0, content, start, body.length);
+    INT.set(content, start - CHECKSUM_BYTES, checksum(body, 0));
+    INT.set(content, 0, headChecksum(name, content, head.length));
+    return content;
   }
 
   static byte[] seal(byte[] name, byte[] body) {
@@ -36,16 +42,24 @@ final class Seal {
 
   /// The head, or nothing if it is damaged; the body may be.
   static Optional<ByteBuffer> head(byte[] name, byte[] content, int headBytes) {
-    if (content.length < bytesBeforeBody(headBytes)) {
-      return Optional.empty();
-    }
-    ByteBuffer buffer = ByteBuffer.wrap(content);
-    int headChecksum = buffer.getInt();
-    byte[] head = new byte[headBytes];
-    buffer.get(head);
-    return headChecksum == headChecksum(name, head, buffer.getInt())
-        ? Optional.of(ByteBuffer.wrap(head))
+    return isHeadWhole(name, content, headBytes)
+        ? Optional.of(
+            ByteBuffer.wrap(
+                Arrays.copyOfRange(content, CHECKSUM_BYTES, CHECKSUM_BYTES + headBytes)))
         : Optional.empty();
+  }
+
+  /// Whether nothing is damaged of a content that was read in two parts.
+  ///
+  /// @param start all before the body
+  static boolean isWhole(byte[] name, byte[] start, int headBytes, byte[] body) {
+    return isHeadWhole(name, start, headBytes)
+        && intAt(start, CHECKSUM_BYTES + headBytes) == checksum(body, 0);
+  }
+
+  private static boolean isHeadWhole(byte[] name, byte[] content, int headBytes) {
+    return content.length >= bytesBeforeBody(headBytes)
+        && intAt(content, 0) == headChecksum(name, content, headBytes);
   }
 
   /// Where the head of a content begins that is known to be whole.
@@ -56,8 +70,8 @@ final class Seal {
   /// The body, or nothing if anything is damaged.
   static Optional<byte[]> body(byte[] name, byte[] content, int headBytes) {
     int start = bytesBeforeBody(headBytes);
-    return head(name, content, headBytes).isPresent()
-            && ByteBuffer.wrap(content).getInt(start - CHECKSUM_BYTES) == checksum(content, start)
+    return isHeadWhole(name, content, headBytes)
+            && intAt(content, start - CHECKSUM_BYTES) == checksum(content, start)
         ? Optional.of(Arrays.copyOfRange(content, start, content.length))
         : Optional.empty();
   }
@@ -66,11 +80,14 @@ final class Seal {
     return body(name, content, 0);
   }
 
-  private static int headChecksum(byte[] name, byte[] head, int bodyChecksum) {
+  private static int intAt(byte[] bytes, int at) {
+    return (int) INT.get(bytes, at);
+  }
+
+  private static int headChecksum(byte[] name, byte[] content, int headBytes) {
     CRC32C crc = new CRC32C();
     crc.update(name);
-    crc.update(head);
-    crc.update(ByteBuffer.allocate(CHECKSUM_BYTES).putInt(0, bodyChecksum));
+    crc.update(content, CHECKSUM_BYTES, headBytes + CHECKSUM_BYTES);
     return (int) crc.getValue();
   }
 

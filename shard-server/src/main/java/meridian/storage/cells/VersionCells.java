@@ -76,14 +76,19 @@ final class VersionCells {
     Optional<Key> key = from(cells, shard, range.start());
     while (bytesLeft > 0 && key.filter(range::contains).isPresent()) {
       Key found = key.get();
-      boolean isFirst = found.equals(range.start());
-      List<Version> versions =
-          some(cells, shard, found, isFirst ? atMost : Timestamp.MAX, false, bytesLeft);
+      List<Version> versions = new ArrayList<>(1);
+      if (found.equals(range.start())) {
+        versions.addAll(some(cells, shard, found, atMost, false, bytesLeft));
+        key = from(cells, shard, found.next());
+      } else {
+        key = passed(cells, shard, found, versions, bytesLeft);
+      }
       if (!versions.isEmpty()) {
         rows.add(new SnapshotRow(found, versions));
       }
-      bytesLeft -= versions.stream().mapToLong(version -> bytes(found, version)).sum();
-      key = from(cells, shard, found.next());
+      for (Version version : versions) {
+        bytesLeft -= bytes(found, version);
+      }
     }
     return new StatePiece(rows, bytesLeft > 0);
   }
@@ -105,7 +110,7 @@ final class VersionCells {
         key = below(cells, shard, key);
       } else {
         List<Version> versions = new ArrayList<>(1);
-        key = passed(cells, shard, found, versions);
+        key = passed(cells, shard, found, versions, Long.MAX_VALUE);
         rows.add(new SnapshotRow(found, versions));
       }
     }
@@ -114,19 +119,26 @@ final class VersionCells {
 
   /// Reads all versions of the key whose first cell was gone to, newest first, and goes to the next
   /// key, which nearly always lies just behind: a search for each would take several times as long.
+  ///
+  /// @return nothing, too, once the versions come to so many bytes
   private static Optional<Key> passed(
-      Cells.Reader cells, ShardId shard, Key key, List<Version> versions) {
+      Cells.Reader cells, ShardId shard, Key key, List<Version> versions, long bytesMax) {
+    long bytes = 0;
     Layer layer = Layer.of(shard, key);
     byte[] prefix = layer.versions(key);
     byte[] name = cells.name();
     boolean more = true;
     while (more && Layer.startsWith(name, prefix)) {
       versions.add(read(cells, name, shard, key));
+      bytes += bytes(key, versions.getLast());
+      if (bytes >= bytesMax) {
+        return Optional.empty();
+      }
       more = cells.next();
       name = more ? cells.name() : name;
     }
     return more && layer.holds(name)
-        ? Optional.of(firstBehind(cells, layer))
+        ? Optional.of(firstBehind(cells, layer, name))
         : from(cells, shard, key.next());
   }
 
@@ -137,7 +149,7 @@ final class VersionCells {
       Layer layer = Layer.of(shard, start, depth);
       byte[] name = depth == deepest ? layer.versions(start) : layer.pastLink(start);
       if (cells.seek(name) && layer.holds(cells.name())) {
-        return Optional.of(firstBehind(cells, layer));
+        return Optional.of(firstBehind(cells, layer, cells.name()));
       }
     }
     return Optional.empty();
@@ -182,17 +194,19 @@ final class VersionCells {
     return Seal.body(name, content, HEAD_BYTES).isPresent();
   }
 
-  private static Key firstBehind(Cells.Reader cells, Layer start) {
+  /// @param here the name of the cell that was gone to
+  private static Key firstBehind(Cells.Reader cells, Layer start, byte[] here) {
     Layer layer = start;
-    while (layer.isLink(cells.name())) {
-      byte[] link = cells.name();
-      Layer behind = layer.behind(link);
+    byte[] name = here;
+    while (layer.isLink(name)) {
+      Layer behind = layer.behind(name);
       if (!cells.seek(behind.start()) || !behind.holds(cells.name())) {
-        throw leadsNowhere(layer, link);
+        throw leadsNowhere(layer, name);
       }
       layer = behind;
+      name = cells.name();
     }
-    return layer.keyOf(cells.name());
+    return layer.keyOf(name);
   }
 
   private static Key lastBehind(Cells.Reader cells, Layer start) {
@@ -215,11 +229,12 @@ final class VersionCells {
   }
 
   private static Version read(Cells.Reader cells, byte[] name, ShardId shard, Key key) {
-    byte[] content = cells.content();
-    byte[] body =
-        Seal.body(name, content, HEAD_BYTES)
-            .orElseThrow(() -> new CorruptRecord(shard, key, "a version is damaged"));
-    ByteBuffer head = Seal.headOfWhole(content);
+    byte[] start = cells.contentStart(Seal.bytesBeforeBody(HEAD_BYTES));
+    byte[] body = cells.contentAfter(start.length);
+    if (!Seal.isWhole(name, start, HEAD_BYTES, body)) {
+      throw new CorruptRecord(shard, key, "a version is damaged");
+    }
+    ByteBuffer head = Seal.headOfWhole(start);
     long slot = head.getLong();
     boolean present = head.get() != 0;
     return new Version(

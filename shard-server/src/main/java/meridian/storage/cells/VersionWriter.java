@@ -90,6 +90,9 @@ record VersionWriter(
   /// After versions of a key were added: drops what nobody will read again of it, and lists the key
   /// if there will be more of that: if it is deleted, or has other versions than the newest.
   void collectChanged(SnapshotRow row) {
+    if (!isPieced && isNewKey(row)) {
+      return;
+    }
     Optional<byte[]> oldest = collect(row.key());
     Optional<byte[]> newestWithValue =
         row.versions().stream()
@@ -100,6 +103,16 @@ record VersionWriter(
     if (oldest.isPresent() && !Arrays.equals(oldest.get(), newestWithValue.orElse(NO_CONTENT))) {
       garbage.add(row.key());
     }
+  }
+
+  /// Whether the key has one value and nothing else. So have most keys of a load or a restore, and
+  /// this is quicker to find out than what to collect.
+  private boolean isNewKey(SnapshotRow row) {
+    if (row.versions().size() != 1 || row.versions().getFirst().value().isEmpty()) {
+      return false;
+    }
+    byte[] prefix = Layer.of(shard, row.key()).versions(row.key());
+    return cells.seek(prefix) && !(cells.next() && Layer.startsWith(cells.name(), prefix));
   }
 
   /// The same after a repair, which may have changed anything.

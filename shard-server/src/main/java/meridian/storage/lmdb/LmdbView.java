@@ -73,6 +73,18 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
   }
 
   @Override
+  public byte[] contentAfter(int bytes) {
+    ByteBuffer content = cursor.val();
+    int length = content.remaining();
+    if (length <= bytes || length > CONTENT_BYTES_MAX) {
+      return NOTHING;
+    }
+    byte[] copy = new byte[length - bytes];
+    content.get(content.position() + bytes, copy);
+    return copy;
+  }
+
+  @Override
   public Optional<byte[]> get(byte[] name) {
     return Optional.ofNullable(dbi.get(txn, in(name)))
         .map(content -> copy(content, CONTENT_BYTES_MAX, CONTENT_BYTES_MAX));
@@ -91,7 +103,8 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
   @Override
   public boolean putIfAbsent(byte[] name, byte[] content) {
     try {
-      dbi.reserve(txn, in(name), content.length, PutFlags.MDB_NOOVERWRITE).put(content);
+      // By the cursor, which looks at its own page first: a flush comes in the order of names.
+      cursor.reserve(in(name), content.length, PutFlags.MDB_NOOVERWRITE).put(content);
       return true;
     } catch (Dbi.KeyExistsException there) {
       return false;

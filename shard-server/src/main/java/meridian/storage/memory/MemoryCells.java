@@ -217,6 +217,12 @@ final class MemoryCells {
     }
 
     @Override
+    public byte[] contentAfter(int bytes) {
+      byte[] content = content();
+      return Arrays.copyOfRange(content, Math.min(bytes, content.length), content.length);
+    }
+
+    @Override
     public byte[] contentStart(int bytesMax) {
       byte[] content = content();
       return Arrays.copyOf(content, Math.min(bytesMax, content.length));
