@@ -44,6 +44,7 @@
     <!-- What this Jackson was built against. -->
     <snakeyaml.version>2.5</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <zstd.version>1.5.7-28</zstd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <clojure.version>1.12.6</clojure.version>
     <junit.version>6.1.3</junit.version>
@@ -197,6 +198,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

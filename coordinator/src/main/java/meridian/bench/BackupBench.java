@@ -53,11 +53,11 @@ record BackupBench(
           Database db = Meridian.connect(address(source))) {
         err.printf("filling a cluster with %,d MB%n", megabytes);
         new Ballast(valueBytes, Ballast.LETTERS).write(db, (long) megabytes * MEGABYTE);
-        figures.putAll(measure("backup", source, folder, megabytes, backUp(backup, 1)));
+        figures.putAll(measure("backup", source, folder, megabytes, backUp(backup, "zstd")));
         figures.put("filesMB", megabytesIn(backup));
-        Path plain = folder.resolve("uncompressed");
-        figures.putAll(measure("uncompressed", source, folder, megabytes, backUp(plain, 0)));
-        Folders.delete(plain);
+        Path gzip = folder.resolve("gzip");
+        figures.putAll(measure("gzip", source, folder, megabytes, backUp(gzip, "gzip")));
+        Folders.delete(gzip);
         if (rounds > 0) {
           figures.putAll(underLoad(db, source, folder, megabytes / megabytesIn(backup)));
         }
@@ -72,9 +72,8 @@ record BackupBench(
     }
   }
 
-  private List<String> backUp(Path to, int compression) {
-    return List.of(
-        "backup", "--to=" + to, "--compression=" + compression, "--full-speed=" + isFullSpeed);
+  private List<String> backUp(Path to, String codec) {
+    return List.of("backup", "--to=" + to, "--codec=" + codec, "--full-speed=" + isFullSpeed);
   }
 
   private Target start(Path folder) throws CannotMeasure, IOException, InterruptedException {
@@ -136,7 +135,7 @@ record BackupBench(
             });
     Path to = Files.createDirectory(folder.resolve("loaded"));
     try (var backup =
-        new MeasuredCommand(folder.resolve("loaded.log"), address(cluster), backUp(to, 1))) {
+        new MeasuredCommand(folder.resolve("loaded.log"), address(cluster), backUp(to, "zstd"))) {
       Thread.sleep(WARM_UP);
       double before = megabytesIn(to);
       List<Round> counted = inTurns(backup, commits);

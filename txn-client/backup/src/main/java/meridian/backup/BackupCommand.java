@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       " 0:the backup is finished",
       "64:called wrongly",
-      "65:the backup named by --since is damaged or not finished, or the one to go on with is damaged",
+      "65:the backup named by --since is damaged or not finished, or the one to go on with is"
+          + " damaged",
       "69:no coordinator answers, or the cluster refuses",
       "73:the folder has something else in it",
       "74:a file could not be written or read",
@@ -34,7 +35,7 @@ import picocli.CommandLine.Spec;
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  meridian backup --connect localhost:7101 --to /backups/monday",
+      "  meridian backup --connect localhost:7101 --to /backups/monday --codec zstd",
       "  meridian backup --connect localhost:7101 --to /backups/tuesday --since /backups/monday"
     })
 public final class BackupCommand implements Callable<Integer> {
@@ -78,9 +79,17 @@ public final class BackupCommand implements Callable<Integer> {
   private boolean isFullSpeed;
 
   @Option(
+      names = "--codec",
+      paramLabel = "gzip|zstd",
+      description =
+          "zstd is several times as fast; earlier releases read only gzip (${DEFAULT-VALUE}).",
+      defaultValue = "gzip")
+  private Codec codec = Codec.gzip;
+
+  @Option(
       names = "--compression",
       paramLabel = "LEVEL",
-      description = "Of gzip: from 0, none and fastest, to 9 (${DEFAULT-VALUE}).",
+      description = "From 0, next to none and fastest, to 9 (${DEFAULT-VALUE}).",
       defaultValue = "1")
   private int compression;
 
@@ -111,7 +120,12 @@ public final class BackupCommand implements Callable<Integer> {
     try (Database database = connection.open()) {
       var effort =
           new BackupRun.Effort(
-              megabytesPerSecond * BYTES_PER_MB, !isFullSpeed, compression, PART_BYTES, HANDS);
+              megabytesPerSecond * BYTES_PER_MB,
+              !isFullSpeed,
+              codec,
+              compression,
+              PART_BYTES,
+              HANDS);
       written =
           new BackupRun(database, folder, keys, base, effort, err)
               .run(!skipsMetadata && keys.equals(KeyRange.ALL));

@@ -23,11 +23,17 @@ final class BackupRun {
   ///
   /// @param bytesPerSecond how much to read at most, or 0
   /// @param givesWay whether it slows down while the cluster is busy
-  /// @param compression the level of gzip, 0 to 9
+  /// @param codec of a new backup; one that was begun keeps its own
+  /// @param compression the level, 0 to 9
   /// @param partBytes after how many bytes of rows a file ends
   /// @param threads how many files are written at the same time, at most
   record Effort(
-      long bytesPerSecond, boolean givesWay, int compression, long partBytes, int threads) {}
+      long bytesPerSecond,
+      boolean givesWay,
+      Codec codec,
+      int compression,
+      long partBytes,
+      int threads) {}
 
   private final Database database;
   private final Path folder;
@@ -68,7 +74,12 @@ final class BackupRun {
         } else {
           Files.deleteIfExists(folder.resolve(MetadataFile.NAME));
           var head =
-              new Head(at, keys, link(), wantsMetadata ? copyMetadata(at) : Optional.empty());
+              new Head(
+                  at,
+                  keys,
+                  link(),
+                  wantsMetadata ? copyMetadata(at) : Optional.empty(),
+                  effort.codec());
           copy(file.begin(head), moment, file);
         }
       }
@@ -162,7 +173,7 @@ final class BackupRun {
     var files = new FileNames(folder, begun);
     var pace =
         effort.givesWay()
-            ? new Pace(effort.bytesPerSecond(), () -> moment.ask(keys))
+            ? new Pace(effort.bytesPerSecond(), () -> moment.ask(keys), database::isServerQuiet)
             : Pace.steady(effort.bytesPerSecond());
     var progress = new Progress(err, "read");
     Together.run(

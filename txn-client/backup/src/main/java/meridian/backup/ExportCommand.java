@@ -94,7 +94,11 @@ public final class ExportCommand extends TextCommand {
         Moment moment = Moment.keep(database, Moment.next(database));
         var rows =
             new ClusterRows(
-                database, keys, moment.reads(), new Pace(0, () -> moment.ask(keys)), progress);
+                database,
+                keys,
+                moment.reads(),
+                new Pace(0, () -> moment.ask(keys), database::isServerQuiet),
+                progress);
         RowPrinter printer = as.printer(new BufferedOutputStream(to))) {
       for (var row = rows.next(); row.isPresent(); row = rows.next()) {
         printer.print(TextRow.of(row.get().key(), row.get().value().orElseThrow()));

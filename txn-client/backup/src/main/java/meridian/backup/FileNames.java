@@ -8,6 +8,7 @@ import meridian.backup.Manifest.Part;
 /// Gives names to new files of a backup; for several threads.
 final class FileNames {
   private final Path folder;
+  private final Codec codec;
 
   /// Those of files that were finished by a run before.
   private final Set<String> taken;
@@ -16,6 +17,7 @@ final class FileNames {
 
   FileNames(Path folder, Manifest begun) {
     this.folder = folder;
+    this.codec = begun.head().codec();
     this.taken = begun.parts().stream().map(Part::file).collect(Collectors.toSet());
   }
 
@@ -23,7 +25,7 @@ final class FileNames {
     String name;
     do {
       last++;
-      name = "%06d.gz".formatted(last);
+      name = "%06d%s".formatted(last, codec.extension());
     } while (taken.contains(name));
     return folder.resolve(name);
   }

@@ -24,7 +24,12 @@ record Manifest(Head head, List<Part> parts, Optional<String> seal) {
   /// @param keys what it covers
   /// @param base the backup since which it has only the changes
   /// @param metadata of the file of users, settings and procedures, if the backup has one
-  record Head(Timestamp moment, KeyRange keys, Optional<Base> base, Optional<Checksum> metadata) {}
+  record Head(
+      Timestamp moment,
+      KeyRange keys,
+      Optional<Base> base,
+      Optional<Checksum> metadata,
+      Codec codec) {}
 
   /// The size and the hash of a file.
   record Checksum(long bytes, String sha256) {}

@@ -20,8 +20,10 @@ import meridian.model.Timestamp;
 /// A [Manifest] as text: an object of JSON a line, the first for the head, the last for the seal,
 /// between them one for each file.
 final class ManifestText {
-  /// What this release writes, and the newest that it reads.
-  private static final int FORMAT = 1;
+  /// The formats differ in nothing but the codec.
+  private static final int FORMAT_GZIP = 1;
+
+  private static final int FORMAT_ZSTD = 2;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -38,7 +40,7 @@ final class ManifestText {
 
   static byte[] line(Head head) {
     ObjectNode json = JSON.createObjectNode();
-    json.put("meridian-backup", FORMAT);
+    json.put("meridian-backup", head.codec() == Codec.zstd ? FORMAT_ZSTD : FORMAT_GZIP);
     json.put("moment", String.valueOf(head.moment().packed()));
     json.put("time", Instant.ofEpochMilli(head.moment().millis()).toString());
     json.put("start", hex(head.keys().start()));
@@ -125,10 +127,10 @@ final class ManifestText {
 
   private static Head head(JsonNode json) throws Malformed {
     long format = number(json, "meridian-backup");
-    if (format > FORMAT) {
+    if (format > FORMAT_ZSTD) {
       throw new Malformed(
           "it has format %d, and this release reads up to %d: use a newer one"
-              .formatted(format, FORMAT));
+              .formatted(format, FORMAT_ZSTD));
     }
     Optional<Key> end = json.has("end") ? Optional.of(key(json, "end")) : Optional.empty();
     JsonNode since = json.path("since");
@@ -142,13 +144,17 @@ final class ManifestText {
             ? Optional.empty()
             : Optional.of(new Manifest.Checksum(number(file, "bytes"), text(file, "sha256")));
     return new Head(
-        timestamp(json, "moment"), new KeyRange(key(json, "start"), end), base, metadata);
+        timestamp(json, "moment"),
+        new KeyRange(key(json, "start"), end),
+        base,
+        metadata,
+        format == FORMAT_ZSTD ? Codec.zstd : Codec.gzip);
   }
 
   private static Part part(JsonNode json) throws Malformed {
     JsonNode witness = json.path("witness");
     String file = text(json, "file");
-    if (!file.matches("\\d+\\.gz")) {
+    if (!file.matches("\\d+\\.(gz|zst)")) {
       throw new Malformed("no file of a backup has the name '" + file + "'");
     }
     return new Part(

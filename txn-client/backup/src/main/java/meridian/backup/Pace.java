@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -37,10 +38,13 @@ final class Pace {
   /// Nothing for whoever need not care how busy the cluster is.
   private final Optional<Runnable> question;
 
+  private final BooleanSupplier isQuiet;
+
   /// For whoever reads beside others, or alone.
   private final ReentrantReadWriteLock turns = new ReentrantReadWriteLock(true);
 
   private volatile boolean isBusy;
+  private volatile boolean hasLooked;
 
   // Guarded by this object's monitor.
 
@@ -52,11 +56,14 @@ final class Pace {
 
   /// @param bytesPerSecond 0 for as much as there is
   /// @param question asks the cluster for very little
-  Pace(long bytesPerSecond, Runnable question) {
-    this(bytesPerSecond, Optional.of(question));
+  /// @param isQuiet whether the cluster says that it has nothing else to do: then late answers are
+  ///   our own fault
+  Pace(long bytesPerSecond, Runnable question, BooleanSupplier isQuiet) {
+    this(bytesPerSecond, Optional.of(question), isQuiet);
   }
 
-  private Pace(long bytesPerSecond, Optional<Runnable> question) {
+  private Pace(long bytesPerSecond, Optional<Runnable> question, BooleanSupplier isQuiet) {
+    this.isQuiet = isQuiet;
     this.nanosPerByte = bytesPerSecond == 0 ? 0 : 1e9 / bytesPerSecond;
     this.question = question;
   }
@@ -68,12 +75,15 @@ final class Pace {
 
   /// At a rate, however busy the cluster is.
   static Pace steady(long bytesPerSecond) {
-    return new Pace(bytesPerSecond, Optional.empty());
+    return new Pace(bytesPerSecond, Optional.empty(), () -> true);
   }
 
   /// Reads when its turn has come.
   <T> T read(Supplier<T> read) throws InterruptedException {
-    if (question.isPresent() && isLookDue()) {
+    // The first look learns how long an answer takes while nobody is in the way.
+    if (hasLooked && isQuiet.getAsBoolean()) {
+      isBusy = false;
+    } else if (question.isPresent() && isLookDue()) {
       look(question.get());
     }
     boolean isAlone = isBusy;
@@ -121,6 +131,7 @@ final class Pace {
         isBusy = isBusy ? late > 0 : 2 * late >= QUESTIONS;
       }
     } finally {
+      hasLooked = true;
       lookAgainLater();
       turns.writeLock().unlock();
     }

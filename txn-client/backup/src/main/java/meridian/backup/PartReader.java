@@ -1,5 +1,6 @@
 package meridian.backup;
 
+import com.github.luben.zstd.ZstdIOException;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -8,7 +9,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import meridian.model.Key;
 import meridian.model.Limits;
@@ -27,7 +27,7 @@ final class PartReader implements Rows {
     try {
       this.in =
           new DataInputStream(
-              new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES));
+              new BufferedInputStream(Codec.of(path).decompress(file), BUFFER_BYTES));
     } catch (EOFException | ZipException noGzip) {
       file.close();
       throw damaged();
@@ -41,7 +41,7 @@ final class PartReader implements Rows {
       return high < 0
           ? Optional.empty()
           : Optional.of(row(high << Byte.SIZE | in.readUnsignedByte()));
-    } catch (EOFException | ZipException damaged) {
+    } catch (EOFException | ZipException | ZstdIOException damaged) {
       throw damaged();
     }
   }

@@ -10,9 +10,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.zip.GZIPOutputStream;
 import meridian.backup.Manifest.Part;
 import meridian.backup.Manifest.Witness;
 import meridian.model.Key;
@@ -26,7 +26,7 @@ import meridian.model.Value;
 /// | 4 | the length of the value, or -1 if the key was deleted |
 /// | | the key, then the value |
 ///
-/// with numbers in big-endian order, and all of it compressed by gzip.
+/// with numbers in big-endian order, and all of it compressed as the file's name says.
 final class PartWriter implements Closeable {
   /// In place of the length of a value.
   static final int DELETED = -1;
@@ -35,8 +35,8 @@ final class PartWriter implements Closeable {
 
   private final Path path;
   private final FileChannel file;
-  private final DigestOutputStream digest;
-  private final GZIPOutputStream gzip;
+  private final MessageDigest digest = Sha256.start();
+  private final OutputStream compressed;
   private final DataOutputStream out;
 
   private Key first = Key.EMPTY;
@@ -54,19 +54,15 @@ final class PartWriter implements Closeable {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE);
-    digest =
-        new DigestOutputStream(
-            new NamedOutput(path, Channels.newOutputStream(file)), Sha256.start());
-    gzip = new Gzip(digest, compression);
-    out = new DataOutputStream(new BufferedOutputStream(gzip, BUFFER_BYTES));
-  }
-
-  /// Only a subclass can set the level.
-  private static final class Gzip extends GZIPOutputStream {
-    Gzip(OutputStream to, int level) throws IOException {
-      super(to, BUFFER_BYTES);
-      def.setLevel(level);
-    }
+    var hashed =
+        new DigestOutputStream(new NamedOutput(path, Channels.newOutputStream(file)), digest) {
+          @Override
+          public void close() {
+            // The file is synced after the last compressed byte.
+          }
+        };
+    compressed = Codec.of(path).compress(hashed, compression);
+    out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER_BYTES));
   }
 
   void write(Row row) throws IOException {
@@ -92,16 +88,17 @@ final class PartWriter implements Closeable {
   ///
   /// @param witness of the cluster that the rows are from
   Part finish(Optional<Witness> witness) throws IOException {
-    out.flush();
-    gzip.finish();
+    out.close();
     file.force(true);
-    String sha256 = HexFormat.of().formatHex(digest.getMessageDigest().digest());
+    String sha256 = HexFormat.of().formatHex(digest.digest());
     String name = path.getFileName().toString();
     return new Part(name, rows, file.size(), first, last, longest, sha256, witness);
   }
 
   @Override
   public void close() throws IOException {
-    file.close();
+    try (file) {
+      compressed.close();
+    }
   }
 }

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.fuzz.Fuzzer;
@@ -26,6 +27,14 @@ class BackupFuzzTest {
 
   @Test
   void damagedInputIsReadOrRefused() throws IOException {
+    var targets = new ArrayList<>(List.of(text(TextFormat.CSV, CSV), text(TextFormat.JSONL, JSON)));
+    for (Codec codec : Codec.values()) {
+      targets.addAll(backup(codec));
+    }
+    Fuzzer.run(chance -> targets);
+  }
+
+  private List<Target> backup(Codec codec) throws IOException {
     var manifest = new ByteArrayOutputStream();
     KeyRange keys = KeyRange.prefix(Key.utf8("a"));
     manifest.write(
@@ -34,36 +43,33 @@ class BackupFuzzTest {
                 Timestamp.ofMillis(5),
                 keys,
                 Optional.of(new Manifest.Base("../b", "00")),
-                Optional.empty())));
-    try (var part = new PartWriter(file(), 0)) {
+                Optional.empty(),
+                codec)));
+    try (var part = new PartWriter(file(codec), 0)) {
       part.write(new Row(Key.utf8("a"), Optional.of(Value.utf8("value"))));
       part.write(new Row(Key.utf8("ab"), Optional.empty()));
       manifest.write(ManifestText.line(part.finish(Optional.empty())));
     }
     manifest.write(ManifestText.seal(manifest.toByteArray()));
-    List<Target> targets =
-        List.of(
-            new Target(
-                "manifest",
-                Value.wrap(manifest.toByteArray()),
-                ManifestText::parse,
-                ManifestText.Malformed.class),
-            new Target(
-                "rows",
-                Value.wrap(Files.readAllBytes(file())),
-                this::readRows,
-                BackupException.class),
-            text(TextFormat.CSV, CSV),
-            text(TextFormat.JSONL, JSON));
-    Fuzzer.run(chance -> targets);
+    return List.of(
+        new Target(
+            "manifest of " + codec,
+            Value.wrap(manifest.toByteArray()),
+            ManifestText::parse,
+            ManifestText.Malformed.class),
+        new Target(
+            "rows of " + codec,
+            Value.wrap(Files.readAllBytes(file(codec))),
+            bytes -> readRows(codec, bytes),
+            BackupException.class));
   }
 
-  private Path file() {
-    return folder.resolve("1.gz");
+  private Path file(Codec codec) {
+    return folder.resolve("1" + codec.extension());
   }
 
-  private void readRows(byte[] bytes) throws IOException {
-    try (var rows = new PartReader(Files.write(file(), bytes))) {
+  private void readRows(Codec codec, byte[] bytes) throws IOException {
+    try (var rows = new PartReader(Files.write(file(codec), bytes))) {
       while (rows.next().isPresent()) {}
     }
   }

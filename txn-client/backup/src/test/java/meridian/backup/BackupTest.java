@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -64,6 +65,25 @@ class BackupTest {
     try (Database target = Stores.open("x")) {
       assertEquals(ROWS.size(), Stores.restore(whole, target, ""));
       assertEquals(ROWS, Stores.all(target));
+    }
+  }
+
+  @Test
+  void restoresAChainOfBothCodecs() throws IOException {
+    try (Database source = Stores.open();
+        Database target = Stores.open()) {
+      Stores.put(source, ROWS);
+      Path first = folder.resolve("zstd");
+      String file =
+          Stores.backUp(source, first, Optional.empty(), 2, Codec.zstd).parts().getFirst().file();
+      assertEquals(
+          "28b52ffd", HexFormat.of().formatHex(Files.readAllBytes(first.resolve(file)), 0, 4));
+      // Earlier releases ask for a newer one, and do not call it damaged.
+      assertTrue(Files.readString(first.resolve(MANIFEST)).startsWith("{\"meridian-backup\":2,"));
+      source.delete(ROWS.firstKey());
+      Stores.backUp(source, folder.resolve("gzip"), Optional.of(Backup.open(first)));
+      Stores.restore(folder.resolve("gzip"), target, "");
+      assertEquals(ROWS.tailMap(ROWS.firstKey(), false), Stores.all(target));
     }
   }
 

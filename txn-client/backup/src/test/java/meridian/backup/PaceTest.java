@@ -3,6 +3,7 @@ package meridian.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,8 @@ class PaceTest {
   /// The first answers come at once, and then they take long.
   @Test
   void threadsTakeTurnsWhileSomebodyWaits() throws Exception {
-    var pace = new Pace(0, () -> answerAfter(questions.incrementAndGet() < 4 ? 0 : 50));
+    var pace =
+        new Pace(0, () -> answerAfter(questions.incrementAndGet() < 4 ? 0 : 50), () -> false);
     read(pace, () -> {});
     var reading = new AtomicInteger();
     Together.run(
@@ -34,6 +36,16 @@ class PaceTest {
                   Thread.sleep(5);
                   reading.decrementAndGet();
                 }));
+  }
+
+  /// A client that has just started is slow by itself.
+  @Test
+  void lateAnswersOfAQuietClusterHoldNobodyBack() throws Exception {
+    var pace = new Pace(0, () -> answerAfter(questions.incrementAndGet() < 4 ? 0 : 50), () -> true);
+    read(pace, () -> {});
+    var together = new CyclicBarrier(THREADS);
+    Together.run(THREADS, () -> read(pace, () -> together.await(10, TimeUnit.SECONDS)));
+    assertEquals(6, questions.get());
   }
 
   private interface Read {

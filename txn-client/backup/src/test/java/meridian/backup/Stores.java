@@ -78,13 +78,18 @@ final class Stores {
 
   static Manifest backUp(Database db, Path folder, Optional<Backup> since, int hands)
       throws IOException {
+    return backUp(db, folder, since, hands, Codec.gzip);
+  }
+
+  static Manifest backUp(Database db, Path folder, Optional<Backup> since, int hands, Codec codec)
+      throws IOException {
     var nobody = new PrintWriter(Writer.nullWriter());
     return new BackupRun(
             db,
             folder,
             KeyRange.ALL,
             since,
-            new BackupRun.Effort(0, true, 1, PART_BYTES, hands),
+            new BackupRun.Effort(0, true, codec, 1, PART_BYTES, hands),
             nobody)
         .run(true);
   }

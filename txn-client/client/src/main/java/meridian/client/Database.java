@@ -411,6 +411,12 @@ public final class Database implements AutoCloseable {
     return driver.tell(Session::now);
   }
 
+  /// Whether the server that has answered the last read had next to no commits or strict reads to
+  /// serve. Work in the background need not hold back then. False if that is not known.
+  public boolean isServerQuiet() {
+    return driver.tell(Session::isServerQuiet);
+  }
+
   /// The largest timestamp that was read or committed in this session.
   public Timestamp seen() {
     return driver.tell(session -> memory.seen());

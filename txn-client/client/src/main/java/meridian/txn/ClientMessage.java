@@ -250,16 +250,30 @@ public sealed interface ClientMessage extends Message {
   /// @param at as of this timestamp, on every shard; zero for the newest that was there
   /// @param revealed the newest timestamp of all that it shows, deletions included: who has seen
   ///   that a key is gone may not be shown its value again
+  /// @param isQuiet whether the server that answers has had next to no commits or strict reads
+  ///   lately
   record ReadDone(
       long id,
       List<RangeResult> results,
       boolean strong,
       Timestamp clock,
       Timestamp at,
-      Timestamp revealed)
+      Timestamp revealed,
+      boolean isQuiet)
       implements Reply {
     public ReadDone {
       results = List.copyOf(results);
+    }
+
+    /// Of a server that may be busy.
+    public ReadDone(
+        long id,
+        List<RangeResult> results,
+        boolean strong,
+        Timestamp clock,
+        Timestamp at,
+        Timestamp revealed) {
+      this(id, results, strong, clock, at, revealed, false);
     }
   }
 

@@ -57,6 +57,8 @@ public final class Session {
   /// Counts the transactions of this incarnation.
   private long sequence;
 
+  private boolean isServerQuiet;
+
   /// @param incarnation drawn at random when the client started, above the numbers of servers
   /// @param chance for jitter only
   public Session(SessionConfig config, long incarnation, RandomGenerator chance) {
@@ -116,7 +118,10 @@ public final class Session {
         learn(welcome.clock());
         onWelcome(endpoint, welcome);
       }
-      case ClientMessage.ReadDone done -> learn(done.clock());
+      case ClientMessage.ReadDone done -> {
+        learn(done.clock());
+        isServerQuiet = done.isQuiet();
+      }
       case ClientMessage.Ended ended -> learn(ended.clock());
       case ClientMessage.Refused refused -> learn(refused.clock());
       case ClientMessage.ProcedureFound found -> {}
@@ -162,6 +167,11 @@ public final class Session {
   /// Whether a program would be run by whom it would be sent to now, and not here.
   public boolean runsPrograms() {
     return requests.endpoints().runPrograms(timers.nowMicros());
+  }
+
+  /// What the last answer to a read has said of its server.
+  public boolean isServerQuiet() {
+    return isServerQuiet;
   }
 
   /// Changes what a user or a role may do.

@@ -227,6 +227,7 @@ public final class ClientCodec {
     ModelCodec.ts(out, 4, done.clock());
     ModelCodec.ts(out, 5, done.at());
     ModelCodec.ts(out, 6, done.revealed());
+    out.flag(7, done.isQuiet());
   }
 
   private static ReadDone readDone(WireReader in) throws BadMessage {
@@ -236,7 +237,8 @@ public final class ClientCodec {
         in.flag(3),
         ModelCodec.ts(in, 4),
         ModelCodec.ts(in, 5),
-        ModelCodec.ts(in, 6));
+        ModelCodec.ts(in, 6),
+        in.flag(7));
   }
 
   private static void rangeResult(WireWriter out, RangeResult result) {

@@ -1,0 +1,80 @@
+package meridian.backup;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
+import com.github.luben.zstd.util.Native;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/// How the files of rows are compressed. Its streams hold native memory until they are closed.
+enum Codec {
+  gzip(".gz"),
+  zstd(".zst");
+
+  private static final int BUFFER_BYTES = 64 * 1024;
+
+  /// A file says how much memory it needs to be read. Ours need 4 MiB at most.
+  private static final int WINDOW_BITS_MAX = 24;
+
+  /// Zstandard has no level without compression: its 0 stands for the usual one.
+  private static final int ZSTD_FASTEST = -100;
+
+  private final String extension;
+
+  Codec(String extension) {
+    this.extension = extension;
+  }
+
+  String extension() {
+    return extension;
+  }
+
+  /// By the name of a file.
+  static Codec of(Path file) {
+    return file.toString().endsWith(zstd.extension) ? zstd : gzip;
+  }
+
+  /// @param level 0 to 9
+  OutputStream compress(OutputStream to, int level) throws IOException {
+    return switch (this) {
+      case gzip -> new Gzip(to, level);
+      case zstd -> {
+        loadZstd();
+        yield new ZstdOutputStreamNoFinalizer(to, level == 0 ? ZSTD_FASTEST : level);
+      }
+    };
+  }
+
+  InputStream decompress(InputStream from) throws IOException {
+    return switch (this) {
+      case gzip -> new GZIPInputStream(from, BUFFER_BYTES);
+      case zstd -> {
+        loadZstd();
+        yield new ZstdInputStreamNoFinalizer(from).setLongMax(WINDOW_BITS_MAX);
+      }
+    };
+  }
+
+  private static void loadZstd() {
+    try {
+      Native.load();
+    } catch (LinkageError refused) {
+      throw new BackupException(
+          Exit.UNAVAILABLE,
+          "cannot load the library for zstd (%s): name a folder from which programs may run, with MERIDIAN_JAVA_OPTS=-Djava.io.tmpdir=DIR"
+              .formatted(String.valueOf(refused.getMessage()).lines().findFirst().orElse("")));
+    }
+  }
+
+  /// Only a subclass can set the level.
+  private static final class Gzip extends GZIPOutputStream {
+    Gzip(OutputStream to, int level) throws IOException {
+      super(to, BUFFER_BYTES);
+      def.setLevel(level);
+    }
+  }
+}
