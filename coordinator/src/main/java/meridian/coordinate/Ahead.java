@@ -19,12 +19,17 @@ final class Ahead {
   private static final long DECAY_DIVISOR = 16;
 
   private final Map<ShardId, Long> moreMicros = new TreeMap<>();
-  private final long closedMillis;
+  private long closedMillis;
 
   /// @param closedMillis how far ahead of their clocks leaders close timestamps; 0 where they close
   ///   the past alone
   Ahead(long closedMillis) {
     this.closedMillis = closedMillis;
+  }
+
+  /// Leaders close timestamps so far ahead from now on.
+  void closedAhead(long millis) {
+    closedMillis = millis;
   }
 
   /// Milliseconds from now at which the last of some participants has the request, and more.

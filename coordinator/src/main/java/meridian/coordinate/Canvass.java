@@ -28,6 +28,10 @@ final class Canvass {
     this.load = load;
   }
 
+  void goBy(ClockBound bound) {
+    ahead.closedAhead(bound.aheadMillis());
+  }
+
   /// The clock, and ahead of it as much as the fast path wants.
   Timestamp proposed(Collection<ShardId> participants, Now now) {
     long millis = 0;

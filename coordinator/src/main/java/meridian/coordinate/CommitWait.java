@@ -21,13 +21,18 @@ import meridian.txn.Reading;
 final class CommitWait {
   private record Held(NodeId client, ClientMessage.Reply answer) {}
 
-  private final ClockBound bound;
+  private ClockBound bound;
 
   /// By the newest timestamp that they reveal.
   private final NavigableMap<Timestamp, List<Held>> held = new TreeMap<>();
 
   CommitWait(ClockBound bound) {
     this.bound = bound;
+  }
+
+  /// From now on, for what is held too.
+  void waitFor(ClockBound other) {
+    bound = other;
   }
 
   /// Answers a client, now or later.

@@ -15,6 +15,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.ClockBound;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
@@ -43,6 +44,9 @@ public final class Coordinator implements Node {
   private final LoadCount load;
   private final CommitWait commitWait;
   private final SnapshotKeeper keeper;
+  private final Canvass canvass;
+  private final Activity activity = new Activity();
+  private ClockRule rule;
 
   /// Whether the time is more than this process' own opinion. Until then clients are not heard:
   /// they would go by the time that they are told, here and with other coordinators.
@@ -64,7 +68,7 @@ public final class Coordinator implements Node {
         hlc,
         router,
         patience,
-        bound,
+        ClockRule.ofFile(bound),
         feature -> true,
         Gate.OPEN,
         (request, client) -> Optional.empty());
@@ -79,7 +83,7 @@ public final class Coordinator implements Node {
       Hlc hlc,
       Router router,
       Patience patience,
-      ClockBound bound,
+      ClockRule rule,
       Predicate<Feature> isInUse,
       Gate gate,
       BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {
@@ -91,8 +95,9 @@ public final class Coordinator implements Node {
     this.router = router;
     this.load = new LoadCount(self, router);
     this.keeper = new SnapshotKeeper(router);
-    this.commitWait = new CommitWait(bound);
-    Canvass canvass = new Canvass(hlc, router, load, bound);
+    this.rule = rule;
+    this.commitWait = new CommitWait(rule.bound());
+    this.canvass = new Canvass(hlc, router, load, rule.bound());
     this.collector = new VoteCollector(router, canvass, patience);
     this.commits =
         new Commits(self, hlc, router, canvass, collector, patience, commitWait, contention);
@@ -100,7 +105,8 @@ public final class Coordinator implements Node {
         new Programs(
             self, hlc, router, canvass, collector, patience, commitWait, contention, isInUse);
     this.fetches =
-        new Fetches(self, hlc, router, canvass, collector, load, patience, bound, commitWait);
+        new Fetches(
+            self, hlc, router, canvass, collector, load, patience, rule, commitWait, activity);
   }
 
   public Router router() {
@@ -135,7 +141,10 @@ public final class Coordinator implements Node {
   public void step(Input input, Now now, Effects out) {
     commitWait.release(now, out);
     switch (input) {
-      case Input.Deliver deliver -> deliver(deliver, now, out);
+      case Input.Deliver deliver -> {
+        goBy(deliver.sent().rule(), now, out);
+        deliver(deliver, now, out);
+      }
       case Input.Tick tick -> {
         commits.tick(now, out);
         programs.tick(now, out);
@@ -149,10 +158,34 @@ public final class Coordinator implements Node {
         }
       }
       case Input.Flushed flushed -> {}
-      case Input.Mapped mapped -> router.learn(mapped.map(), mapped.directory());
+      case Input.Mapped mapped -> {
+        router.learn(mapped.map(), mapped.directory());
+        mapped.clocks().ifPresent(clocks -> goBy(clocks.rule(), now, out));
+      }
       case Input.Measured measured -> router.measured(measured.node(), measured.roundTripMicros());
       case Input.RoomLeft left -> {}
     }
+  }
+
+  /// A message has arrived at the server that this coordinator is a part of, for whichever part.
+  void overhear(Input.Deliver deliver, Now now, Effects out) {
+    activity.saw(deliver.message(), now);
+    goBy(deliver.sent().rule(), now, out);
+  }
+
+  /// Follows a newer rule for clocks, before it looks at what came with that (rule K7).
+  private void goBy(ClockRule heard, Now now, Effects out) {
+    if (heard.version() > rule.version()) {
+      rule = heard;
+      commitWait.waitFor(rule.bound());
+      canvass.goBy(rule.bound());
+      fetches.goBy(rule, now, out);
+    }
+  }
+
+  @Override
+  public ClockRule clockRule() {
+    return rule;
   }
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {

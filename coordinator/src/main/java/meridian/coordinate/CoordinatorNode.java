@@ -2,6 +2,7 @@ package meridian.coordinate;
 
 import meridian.model.Hlc;
 import meridian.model.Timestamp;
+import meridian.node.ClockRule;
 import meridian.node.ClusterClock;
 import meridian.node.Effects;
 import meridian.node.Input;
@@ -42,6 +43,11 @@ public final class CoordinatorNode implements Node {
   @Override
   public void finish(Now raw, Effects out) {
     coordinator.finish(clusterClock.adjust(raw), out);
+  }
+
+  @Override
+  public ClockRule clockRule() {
+    return coordinator.clockRule();
   }
 
   /// A reading of a clock that may be wrong is not kept: there would be no way back from it.

@@ -85,6 +85,9 @@ final class Fetch {
   /// Keys and values read so far.
   private long bytes;
 
+  /// Whether it reads the present as of the clock (rule S9).
+  boolean isByClock;
+
   Fetch(NodeId client, ClientMessage.Read request, long dueMicros) {
     this.client = client;
     this.request = request;

@@ -18,7 +18,7 @@ import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.node.ClockBound;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
@@ -73,7 +73,8 @@ final class Fetches {
   private final Router router;
   private final LoadCount load;
   private final Patience patience;
-  private final ClockBound bound;
+  private ClockRule rule;
+  private final Activity activity;
   private final CommitWait commitWait;
   private final Lateness lateness;
   private final NavigableMap<Long, Asked> asked = new TreeMap<>();
@@ -93,12 +94,14 @@ final class Fetches {
       VoteCollector collector,
       LoadCount load,
       Patience patience,
-      ClockBound bound,
-      CommitWait commitWait) {
+      ClockRule rule,
+      CommitWait commitWait,
+      Activity activity) {
     this.lockPoints =
         new LockPointReads(self, hlc, router, canvass, collector, patience, commitWait);
     this.self = self;
-    this.bound = bound;
+    this.rule = rule;
+    this.activity = activity;
     this.commitWait = commitWait;
     this.hlc = hlc;
     this.router = router;
@@ -122,20 +125,42 @@ final class Fetches {
     } else {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
       Fetch fetch = new Fetch(client, m, now.monotonicMicros() + timeout);
+      fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
       if (!lockPoints.begin(fetch, now, out)) {
         goOn(fetch, now, out);
       }
     }
   }
 
+  /// Goes by another rule. A read by the clock that is under way may have begun after others
+  /// stopped waiting for the bound, so its client has to ask again (rule K7).
+  void goBy(ClockRule other, Now now, Effects out) {
+    rule = other;
+    for (Fetch fetch : asked.values().stream().map(ask -> ask.fetch).distinct().toList()) {
+      if (fetch.isByClock) {
+        asked.values().removeIf(ask -> ask.fetch == fetch);
+        refuse(
+            fetch.request.id(),
+            fetch.client,
+            ClientMessage.Code.UNAVAILABLE,
+            "the bound on clocks has just changed",
+            0,
+            now,
+            out);
+      }
+    }
+  }
+
   /// A read of the present as one of the past that begins now, which the nearest replicas serve
-  /// (rule S9); or as one that leaders serve, while clocks are seen to differ too much.
+  /// (rule S9); or as one that leaders serve, while clocks are seen to differ too much or their
+  /// bound comes or goes.
   private ClientMessage.Read dated(ClientMessage.Read m, Now now) {
-    if (!bound.isKnown()) {
+    if (!rule.bound().isKnown()) {
       return m; // To be complained about.
     }
-    return bound
+    return rule.bound()
         .present(hlc, now)
+        .filter(any -> rule.readsByClock())
         .map(ts -> m.in(Reading.Mode.NEAREST, Timestamp.max(ts, m.at())))
         .orElseGet(() -> m.in(Reading.Mode.STRICT, Timestamp.ZERO));
   }
@@ -157,8 +182,8 @@ final class Fetches {
     if (m.mode() == Reading.Mode.NOW) {
       return Optional.of(
           "the present cannot be read by the clock, since nobody vouches for the clocks of this"
-              + " cluster: say how far they may differ in the cluster file (clocks: {bound: 10ms}),"
-              + " or read strictly");
+              + " cluster: say how far they may differ (clocks: {bound: 10ms} in the cluster file,"
+              + " or meridian admin settings clocks.bound=10ms), or read strictly");
     }
     for (Reading.Range range : m.ranges()) {
       Optional<String> complaint = Limits.complaintAbout(range.keys());
@@ -194,7 +219,8 @@ final class Fetches {
               fetch.isStrong(),
               hlc.peek(now.wallMicros()),
               fetch.request.at(),
-              fetch.revealed()),
+              fetch.revealed(),
+              activity.isQuiet(now)),
           fetch.revealed(),
           now,
           out);

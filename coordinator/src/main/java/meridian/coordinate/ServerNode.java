@@ -3,6 +3,7 @@ package meridian.coordinate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.SequencerMessage;
 import meridian.model.Timestamp;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
@@ -38,6 +39,7 @@ public final class ServerNode implements Node {
     coordinator.knowsTime(shards.knowsTime());
     switch (input) {
       case Input.Deliver deliver -> {
+        coordinator.overhear(deliver, now, out);
         switch (deliver.message()) {
           case ClientMessage m -> coordinator.step(input, now, out);
           case CoordinatorMessage m -> coordinator.step(input, now, out);
@@ -71,6 +73,11 @@ public final class ServerNode implements Node {
   @Override
   public Timestamp clock(Now now) {
     return shards.clock(now);
+  }
+
+  @Override
+  public ClockRule clockRule() {
+    return coordinator.clockRule();
   }
 
   @Override

@@ -101,9 +101,11 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
     throw unknown(row);
   }
 
-  /// Whether a row means the same in another cluster. A pinned leader names a shard and a node.
+  /// Whether a row means the same in another cluster. A pinned leader names a shard and a node, and
+  /// a bound on clocks speaks of machines.
   static boolean isPortable(MetadataRow row) {
-    return !row.name().startsWith("setting leaders.pin.");
+    return !row.name().startsWith("setting leaders.pin.")
+        && !row.name().startsWith("setting clocks.");
   }
 
   private static Refused unknown(MetadataRow row) {

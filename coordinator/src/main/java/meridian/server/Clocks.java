@@ -18,11 +18,11 @@ import meridian.shard.Layout;
 /// Between the two, `ahead: 60ms` says how far ahead of their clocks leaders close timestamps.
 final class Clocks {
   private static final long MICROS_PER_MILLI = 1_000;
-  private static final long BOUND_MILLIS_MAX = 250;
+  static final long BOUND_MILLIS_MAX = 250;
   private static final long AHEAD_MILLIS_MAX = 1_000;
 
-  private static final String READS = "reads";
-  private static final String WRITES = "writes";
+  static final String READS = "reads";
+  static final String WRITES = "writes";
 
   private Clocks() {}
 
@@ -33,11 +33,7 @@ final class Clocks {
     if (!preferred.equals(WRITES) && !preferred.equals(READS)) {
       section.complain("prefer", "want reads or writes");
     }
-    Distances distances = new RoundTrips(nodes, RegionMatrix.load()).betweenNodes();
-    ClockBound usual =
-        preferred.equals(READS)
-            ? ClockBound.behindReads(bound, layout.knownEverywhereMicros(distances))
-            : of(bound, layout, distances);
+    ClockBound usual = of(bound, preferred, nodes, layout);
     long ahead =
         section.has("ahead")
             ? section.micros("ahead", MICROS_PER_MILLI) / MICROS_PER_MILLI
@@ -58,6 +54,14 @@ final class Clocks {
     }
     section.end();
     return isSaid ? new ClockBound(bound, ahead) : ClockBound.NONE;
+  }
+
+  /// A bound for which those wait no longer who are preferred.
+  static ClockBound of(long millis, String preferred, List<Cluster.Member> nodes, Layout layout) {
+    Distances distances = new RoundTrips(nodes, RegionMatrix.load()).betweenNodes();
+    return preferred.equals(READS)
+        ? ClockBound.behindReads(millis, layout.knownEverywhereMicros(distances))
+        : of(millis, layout, distances);
   }
 
   /// A bound for which writes wait no longer than they would without.

@@ -175,7 +175,7 @@ public final class HostedNode {
     }
     People people = new People(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(vertx, config, features);
-    Coordinator coordinator = coordinator(self, config, hlc, features, people);
+    Coordinator coordinator = coordinator(self, config, hlc, features, people, map);
     ServerNode node = new ServerNode(shards, coordinator);
     Connections connections = new Connections(config.others());
     FirstSleep asleep = new FirstSleep(node, log.recovered().isEmpty(), connections);
@@ -217,7 +217,8 @@ public final class HostedNode {
   }
 
   private static String replaceIt(NodeId self) {
-    return "The members of this cluster have changed since it began, so nobody can take the number of"
+    return "The members of this cluster have changed since it began, so nobody can take the number"
+        + " of"
         + " %1$s with an empty disk: start a new server with --join, and give it what %1$s had"
             .formatted(self)
         + " with `meridian admin replace %s`".formatted(self);
@@ -264,7 +265,7 @@ public final class HostedNode {
     People people = new People(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(vertx, config, features);
     CoordinatorNode node =
-        new CoordinatorNode(coordinator(self, config, hlc, features, people), hlc, servers);
+        new CoordinatorNode(coordinator(self, config, hlc, features, people, map), hlc, servers);
     Overseer overseer = Overseer.of(self, config.region(), node);
     NodeServer server =
         listen(
@@ -279,14 +280,14 @@ public final class HostedNode {
   }
 
   private static Coordinator coordinator(
-      NodeId self, NodeConfig config, Hlc hlc, Features features, People people) {
+      NodeId self, NodeConfig config, Hlc hlc, Features features, People people, MapKeeper map) {
     return new Coordinator(
         self,
         config.region(),
         hlc,
         router(config),
         config.patience(),
-        config.cluster().clocks(),
+        map.clocks().rule(),
         features::isInUse,
         people.logins(),
         people::answer);

@@ -27,15 +27,12 @@ final class LiveSettings {
       if (complaint.isPresent()) {
         throw new Refused(complaint.get());
       }
-    } else if (name.startsWith("clocks.")) {
-      throw new Refused(
-          name
-              + " cannot change while the cluster runs, since a coordinator that has not"
-              + " heard of it would miss commits: stop all processes, and change"
-              + " the cluster file");
+    } else if (name.startsWith(LiveClocks.PREFIX)) {
+      LiveClocks.check(name, value);
     } else if (!name.equals(FOLLOW_LOAD)) {
       throw new Refused(
-          "there is no setting '%s': there are %s and %sSHARD".formatted(name, FOLLOW_LOAD, PIN));
+          "there is no setting '%s': there are %s, %sSHARD, %s and %s"
+              .formatted(name, FOLLOW_LOAD, PIN, LiveClocks.BOUND, LiveClocks.PREFER));
     } else if (!List.of("true", "false").contains(value)) {
       throw new Refused("%s wants true or false, not '%s'".formatted(name, value));
     }
@@ -60,11 +57,12 @@ final class LiveSettings {
   }
 
   /// All that is in force, by name.
-  static SortedMap<String, String> inForce(Leaders ofFile, SortedMap<String, String> settings) {
-    Leaders leaders = leaders(ofFile, settings);
+  static SortedMap<String, String> inForce(ClusterFile file, ClusterMap map) {
+    Leaders leaders = leaders(file.leaders(), map.wishes().settings());
     SortedMap<String, String> all =
         new TreeMap<>(Map.of(FOLLOW_LOAD, String.valueOf(leaders.followLoad())));
     leaders.pins().forEach((shard, node) -> all.put(PIN + shard, node.toString()));
+    all.putAll(new LiveClocks(file, map).shown());
     return all;
   }
 

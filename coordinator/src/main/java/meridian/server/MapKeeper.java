@@ -31,7 +31,9 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.net.HostPort;
+import meridian.node.ClockRule;
 import meridian.node.Input;
+import meridian.participant.Settings;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.Cluster;
 import meridian.runtime.Features;
@@ -132,6 +134,11 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
   /// The map as this node knows it.
   public ClusterMap map() {
     return map.changes() == 0 ? first() : map;
+  }
+
+  /// What that map says about clocks. It is on the disk, and the node has been told of it.
+  synchronized LiveClocks clocks() {
+    return new LiveClocks(config.cluster(), map);
   }
 
   /// Plans by that map. It may wait for the directory, and for servers that have just joined.
@@ -347,7 +354,16 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
         new Input.Mapped(
             now.shardMap(),
             now.directory(),
-            Optional.of(new Input.Mapped.Leading(leaders.followLoad(), leaders.pins()))));
+            Optional.of(new Input.Mapped.Leading(leaders.followLoad(), leaders.pins())),
+            clocksOf(now)));
+  }
+
+  private Optional<Input.Mapped.Clocks> clocksOf(ClusterMap now) {
+    ClockRule rule = new LiveClocks(config.cluster(), now).rule();
+    Settings closing = config.tuning().under(rule.bound()).settings();
+    return Optional.of(
+            new Input.Mapped.Clocks(rule, closing.closedLagMillis(), closing.closeMicros()))
+        .filter(any -> rule.isChanged());
   }
 
   @Override

@@ -197,6 +197,10 @@ final class MapOperations {
       LiveSettings.check(parts[0], parts[1], node.map().map());
       wanted.put(parts[0], parts[1]);
     }
+    if (!asked.contains(DRY)
+        && wanted.keySet().stream().anyMatch(name -> name.startsWith(LiveClocks.PREFIX))) {
+      node.map().use(Feature.CLOCK_RULES);
+    }
     ClusterMap after =
         wanted.isEmpty()
             ? node.map().map()
@@ -205,8 +209,7 @@ final class MapOperations {
       node.map().note("an operator has set " + wanted);
     }
     return new JsonObject(
-            new TreeMap<String, Object>(
-                LiveSettings.inForce(node.config().cluster().leaders(), after.wishes().settings())))
+            new TreeMap<String, Object>(LiveSettings.inForce(node.config().cluster(), after)))
         .encode();
   }
 

@@ -10,6 +10,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.FirstSleep;
 import meridian.node.Input;
@@ -98,6 +99,11 @@ final class Overseer implements Node {
   @Override
   public Timestamp clock(Now now) {
     return node.clock(now);
+  }
+
+  @Override
+  public ClockRule clockRule() {
+    return node.clockRule();
   }
 
   @Override

@@ -45,10 +45,19 @@ final class ShardCommands {
     /// waited.
     boolean await(String what, Predicate<JsonObject> isDone)
         throws IOException, InterruptedException {
+      return until(what, () -> isDone.test(map()));
+    }
+
+    interface Condition {
+      boolean holds() throws IOException, InterruptedException;
+    }
+
+    /// The same for something that the map does not tell.
+    boolean until(String what, Condition isDone) throws IOException, InterruptedException {
       if (isDry || isHurried) {
         return false;
       }
-      for (int look = 1; !isDone.test(map()); look++) {
+      for (int look = 1; !isDone.holds(); look++) {
         if (look % LOOKS_PER_LINE == 0) {
           spec.commandLine()
               .getErr()
@@ -227,9 +236,12 @@ final class ShardCommands {
   @Command(
       name = "settings",
       description = {
-        "Changes what the cluster file says of leaders, for good, and shows what is in force.",
+        "Changes what the cluster file says of leaders and clocks, for good, and shows what is in"
+            + " force.",
         "",
-        "  meridian admin settings leaders.follow-load=true leaders.pin.s1=n2 --at localhost:8101"
+        "  meridian admin settings leaders.follow-load=true leaders.pin.s1=n2 --at localhost:8101",
+        "  meridian admin settings clocks.bound=10ms clocks.prefer=reads --at localhost:8101",
+        "  meridian admin settings clocks.bound=none --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -239,7 +251,7 @@ final class ShardCommands {
 
     @Override
     int run() throws IOException, InterruptedException {
-      JsonObject all =
+      JsonObject said =
           new JsonObject(
               send(
                   MapOperations.SETTINGS
@@ -247,10 +259,21 @@ final class ShardCommands {
                       + settings.stream()
                           .map(one -> "set=" + encoded(one))
                           .collect(Collectors.joining("&"))));
+      boolean hasWaited =
+          !settings.isEmpty()
+              && said.containsKey(LiveClocks.CHANGING)
+              && until(
+                  "telling every server of the clocks",
+                  () -> !inForce().containsKey(LiveClocks.CHANGING));
+      JsonObject all = hasWaited ? inForce() : said;
       show(
           all.encodePrettily(),
           all.fieldNames().stream().map(name -> List.of(name, all.getString(name))).toList());
       return ExitCode.OK;
+    }
+
+    private JsonObject inForce() throws IOException, InterruptedException {
+      return new JsonObject(send(MapOperations.SETTINGS));
     }
   }
 

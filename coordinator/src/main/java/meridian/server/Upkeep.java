@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import meridian.client.MeridianException;
 import meridian.directory.Automation;
+import meridian.directory.ClockSteward;
 import meridian.directory.ClusterMap;
 import meridian.directory.CutSteward;
 import meridian.directory.Planner;
@@ -17,6 +18,7 @@ import meridian.directory.Reports;
 import meridian.directory.Steward;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.node.ClockRule;
 import meridian.storage.Feature;
 
 /// A server's part in a cluster that looks after itself: it reports on the shards that it leads,
@@ -37,7 +39,11 @@ final class Upkeep implements AutoCloseable {
   private volatile boolean isClosed;
   private Steward steward = new Steward();
   private CutSteward cutSteward = new CutSteward();
+  private final ClockSteward clockSteward = new ClockSteward();
   private Reports written = Reports.NONE;
+
+  /// The step of a change of clocks that this server has last confirmed.
+  private long confirmedVersion;
 
   /// What the steward wanted last; it wants the same until that is done.
   private Optional<Steward.Step> wanted = Optional.empty();
@@ -96,7 +102,33 @@ final class Upkeep implements AutoCloseable {
     }
   }
 
+  private void confirmClocks() {
+    LiveClocks clocks = keeper.clocks();
+    if (clocks.isChanging() && clocks.rule().version() > confirmedVersion) {
+      clocks.confirm(node.server().directory(), node.server().self());
+      confirmedVersion = clocks.rule().version();
+    }
+  }
+
+  private void changeClocks(long nowMillis) throws Refused {
+    LiveClocks clocks = keeper.clocks();
+    if (!clocks.isChanging()) {
+      return;
+    }
+    Optional<ClockRule> next =
+        clockSteward.next(
+            clocks.rule(),
+            clocks.wanted(),
+            clocks.isKnownToAll(node.server().directory()),
+            nowMillis);
+    if (next.isPresent()) {
+      keeper.change(
+          before -> before.changes() == clocks.map().changes() ? clocks.with(next.get()) : before);
+    }
+  }
+
   private void plan() throws Refused {
+    confirmClocks();
     if (node.view().replica(ShardId.DIRECTORY).filter(NodeView.Replica::isSettled).isEmpty()) {
       // Nodes may come back, and loads change, while another node watches.
       steward = new Steward();
@@ -106,6 +138,7 @@ final class Upkeep implements AutoCloseable {
     ClusterMap map = keeper.map();
     Reports reports = keeper.reports();
     long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    changeClocks(nowMillis);
     moveReplicas(map, reports, nowMillis);
     Optional<CutSteward.Step> cut = cutSteward.next(map, keeper::isUp, reports, nowMillis);
     if (cut.isPresent()) {

@@ -29,9 +29,11 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.ClockBound;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Now;
+import meridian.node.Stamp;
 import meridian.rights.Gate;
 import meridian.rights.Rights;
 import meridian.rights.User;
@@ -109,7 +111,7 @@ final class CoordinatorBench {
             hlc,
             router,
             patience,
-            bound,
+            ClockRule.ofFile(bound),
             feature -> !unused.contains(feature),
             gate,
             (request, client) -> Optional.empty());
@@ -159,8 +161,12 @@ final class CoordinatorBench {
     sent.addAll(out.sends());
   }
 
+  /// What servers stamp on their messages.
+  ClockRule ruleOfServers = ClockRule.UNCHANGED;
+
   void from(NodeId node, Message message) {
-    step(new Input.Deliver(node, clock(), message));
+    ClockRule rule = node.isServer() ? ruleOfServers : ClockRule.UNCHANGED;
+    step(new Input.Deliver(node, new Stamp(clock(), clock(), rule), message));
   }
 
   void pass(long passing) {

@@ -26,6 +26,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.node.ClockBound;
+import meridian.node.ClockRule;
 import meridian.sim.Exhaustive;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class PresentReadTest {
   private static final ClockBound BOUND = new ClockBound(10, 100);
 
-  private final CoordinatorBench bench = bench(BOUND);
+  private CoordinatorBench bench = bench(BOUND);
 
   /// A is near by, B leads what it leads from afar.
   private static CoordinatorBench bench(ClockBound bound) {
@@ -113,6 +114,41 @@ class PresentReadTest {
         }
       }
     }
+  }
+
+  /// It may not reach the directory, or the directory may be down.
+  @Test
+  void aCoordinatorWaitsForABoundThatItKnowsOfOnlyByTheAnswerItself() {
+    Exhaustive.forEveryChoice(
+        given -> {
+          Reveals what = given.pick(Reveals.values());
+          PresentReadTest test = new PresentReadTest();
+          test.bench = bench(ClockBound.NONE);
+          test.bench.ruleOfServers = new ClockRule(1, BOUND, false);
+          test.reveal(what, test.bench.clock().plusMillis(50));
+          test.bench.pass(60_000);
+          assertEquals(0, test.answers(), what::toString);
+          test.bench.pass(1_000);
+          assertEquals(1, test.answers(), what::toString);
+        });
+  }
+
+  @Test
+  void whileABoundComesOrGoesLeadersServeThePresent() {
+    bench.ruleOfServers = new ClockRule(1, BOUND, false);
+    reveal(Reveals.VALUE, Timestamp.ZERO);
+    read(Reading.Mode.NOW, Timestamp.ZERO, "a");
+    assertEquals(Reading.Mode.STRICT, bench.takeOne(ParticipantMessage.ReadRequest.class).mode());
+  }
+
+  /// Others may have stopped waiting before it began.
+  @Test
+  void aReadByTheClockIsNotAnsweredOnceItsReplicaSaysThatTheBoundHasGone() {
+    read(Reading.Mode.NOW, Timestamp.ZERO, "a");
+    bench.ruleOfServers = new ClockRule(2, ClockBound.NONE, false);
+    replies(Timestamp.ZERO, false);
+    assertEquals(0, answers());
+    assertEquals(ClientMessage.Code.UNAVAILABLE, bench.takeOne(ClientMessage.Refused.class).code());
   }
 
   /// Else somebody who reads by his own clock afterwards could miss what is known already.

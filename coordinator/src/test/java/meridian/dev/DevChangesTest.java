@@ -2,6 +2,7 @@ package meridian.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
@@ -12,6 +13,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -110,6 +113,9 @@ class DevChangesTest {
       says("n4", shell(cluster, "\\move", "s2", "n1", "n4"));
       admin(cluster, 0, "merge s2 s3");
       admin(cluster, 0, "settings leaders.pin.s4=n4");
+      says("1ms to 250ms", admin(cluster, ExitCode.UNAVAILABLE, "settings clocks.bound=1s"));
+      assertThrows(PermanentException.class, () -> db.get(KEY, ReadOptions.NOW));
+      assertFalse(admin(cluster, 0, "settings clocks.bound=10ms").contains("changing"));
       assertEquals(2, db.add(KEY, 1));
       // The map and the procedures share the node's one client of the directory.
       db.procedures().create(Procedure.parse("after() { add \"a\" 1 }"));
@@ -119,7 +125,9 @@ class DevChangesTest {
       while (!cluster.leader(new ShardId(4)).equals(Optional.of(new NodeId(4)))) {
         DevCommands.pauseFor(50);
       }
-      assertEquals(Optional.of(Value.number(2)), db.get(KEY));
+      assertEquals(Optional.of(Value.number(2)), db.get(KEY, ReadOptions.NOW));
+      says("none", admin(cluster, 0, "settings clocks.bound=none"));
+      assertThrows(PermanentException.class, () -> db.get(KEY, ReadOptions.NOW));
       says("\"s3\",\"none\"", admin(cluster, 0, "shards --format csv"));
     }
   }

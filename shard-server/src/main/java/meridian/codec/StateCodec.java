@@ -68,6 +68,7 @@ final class StateCodec {
     out.message(2, fetch.ballot(), RecordCodec::ballot);
     out.number(3, fetch.slot());
     out.message(4, fetch.after(), StateCodec::cursor);
+    out.number(5, fetch.piecesAhead());
   }
 
   private static SnapshotFetch snapshotFetch(WireReader in) throws BadMessage {
@@ -75,7 +76,8 @@ final class StateCodec {
         shard(in, 1),
         in.message(2, RecordCodec::ballot),
         in.natural(3),
-        in.message(4, StateCodec::cursor));
+        in.message(4, StateCodec::cursor),
+        in.smallNatural(5));
   }
 
   private static void snapshotChunk(WireWriter out, SnapshotChunk chunk) {

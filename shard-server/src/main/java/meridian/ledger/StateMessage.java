@@ -50,8 +50,15 @@ public sealed interface StateMessage extends Message {
   }
 
   /// Asks for the rows after a cursor, of the snapshot as of a slot.
-  record SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after)
-      implements StateMessage {}
+  ///
+  /// @param piecesAhead how many of the pieces that follow may be sent before they are asked for
+  record SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead)
+      implements StateMessage {
+    /// For one piece alone.
+    public SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after) {
+      this(shard, ballot, slot, after, 0);
+    }
+  }
 
   /// Some rows of a snapshot: all there are from the cursor on to the next one. The rows may show
   /// later slots too, never earlier ones: versions are only added, and the log from `slot` on makes

@@ -54,6 +54,11 @@ public final class FirstSleep implements Node {
   }
 
   @Override
+  public ClockRule clockRule() {
+    return node.clockRule();
+  }
+
+  @Override
   public void clockBounded(Timestamp bound) {
     node.clockBounded(bound);
   }

@@ -30,18 +30,25 @@ public sealed interface Input {
   /// Somebody has read the shard map and who keeps the directory.
   ///
   /// @param leading what operators have said of leaders, in place of the cluster file
-  record Mapped(ShardMap map, List<NodeId> directory, Optional<Leading> leading) implements Input {
+  /// @param clocks the same of clocks
+  record Mapped(
+      ShardMap map, List<NodeId> directory, Optional<Leading> leading, Optional<Clocks> clocks)
+      implements Input {
     /// @param followLoad whether leaders move to where their load is
     /// @param pins who is to lead whatever the load
     public record Leading(boolean followLoad, SortedMap<ShardId, NodeId> pins) {}
+
+    /// @param closedLagMillis how far behind their clocks leaders close timestamps under the rule
+    /// @param closeMicros how often
+    public record Clocks(ClockRule rule, long closedLagMillis, long closeMicros) {}
 
     public Mapped {
       directory = List.copyOf(directory);
     }
 
-    /// Where the cluster file says who leads.
+    /// Where the cluster file counts.
     public Mapped(ShardMap map, List<NodeId> directory) {
-      this(map, directory, Optional.empty());
+      this(map, directory, Optional.empty(), Optional.empty());
     }
   }
 

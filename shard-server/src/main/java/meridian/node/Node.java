@@ -18,6 +18,11 @@ public interface Node {
   /// The reading of the node's hybrid logical clock to stamp on what it sends.
   Timestamp clock(Now now);
 
+  /// The newest rule for clocks that it knows, to stamp on what it sends.
+  default ClockRule clockRule() {
+    return ClockRule.UNCHANGED;
+  }
+
   /// A bound of its clock that the node has written is durable. Called before anything leaves that
   /// waited for it.
   default void clockBounded(Timestamp bound) {}

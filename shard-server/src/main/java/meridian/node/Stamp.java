@@ -8,7 +8,18 @@ import meridian.model.Timestamp;
 /// @param time what its machine's own wall clock says, whatever time it goes by. Only such readings
 ///   can be compared with each other: what others have led on would come back to them as another's
 ///   opinion
-public record Stamp(Timestamp clock, Timestamp time) {
+/// @param rule how it went by the clocks
+public record Stamp(Timestamp clock, Timestamp time, ClockRule rule) {
   /// Of a sender whose clock is of no interest.
   public static final Stamp NONE = new Stamp(Timestamp.ZERO, Timestamp.ZERO);
+
+  /// In a cluster that goes by its file.
+  public Stamp(Timestamp clock, Timestamp time) {
+    this(clock, time, ClockRule.UNCHANGED);
+  }
+
+  /// What a node stamps on all that it sends now.
+  public static Stamp of(Node node, Now now) {
+    return new Stamp(node.clock(now), Timestamp.ofMicros(now.wallMicros()), node.clockRule());
+  }
 }

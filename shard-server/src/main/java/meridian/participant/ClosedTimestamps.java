@@ -13,13 +13,13 @@ import meridian.node.Now;
 /// has applied of the log is all that it needs to know of closed timestamps: a promise about time
 /// that is not in the log would be one that the next leader does not know of.
 final class ClosedTimestamps {
-  private final Settings settings;
+  private final Group group;
 
   /// The interval of time in which the last limit was logged.
   private long closedIn;
 
-  ClosedTimestamps(Settings settings) {
-    this.settings = settings;
+  ClosedTimestamps(Group group) {
+    this.group = group;
   }
 
   /// The limit to be logged now, if one is.
@@ -30,6 +30,7 @@ final class ClosedTimestamps {
   /// @param wanted a limit that is wanted once it trails the clock
   Optional<Timestamp> due(
       Timestamp clock, Timestamp logged, Timestamp awaited, Timestamp wanted, Now now) {
+    Settings settings = group.closing();
     Timestamp trailing = clock.minusMillis(settings.closedLagMillis());
     long interval = now.monotonicMicros() / settings.closeMicros();
     boolean urgent = awaited.isAfter(logged) && !awaited.isAfter(clock);

@@ -93,7 +93,7 @@ public final class Participant {
     this.horizon = new Horizon(settings, ledger);
     this.forgetting = new Forgetting(ledger, other -> group.map().isDissolved(other));
     this.keptInputs = new KeptInputs(shard, ledger);
-    this.closed = new ClosedTimestamps(settings);
+    this.closed = new ClosedTimestamps(group);
   }
 
   public Ledger ledger() {

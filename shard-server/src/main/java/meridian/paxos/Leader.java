@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
@@ -368,7 +369,16 @@ public final class Leader {
   /// stands down, so that its heartbeats do not keep others from electing one who can be heard.
   boolean hasQuorum(Now now) {
     long since = now.monotonicMicros() - 2 * timing.suspectMicros();
-    return members().filter(f -> f.heardMicros >= since).count() + 1 >= configuration.majority();
+    return isMajorityWith(f -> f.heardMicros >= since);
+  }
+
+  /// Whether this leader and the members of which something holds are a majority. Each tick asks.
+  private boolean isMajorityWith(Predicate<Progress> holds) {
+    int count = 1;
+    for (Progress follower : followers.values()) {
+      count += follower.isMember && holds.test(follower) ? 1 : 0;
+    }
+    return count >= configuration.majority();
   }
 
   /// Whether a majority without one of the followers has been heard of just now.
@@ -403,9 +413,7 @@ public final class Leader {
   }
 
   private List<NodeId> fullAndNeeded(long sinceMicros) {
-    long others =
-        members().filter(f -> f.room != Room.LAST && f.heardMicros >= sinceMicros).count();
-    return others + 1 >= configuration.majority()
+    return isMajorityWith(f -> f.room != Room.LAST && f.heardMicros >= sinceMicros)
         ? List.of()
         : followers.entrySet().stream()
             .filter(f -> f.getValue().isMember && f.getValue().room == Room.LAST)

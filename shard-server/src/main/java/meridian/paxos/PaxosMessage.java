@@ -172,6 +172,22 @@ public sealed interface PaxosMessage extends Message {
       bare = List.copyOf(bare);
     }
 
+    /// The same without its entries.
+    public Accept asHeartbeat() {
+      return new Accept(
+          shard,
+          ballot,
+          barrierSlot,
+          slotPrev,
+          originPrev,
+          List.of(),
+          List.of(),
+          slotLast,
+          heldThrough,
+          chosenThrough,
+          probe);
+    }
+
     /// With whole entries alone, none of which the leader is known to hold.
     public Accept(
         ShardId shard,

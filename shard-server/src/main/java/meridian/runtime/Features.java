@@ -105,12 +105,14 @@ public final class Features {
   public Optional<String> complaintAbout(NodeId node, Greeting theirs) {
     SortedSet<String> lacking = labels(inUse);
     lacking.removeAll(theirs.known());
-    // A coordinator that does not know users would let everybody in, and one that does not know
-    // cessions would not find the keys.
+    // A coordinator that does not know users would let everybody in, one that does not know
+    // cessions would not find the keys, and one that does not know clock rules would answer too
+    // soon.
     boolean matters =
         node.isServer()
             || lacking.contains(Feature.USERS.label())
-            || lacking.contains(Feature.CESSIONS.label());
+            || lacking.contains(Feature.CESSIONS.label())
+            || lacking.contains(Feature.CLOCK_RULES.label());
     if (matters && !lacking.isEmpty()) {
       return Optional.of(
           node

@@ -312,7 +312,7 @@ public final class NodeDriver {
     if (sends.isEmpty()) {
       return;
     }
-    Stamp stamp = new Stamp(node.clock(now), Timestamp.ofMicros(now.wallMicros()));
+    Stamp stamp = Stamp.of(node, now);
     for (Effects.Send send : sends) {
       if (send.to().equals(self)) {
         meters.add(Meter.MESSAGES_TO_SELF, 1);

@@ -10,16 +10,19 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Input;
+import meridian.participant.Settings;
 
 /// Where the shards and how far the nodes are as far as this node knows, for all that run on it. It
 /// changes while they do, and may be old: nothing that must be right depends on it.
 final class LiveLayout {
   private final Layout first;
   private Layout present;
+  private Settings closing;
   private Optional<Input.Mapped.Leading> leading = Optional.empty();
   private final SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
 
-  LiveLayout(Layout first) {
+  LiveLayout(Layout first, Settings atStart) {
+    this.closing = atStart;
     this.first = first;
     this.present = first;
   }
@@ -36,6 +39,18 @@ final class LiveLayout {
   void learn(Input.Mapped mapped) {
     present = present.and(mapped.map(), mapped.directory());
     leading = mapped.leading();
+    mapped
+        .clocks()
+        .ifPresent(
+            now ->
+                closing =
+                    closing.closing(
+                        now.closedLagMillis(), now.closeMicros(), closing.snapshotMillis()));
+  }
+
+  /// The settings that say how leaders close timestamps now.
+  Settings closing() {
+    return closing;
   }
 
   /// Where leaders are to be, after what operators have said since the start.

@@ -9,6 +9,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.participant.Group;
+import meridian.participant.Settings;
 import meridian.paxos.Leader;
 import meridian.paxos.Log;
 
@@ -16,9 +17,11 @@ import meridian.paxos.Log;
 final class ReplicaGroup implements Group {
   private final ShardReplica here;
   private final LiveLayout layout;
+  private final WriteBuffer buffer;
 
   /// @param here asked for its replica only when that is there, which is made after the participant
-  ReplicaGroup(ShardReplica here, LiveLayout layout) {
+  ReplicaGroup(ShardReplica here, LiveLayout layout, WriteBuffer buffer) {
+    this.buffer = buffer;
     this.here = here;
     this.layout = layout;
   }
@@ -79,6 +82,16 @@ final class ReplicaGroup implements Group {
       case ENOUGH, SILENT -> here.replica().leader().map(Leader::fullAndNeeded).orElse(List.of());
       case SCARCE, LAST, NONE -> List.of(self());
     };
+  }
+
+  @Override
+  public boolean hasMemoryForWrites() {
+    return buffer.hasRoomToLead();
+  }
+
+  @Override
+  public Settings closing() {
+    return layout.closing();
   }
 
   @Override

@@ -47,6 +47,8 @@ public final class ShardNode implements Node {
   private final StateReader state;
   private final RandomGenerator random;
   private final NavigableMap<ShardId, ShardReplica> replicas = new TreeMap<>();
+  private final Attention<ShardReplica> attention = new Attention<>();
+  private final WriteBuffer buffer;
 
   /// What is left of replicas that have gone, and the shards whose state is still being erased.
   private final SortedMap<ShardId, RecoveredLog> left = new TreeMap<>();
@@ -84,8 +86,10 @@ public final class ShardNode implements Node {
       RandomGenerator random,
       Now now) {
     this.self = self;
-    this.layout = new LiveLayout(layout);
+    this.layout = new LiveLayout(layout, tuning.settings());
     this.tuning = tuning;
+
+    this.buffer = new WriteBuffer(tuning);
     this.state = state;
     this.random = random;
     this.hlc = hlc;
@@ -120,9 +124,9 @@ public final class ShardNode implements Node {
 
   private ShardReplica open(ShardMap.Shard shard, RecoveredLog log, Now now, Effects out) {
     ShardReplica replica =
-        new ShardReplica(shard, self, layout, tuning, log, state, random, now, out);
+        new ShardReplica(shard, self, layout, tuning, buffer, log, state, random, now, out);
     replicas.put(shard.id(), replica);
-    return replica;
+    return attention.stepped(replica);
   }
 
   /// Somebody tells who the members of a group are. A node opens a replica when it is asked to, and
@@ -131,7 +135,7 @@ public final class ShardNode implements Node {
   private void on(PaxosMessage.Members m, NodeId from, Now now, Effects out) {
     ShardReplica replica = replicas.get(m.shard());
     if (replica != null) {
-      replica.on(m, from, now, out);
+      attention.stepped(replica).on(m, from, now, out);
       if (replica.replica().hasToLeave(m)) {
         close(replica, m.configuration(), out);
       }
@@ -183,6 +187,7 @@ public final class ShardNode implements Node {
     Ballot promised = replica.replica().promisedOnLeaving();
     out.write(new LogWrite.Left(shard, promised));
     replicas.remove(shard);
+    attention.closed(replica);
     left.put(shard, RecoveredLog.left(promised, without));
     if (replica.isFlushing()) {
       erasures.put(shard, Erasure.WAITS);
@@ -217,6 +222,11 @@ public final class ShardNode implements Node {
 
   public Optional<ShardReplica> replica(ShardId shard) {
     return Optional.ofNullable(replicas.get(shard));
+  }
+
+  /// The replica that an input is for.
+  private Optional<ShardReplica> addressed(ShardId shard) {
+    return replica(shard).map(attention::stepped);
   }
 
   /// The same moment, with the time that this node goes by.
@@ -264,33 +274,44 @@ public final class ShardNode implements Node {
       case Input.Deliver deliver -> {
         deliver(deliver, now, out);
       }
-      case Input.Tick tick -> {
-        replicas.values().forEach(replica -> replica.tick(now, out));
-        replicas.values().forEach(replica -> clusterClock.logged(replica.ledger().tsLimit()));
-      }
+      case Input.Tick tick -> tick(now, out);
       case Input.Flushed flushed when erasures.containsKey(flushed.shard()) ->
           erased(flushed.shard(), out);
       case Input.Flushed flushed ->
-          replica(flushed.shard()).ifPresent(replica -> replica.flushed(flushed.slot(), now, out));
+          addressed(flushed.shard())
+              .ifPresent(replica -> replica.flushed(flushed.slot(), now, out));
       case Input.Mapped mapped -> {
         layout.learn(mapped);
         followMap(now, out);
       }
       case Input.Measured measured -> layout.measured(measured.node(), measured.roundTripMicros());
       case Input.RoomLeft left ->
-          replicas.values().forEach(replica -> replica.roomLeft(left.room(), now, out));
+          replicas
+              .values()
+              .forEach(replica -> attention.stepped(replica).roomLeft(left.room(), now, out));
     }
+  }
+
+  private void tick(Now now, Effects out) {
+    // Heartbeats and closed timestamps must not be much later than they should.
+    long roundMicrosMax =
+        Math.min(tuning.timing().heartbeatMicros() / 2, layout.closing().closeMicros());
+    for (ShardReplica replica : attention.takeDueForTick(replicas.values(), roundMicrosMax, now)) {
+      replica.tick(now, out);
+      clusterClock.logged(replica.ledger().tsLimit());
+    }
+    buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
   }
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
     switch (deliver.message()) {
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
       case PaxosMessage m ->
-          replica(m.shard())
+          addressed(m.shard())
               .filter(ShardReplica::canFollow)
               .ifPresent(replica -> replica.on(m, deliver.from(), now, out));
       case StateMessage m ->
-          replica(m.shard())
+          addressed(m.shard())
               .filter(ShardReplica::canFollow)
               .ifPresent(replica -> replica.on(m, deliver.from(), now, out));
       case ParticipantMessage.KeepPast m ->
@@ -303,7 +324,7 @@ public final class ShardNode implements Node {
                 }
               });
       case ParticipantMessage m -> {
-        Optional<ShardReplica> replica = replica(m.shard());
+        Optional<ShardReplica> replica = addressed(m.shard());
         if (replica.isPresent()) {
           replica.get().on(m, deliver.from(), now, out);
         } else {
@@ -358,7 +379,7 @@ public final class ShardNode implements Node {
   @Override
   public void finish(Now raw, Effects out) {
     Now now = adjust(raw);
-    replicas.values().forEach(replica -> replica.finish(now, out));
+    attention.takeUnfinished().forEach(replica -> replica.finish(now, out));
   }
 
   /// Whoever has stood still for long finds the time far above the bound: then the clock that it

@@ -70,11 +70,13 @@ public final class ShardReplica implements StateMachine {
 
   private final LiveLayout layout;
   private final Tuning tuning;
+  private final WriteBuffer buffer;
   private final StateReader state;
   private final RandomGenerator random;
   private final Replica replica;
   private final ReplicaGroup group;
   private final Transfer transfer;
+  private final PieceSender sender;
 
   /// Votes on the fast path; they outlive the participant, which a snapshot replaces.
   private final Tentatives tentatives;
@@ -101,6 +103,7 @@ public final class ShardReplica implements StateMachine {
       NodeId self,
       LiveLayout layout,
       Tuning tuning,
+      WriteBuffer buffer,
       RecoveredLog recovered,
       StateReader state,
       RandomGenerator random,
@@ -109,10 +112,12 @@ public final class ShardReplica implements StateMachine {
     this.owned = owned;
     this.layout = layout;
     this.tuning = tuning;
+    this.buffer = buffer;
     this.state = state;
     this.random = random;
-    this.group = new ReplicaGroup(this, layout);
+    this.group = new ReplicaGroup(this, layout, buffer);
     this.transfer = new Transfer(owned.id(), state, this::nearest);
+    this.sender = new PieceSender(owned.id(), state);
     this.damage = new Damage(owned.id(), this::others, state);
     this.flushedTables = state.tables(owned.id()).orElse(Tables.empty());
     this.versions = new VersionStore(owned.id(), state);
@@ -183,6 +188,11 @@ public final class ShardReplica implements StateMachine {
   void on(PaxosMessage message, NodeId from, Now now, Effects out) {
     if (message instanceof PaxosMessage.Accept accept) {
       chosenElsewhere = Math.max(chosenElsewhere, accept.chosenThrough());
+      if (!buffer.hasRoomToFollow() && bufferedBytes() > 0) {
+        // As if the entries were lost: the leader is still heard, and sends them again (rule M7).
+        replica.on(accept.asHeartbeat(), from, now, out);
+        return;
+      }
     }
     replica.on(message, from, now, out);
   }
@@ -198,7 +208,7 @@ public final class ShardReplica implements StateMachine {
       // What has not come here yet would look deleted to the next one: another replica is asked.
       case StateMessage.SnapshotFetch m when !ledger().isWhole() -> {}
       case StateMessage.SnapshotFetch m ->
-          orRepair(() -> transfer.onFetch(m, from, group.log(), now, out), now, out);
+          orRepair(() -> sender.onFetch(m, from, group.log(), now, out), now, out);
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
       case StateMessage.RepairFetch m ->
           damage.onRepairFetch(m, from, flushedTables, ledger().horizon(), out);
@@ -266,6 +276,12 @@ public final class ShardReplica implements StateMachine {
     return versions.unflushedBytes();
   }
 
+  /// What waits in memory and will leave it soon: a snapshot that is being received holds all
+  /// flushes up.
+  long bufferedBytes() {
+    return transfer.isReceiving() ? 0 : versions.bytesInMemory();
+  }
+
   /// Who is to lead by an operator's word, as far as this replica knows.
   public Optional<NodeId> pinnedLeader() {
     return mover.pinned();
@@ -284,10 +300,18 @@ public final class ShardReplica implements StateMachine {
         versions.unflushedBytes() >= tuning.flushBytes()
             || behind >= tuning.flushEntries()
             || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
-    if (due && flushing.isEmpty() && !transfer.isReceiving()) {
-      flushBegunMicros = now.monotonicMicros();
-      begin(Cargo.STATE, versions.flush(ledger().tables()), out);
+    if (due && mayFlush()) {
+      flush(now, out);
     }
+  }
+
+  boolean mayFlush() {
+    return flushing.isEmpty() && !transfer.isReceiving();
+  }
+
+  void flush(Now now, Effects out) {
+    flushBegunMicros = now.monotonicMicros();
+    begin(Cargo.STATE, versions.flush(ledger().tables()), out);
   }
 
   /// A log that only tells how time passes need not be brought to disk so often.
@@ -337,7 +361,7 @@ public final class ShardReplica implements StateMachine {
     long sharers = Math.max(1, layout.replicasOn(group.self()) / WHOLE_LOGS);
     long wanted =
         Math.min(
-            transfer.cutThroughMax(now),
+            sender.cutThroughMax(now),
             replica.leader().map(leader -> leader.cutThroughMax(now)).orElse(Long.MAX_VALUE));
     long through =
         Math.min(
@@ -494,7 +518,7 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public void offerSnapshot(NodeId follower, Ballot ballot, Effects out) {
-    transfer.offer(follower, ballot, replica.membership().newest(), out);
+    sender.offer(follower, ballot, replica.membership().newest(), out);
   }
 
   @Override

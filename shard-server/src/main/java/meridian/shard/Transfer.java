@@ -1,16 +1,15 @@
 package meridian.shard;
 
+import static meridian.shard.PieceSender.NOT_TO_BE_HAD;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import meridian.ledger.Ledger;
 import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
-import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -18,13 +17,11 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.paxos.Log;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StatePiece;
 import meridian.storage.StateReader;
 import meridian.storage.Tables;
-import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 
 /// Brings a replica up to date whose log is too far behind: the state is copied piece by piece
@@ -37,26 +34,19 @@ import meridian.storage.Version;
 /// applied. A transfer is resumed from the cursor, at any replica whose log still reaches back to
 /// S; so the nearest is asked first.
 final class Transfer {
-  private static final int OUTCOMES_PER_CHUNK = 500;
-
-  /// The next piece is on its way while one is stored. So one a round trip makes 20 MB a second
-  /// over 100 ms.
-  private static final long CHUNK_BYTES_MAX = 2 * 1024 * 1024;
+  /// So many pieces may come beyond the one that was asked for. Over 100 ms that allows 40 MB a
+  /// second.
+  private static final int PIECES_AHEAD = 3;
 
   /// How much of this replica's own state is looked at for a piece, so that a place where much was
   /// deleted is got over in several steps.
-  private static final long LOOK_BYTES_MAX = 2 * CHUNK_BYTES_MAX;
+  private static final long LOOK_BYTES_MAX = 4 * PieceSender.CHUNK_BYTES_MAX;
 
   private static final long RETRY_MICROS = 1_000_000;
-  private static final long RETAIN_MICROS = 10_000_000;
 
   /// How long a near replica is left alone that did not have the snapshot. It may have flushed more
   /// by then.
   private static final long NEAR_MICROS = 5_000_000;
-
-  /// Instead of the slot that rows show. It must not look like a piece, for an empty piece would
-  /// say that there are no keys.
-  private static final long NOT_TO_BE_HAD = 0;
 
   /// A transfer that this replica is receiving.
   private static final class Incoming {
@@ -82,8 +72,8 @@ final class Transfer {
 
     Optional<StateMessage.Cursor> next = Optional.empty();
 
-    /// The piece after the one that is being stored, if it is here already.
-    Optional<StateMessage.SnapshotChunk> ahead = Optional.empty();
+    /// Pieces that have come before their turn, in the order in which they did.
+    final List<StateMessage.SnapshotChunk> ahead = new ArrayList<>();
 
     long askedMicros;
 
@@ -102,11 +92,6 @@ final class Transfer {
 
   private Optional<Incoming> incoming = Optional.empty();
 
-  /// A follower's transfer: the slot that it started from, and when more was last asked for.
-  private record Outgoing(long slot, long askedMicros) {}
-
-  private final SortedMap<NodeId, Outgoing> outgoing = new TreeMap<>();
-
   /// @param nearest the nearest other replica, as far as that is known
   Transfer(ShardId shard, StateReader state, Supplier<Optional<NodeId>> nearest) {
     this.shard = shard;
@@ -117,104 +102,6 @@ final class Transfer {
   boolean isReceiving() {
     return incoming.isPresent();
   }
-
-  /// The last slot that may be cut from the log without spoiling a transfer.
-  long cutThroughMax(Now now) {
-    outgoing.values().removeIf(o -> now.monotonicMicros() - o.askedMicros() >= RETAIN_MICROS);
-    return outgoing.values().stream().mapToLong(Outgoing::slot).min().orElse(Long.MAX_VALUE);
-  }
-
-  // ---- sending
-
-  /// Offers the last flushed state to a follower that wants what was cut.
-  ///
-  /// @param newest the configuration that this replica knows of
-  void offer(NodeId follower, Ballot ballot, Configuration newest, Effects out) {
-    Optional<Configuration> told = Optional.of(newest).filter(any -> any.number() > 0);
-    state
-        .tables(shard)
-        .ifPresent(
-            tables ->
-                out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, tables, told)));
-  }
-
-  /// Sends a piece, if what comes after it is still in the log.
-  ///
-  /// @throws meridian.storage.CorruptRecord if a version in it is stored damaged
-  void onFetch(StateMessage.SnapshotFetch m, NodeId from, Log log, Now now, Effects out) {
-    Optional<Tables> tables = state.tables(shard);
-    if (tables.isEmpty()) {
-      return;
-    }
-    if (m.slot() > tables.get().slot() || log.slotFirst() > m.slot() + 1) {
-      // That snapshot is not to be had here any more.
-      out.send(
-          from,
-          new StateMessage.SnapshotChunk(
-              shard,
-              m.ballot(),
-              m.slot(),
-              m.after(),
-              NOT_TO_BE_HAD,
-              List.of(),
-              List.of(),
-              Optional.empty()));
-      return;
-    }
-    outgoing.put(from, new Outgoing(m.slot(), now.monotonicMicros()));
-    out.send(
-        from,
-        switch (m.after()) {
-          case StateMessage.Cursor.Keys keys -> keysChunk(m, keys);
-          case StateMessage.Cursor.Outcomes outcomes -> outcomesChunk(m, outcomes);
-        });
-  }
-
-  private StateMessage.SnapshotChunk keysChunk(
-      StateMessage.SnapshotFetch m, StateMessage.Cursor.Keys keys) {
-    StatePiece piece =
-        state.piece(shard, KeyRange.from(keys.from()), keys.atMost(), CHUNK_BYTES_MAX);
-    return new StateMessage.SnapshotChunk(
-        shard,
-        m.ballot(),
-        m.slot(),
-        m.after(),
-        flushedSlot(),
-        piece.rows(),
-        List.of(),
-        Optional.of(piece.isLast() ? StateMessage.Cursor.Outcomes.ALL : after(piece)));
-  }
-
-  /// Where a piece ends.
-  private static StateMessage.Cursor after(StatePiece piece) {
-    SnapshotRow last = piece.rows().getLast();
-    long oldest = last.versions().getLast().ts().packed();
-    return new StateMessage.Cursor.Keys(last.key(), new Timestamp(oldest - 1));
-  }
-
-  private StateMessage.SnapshotChunk outcomesChunk(
-      StateMessage.SnapshotFetch m, StateMessage.Cursor.Outcomes outcomes) {
-    List<TxnRecord> records =
-        state.outcomesAfter(
-            shard, Optional.of(outcomes.after()), OUTCOMES_PER_CHUNK, CHUNK_BYTES_MAX);
-    Optional<StateMessage.Cursor> next =
-        records.isEmpty()
-            ? Optional.empty()
-            : Optional.of(new StateMessage.Cursor.Outcomes(records.getLast().txn()));
-    return new StateMessage.SnapshotChunk(
-        shard, m.ballot(), m.slot(), m.after(), flushedSlot(), List.of(), records, next);
-  }
-
-  /// The slot that rows read before this call show at the latest: where this state came in pieces
-  /// itself, that may be later than its tables.
-  private long flushedSlot() {
-    return state
-        .tables(shard)
-        .map(tables -> Math.max(tables.slot(), tables.wholeFromSlot()))
-        .orElse(0L);
-  }
-
-  // ---- receiving
 
   /// A snapshot is to be had: starts on it, or goes on with the one under way from another source.
   ///
@@ -252,7 +139,8 @@ final class Transfer {
     }
     out.send(
         running.source,
-        new StateMessage.SnapshotFetch(shard, running.ballot, running.tables.slot(), from));
+        new StateMessage.SnapshotFetch(
+            shard, running.ballot, running.tables.slot(), from, PIECES_AHEAD));
   }
 
   /// A piece has arrived. The caller brings what is returned to disk, and calls `stored` when it
@@ -266,11 +154,11 @@ final class Transfer {
       return Optional.empty();
     }
     Incoming running = incoming.get();
-    if (running.storing) {
-      running.ahead = Optional.of(m).filter(any -> running.next.equals(Optional.of(any.after())));
-      return Optional.empty();
-    }
-    if (!m.after().equals(running.cursor)) {
+    if (running.storing || !m.after().equals(running.cursor)) {
+      running.ahead.add(m);
+      if (running.ahead.size() > 1 + PIECES_AHEAD) {
+        running.ahead.removeFirst();
+      }
       return Optional.empty();
     }
     if (m.sentAtSlot() == NOT_TO_BE_HAD) {
@@ -365,8 +253,13 @@ final class Transfer {
 
   /// The next piece, if it has come while the last one was stored.
   Optional<StateMessage.SnapshotChunk> takeAhead() {
-    Optional<StateMessage.SnapshotChunk> taken = incoming.flatMap(running -> running.ahead);
-    incoming.ifPresent(running -> running.ahead = Optional.empty());
+    if (incoming.isEmpty()) {
+      return Optional.empty();
+    }
+    Incoming running = incoming.get();
+    Optional<StateMessage.SnapshotChunk> taken =
+        running.ahead.stream().filter(m -> m.after().equals(running.cursor)).findFirst();
+    running.ahead.removeIf(m -> m.after().equals(running.cursor));
     return taken;
   }
 

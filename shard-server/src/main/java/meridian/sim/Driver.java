@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.NodeId;
-import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Gate;
 import meridian.node.Input;
@@ -245,7 +244,7 @@ final class Driver {
     boolean dies = doom.filter(CrashPoint.BETWEEN_SENDS::equals).isPresent();
     long leaving = dies ? chance.between(0, sends.size()) : sends.size();
     Now now = now();
-    Stamp stamp = new Stamp(node.clock(now), Timestamp.ofMicros(now.wallMicros()));
+    Stamp stamp = Stamp.of(node, now);
     for (Effects.Send send : sends.subList(0, (int) leaving)) {
       world.network().send(machine.id(), send.to(), stamp, send.message());
     }

@@ -21,6 +21,9 @@ public enum Feature {
   /// Shards that split and merge, and the policies and settings that the directory keeps.
   CESSIONS("cessions", false),
 
+  /// A clock bound that changes while the cluster runs. An earlier release would not wait for it.
+  CLOCK_RULES("clock-rules", false),
+
   /// The cluster was created by a release in which it looks after itself unless told otherwise.
   AUTOMATION("automation", true),
 

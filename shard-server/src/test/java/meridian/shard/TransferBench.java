@@ -70,6 +70,9 @@ final class TransferBench {
     /// Whether flushes take until the next tick, and those that are under way then.
     boolean isSlow;
 
+    /// Whether flushes do not end at all.
+    boolean isStuck;
+
     final ArrayDeque<StateFlush> flushes = new ArrayDeque<>();
 
     Machine(NodeId id, Now now) {
@@ -136,7 +139,7 @@ final class TransferBench {
 
   private void endFlushes(NodeId id) {
     Machine machine = machines.get(id);
-    while (!machine.flushes.isEmpty()) {
+    while (!machine.isStuck && !machine.flushes.isEmpty()) {
       StateFlush flush = machine.flushes.remove();
       machine.state.flush(flush);
       step(id, new Input.Flushed(flush.shard(), flush.tables().slot()));

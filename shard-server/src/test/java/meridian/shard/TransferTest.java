@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 
 /// A follower whose log no longer joins on to anybody's gets the state instead, piece by piece.
 class TransferTest {
-  /// Two megabytes, and a value that goes beyond.
-  private static final int PIECE_BYTES_MAX = 3_200_000;
+  /// A megabyte, and a value that goes beyond.
+  private static final int PIECE_BYTES_MAX = 2_200_000;
 
   private TransferBench bench = new TransferBench();
 
@@ -53,6 +53,51 @@ class TransferTest {
         bench.fetches().size(),
         bench.fetches().stream().map(StateMessage.SnapshotFetch::after).distinct().count(),
         "a piece was sent twice");
+  }
+
+  @Test
+  void aRoundTripCarriesFourPiecesAndNoneIsSentTwice() {
+    bench.leaveBehind();
+    for (int i = 0; i < 40; i++) {
+      bench.write(A, "large" + i, 550_000, A, B);
+    }
+    bench.run(1_000_000, A, B);
+    bench.micros += 200_000;
+    bench.step(A, new Input.Tick());
+    int most = 0;
+    for (int trip = 0; trip < 12; trip++) {
+      long before = chunks().size();
+      bench.deliver(l -> l.from().equals(A) && l.to().equals(C));
+      bench.deliver(l -> l.from().equals(C) && l.to().equals(A));
+      most = (int) Math.max(most, chunks().size() - before);
+    }
+    assertEquals(4, most);
+    bench.catchUp(A);
+    assertEquals(chunks().stream().distinct().toList(), chunks());
+  }
+
+  /// A server of an earlier release has room for one piece.
+  @Test
+  void piecesComeUnaskedOnlyForWhoeverHasRoom() {
+    bench.leaveBehind();
+    var sending = new PieceSender(SHARD, bench.machines.get(A).state);
+    var replica = bench.machines.get(A).replica();
+    long slot = bench.machines.get(A).state.tables(SHARD).orElseThrow().slot();
+    var first =
+        new StateMessage.SnapshotFetch(
+            SHARD, replica.replica().ballot(), slot, new StateMessage.Cursor.Keys(Key.EMPTY));
+    Effects out = new Effects();
+    sending.onFetch(first, C, replica.group().log(), bench.now(), out);
+    assertEquals(1, out.sendsAhead().size() + out.sends().size());
+  }
+
+  /// Where the pieces begin that have arrived.
+  private List<StateMessage.Cursor> chunks() {
+    return bench.delivered.stream()
+        .map(TransferBench.Letter::message)
+        .filter(StateMessage.SnapshotChunk.class::isInstance)
+        .map(chunk -> ((StateMessage.SnapshotChunk) chunk).after())
+        .toList();
   }
 
   /// Nobody holds a frozen copy: what is written meanwhile goes on, and ends up in the copy too.
@@ -100,9 +145,7 @@ class TransferTest {
     bench.deliver(
         among(A, C)
             .and(
-                l ->
-                    !(l.message() instanceof StateMessage.SnapshotChunk
-                        && bench.fetches().size() == 2)));
+                l -> !(l.message() instanceof StateMessage.SnapshotChunk && chunks().size() == 1)));
     bench.letters.clear();
     bench.catchUp(A);
     assertEquals(bench.fetches().get(1), bench.fetches().get(2));
@@ -138,7 +181,7 @@ class TransferTest {
     bench.leaveBehind();
     bench.micros += 200_000;
     bench.step(A, new Input.Tick());
-    bench.deliver(among(A, C).and(l -> bench.fetches().size() < 3));
+    bench.deliver(among(A, C).and(l -> bench.fetches().isEmpty()));
     long offered = bench.fetches().getLast().slot();
     bench.write(A, "k119", 10, A, B);
     bench.micros += 50_000;
@@ -223,7 +266,7 @@ class TransferTest {
     TransferBench.Machine source = bench.machines.get(A);
     var tables = source.state.tables(SHARD).orElseThrow();
     var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
-    var sending = new Transfer(SHARD, source.state, Optional::empty);
+    var sending = new PieceSender(SHARD, source.state);
     var receiving = new Transfer(SHARD, bench.machines.get(C).state, Optional::empty);
     Effects asked = new Effects();
     receiving.onOffer(offer, A, 0, 0, bench.now(), asked);
@@ -390,12 +433,12 @@ class TransferTest {
   @Test
   void whatLiesBelowACollectedDeletionDoesNotComeBackWithTheNextPiece() {
     bench.leaveBehind();
-    for (int i = 0; i < 25; i++) {
+    for (int i = 0; i < 15; i++) {
       bench.write(A, "k000", 100_000, A, B);
     }
     bench.delete(A, "k000", A, B);
     bench.run(1_000_000, A, B);
-    Transfer sending = new Transfer(SHARD, bench.machines.get(A).state, Optional::empty);
+    var sending = new PieceSender(SHARD, bench.machines.get(A).state);
     Transfer receiving = new Transfer(SHARD, bench.machines.get(C).state, Optional::empty);
     Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
     Effects asked = new Effects();
@@ -412,11 +455,12 @@ class TransferTest {
   }
 
   private List<SnapshotRow> nextPiece(
-      Transfer sending, Transfer receiving, Effects asked, Effects askedNext) {
+      PieceSender sending, Transfer receiving, Effects asked, Effects askedNext) {
     var fetch = (StateMessage.SnapshotFetch) asked.sendsAhead().getFirst().message();
     Effects sent = new Effects();
     Log log = bench.machines.get(A).replica().group().log();
-    sending.onFetch(fetch, C, log, bench.now(), sent);
+    var alone = new StateMessage.SnapshotFetch(SHARD, fetch.ballot(), fetch.slot(), fetch.after());
+    sending.onFetch(alone, C, log, bench.now(), sent);
     var chunk = (StateMessage.SnapshotChunk) sent.sendsAhead().getFirst().message();
     Ledger ledger = bench.machines.get(C).replica().ledger();
     return receiving
@@ -467,7 +511,7 @@ class TransferTest {
   @Test
   void theLogIsKeptForTheSlowestOfSeveralTransfers() {
     bench.leaveBehind();
-    Transfer sending = new Transfer(SHARD, bench.machines.get(A).state, Optional::empty);
+    var sending = new PieceSender(SHARD, bench.machines.get(A).state);
     long older = fetchFirstPiece(sending, B);
     bench.write(A, "k000", 10, A, B);
     bench.run(1_000_000, A, B);
@@ -476,7 +520,7 @@ class TransferTest {
   }
 
   /// @return the slot of the state that it is of
-  private long fetchFirstPiece(Transfer sending, NodeId follower) {
+  private long fetchFirstPiece(PieceSender sending, NodeId follower) {
     var source = bench.machines.get(A);
     long slot = source.state.tables(SHARD).orElseThrow().slot();
     var start = new StateMessage.Cursor.Keys(Key.EMPTY);

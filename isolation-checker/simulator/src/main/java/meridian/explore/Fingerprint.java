@@ -62,7 +62,12 @@ record Fingerprint(long high, long low) {
           "meridian.paxos.Election.roundSeen",
           "meridian.participant.Participant.housekeptMicros",
           "meridian.shard.Damage.scrubAtMicros",
+          // Leaves out ticks only where a node has many replicas.
+          "meridian.shard.Attention",
+          // Matters only with megabytes of writes.
+          "meridian.shard.WriteBuffer",
           // For people alone.
+          "meridian.coordinate.Activity",
           "meridian.coordinate.Contention",
           "meridian.shard.ShardReplica.chosenElsewhere",
           // Asked when a client connects or sends a program: the same at all times.

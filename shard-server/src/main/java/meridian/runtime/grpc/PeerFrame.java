@@ -8,6 +8,8 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
 import meridian.node.Stamp;
 import meridian.runtime.Features;
 import meridian.runtime.NodeAdmission;
@@ -56,6 +58,7 @@ record PeerFrame(
   private static final int IN_USE = 7;
   private static final int JOIN = 8;
   private static final int ADMITTED = 9;
+  private static final int CLOCK_RULE = 10;
 
   /// Who speaks, and what both must agree on before anything else is said.
   ///
@@ -83,16 +86,14 @@ record PeerFrame(
           Timestamp clock = ModelCodec.ts(in, CLOCK);
           long ping = in.fixed(PING);
           long pong = in.fixed(PONG);
-          Stamp stamp = new Stamp(clock, ModelCodec.ts(in, TIME));
+          Timestamp time = ModelCodec.ts(in, TIME);
+          String inUse = in.text(IN_USE);
+          Optional<NodeAdmission.Request> join = in.optional(JOIN, PeerFrame::join);
+          Optional<NodeAdmission.Granted> admitted = in.optional(ADMITTED, PeerFrame::admitted);
+          ClockRule rule =
+              in.optional(CLOCK_RULE, PeerFrame::clockRule).orElse(ClockRule.UNCHANGED);
           return new PeerFrame(
-              hello,
-              messages,
-              stamp,
-              ping,
-              pong,
-              in.text(IN_USE),
-              in.optional(JOIN, PeerFrame::join),
-              in.optional(ADMITTED, PeerFrame::admitted));
+              hello, messages, new Stamp(clock, time, rule), ping, pong, inUse, join, admitted);
         });
   }
 
@@ -163,6 +164,21 @@ record PeerFrame(
   static void finish(WireWriter frame, Stamp stamp) {
     ModelCodec.ts(frame, CLOCK, stamp.clock());
     ModelCodec.ts(frame, TIME, stamp.time());
+    if (stamp.rule().isChanged()) {
+      frame.message(CLOCK_RULE, stamp.rule(), PeerFrame::clockRule);
+    }
+  }
+
+  private static void clockRule(WireWriter out, ClockRule rule) {
+    out.number(1, rule.version());
+    out.number(2, rule.bound().millis());
+    out.number(3, rule.bound().aheadMillis());
+    out.flag(4, rule.readsByClock());
+  }
+
+  private static ClockRule clockRule(WireReader in) throws BadMessage {
+    return new ClockRule(
+        in.natural(1), new ClockBound(in.smallNatural(2), in.smallNatural(3)), in.flag(4));
   }
 
   private static void hello(WireWriter out, Hello hello) {

@@ -7,6 +7,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.node.Stamp;
+import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.Wan;
@@ -23,6 +24,7 @@ final class PeerLink {
 
   private final NodeId self;
   private final NodeId peer;
+  private final Features.Greeting features;
   private final RegionId here;
   private final RegionId there;
   private final FrameStream stream;
@@ -53,6 +55,7 @@ final class PeerLink {
       Meters meters) {
     this.self = us.node();
     this.peer = them.node();
+    this.features = them.features();
     this.here = us.region();
     this.there = them.region();
     this.stream = stream;
@@ -63,6 +66,11 @@ final class PeerLink {
 
   NodeId peer() {
     return peer;
+  }
+
+  /// What the other side knew when it greeted.
+  Features.Greeting features() {
+    return features;
   }
 
   RegionId region() {

@@ -113,11 +113,16 @@ final class Peers {
     return us.with(features.greeting(), proof);
   }
 
-  /// Before any message that needs them.
+  /// Before any message that needs them. Who cannot do without one and does not know it must go.
   private void tellInUse() {
     List<PeerLink> links = new ArrayList<>(dialled.values());
     links.addAll(accepted.values());
-    links.forEach(link -> link.sendControl(PeerFrame.ofInUse(features.greeting())));
+    for (PeerLink link : links) {
+      features
+          .complaintAbout(link.peer(), link.features())
+          .ifPresentOrElse(
+              link::giveUp, () -> link.sendControl(PeerFrame.ofInUse(features.greeting())));
+    }
   }
 
   /// Has a server with an empty disk end once most servers have refused its cluster file. One that

@@ -1,6 +1,7 @@
 package meridian.runtime.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import meridian.commit.ParticipantMessage.MapRequest;
 import meridian.ledger.StateMessage.RepairRow;
@@ -23,9 +25,13 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Value;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
 import meridian.runtime.Cluster;
+import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeDriver;
+import meridian.storage.Feature;
 import meridian.storage.SnapshotRow;
 import meridian.storage.Version;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +68,35 @@ class NodeServerTest {
       long wallMillis = heard.sent().time().millis();
       assertTrue(wallMillis >= beganMillis && wallMillis <= System.currentTimeMillis());
     }
+  }
+
+  @Test
+  void aMessageBringsItsSendersRuleForClocks() throws Exception {
+    nodes.connect(nodes.start(A, probeA), nodes.start(B, probeB));
+    probeA.rule = new ClockRule(3, new ClockBound(10, 40), true);
+    probeA.say(B, message(1));
+    assertEquals(probeA.rule, probeB.hear().sent().rule());
+  }
+
+  /// It would go on answering without a wait, or without asking for passwords.
+  @Test
+  void aCoordinatorOfAnEarlierReleaseLosesItsStreamWhenTheClusterBeginsWhatItLacks()
+      throws Exception {
+    NodeServer server = nodes.start(A, Nodes.CLUSTER, false);
+    RawStream old = RawStream.open(nodes.vertx, server.port(), RawStream.PEER);
+    var knowsNothing = new Features.Greeting(new TreeSet<>(), new TreeSet<>(), false);
+    old.send(
+        PeerFrame.ofHello(
+            new PeerFrame.Hello(
+                PeerFrame.PROTOCOL,
+                COORDINATOR,
+                Nodes.CLUSTER,
+                Nodes.region(A),
+                knowsNothing,
+                "")));
+    Nodes.await(() -> server.peers().containsKey(COORDINATOR));
+    server.useWithoutAsking(Feature.CLOCK_RULES).await(10, TimeUnit.SECONDS);
+    assertFalse(server.peers().containsKey(COORDINATOR));
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
@@ -37,6 +38,8 @@ final class Probe implements Node {
 
   /// What the next tick throws.
   volatile Optional<RuntimeException> broken = Optional.empty();
+
+  volatile ClockRule rule = ClockRule.UNCHANGED;
 
   void say(NodeId to, Message message) {
     asked.incrementAndGet();
@@ -92,5 +95,10 @@ final class Probe implements Node {
   @Override
   public Timestamp clock(Now now) {
     return CLOCK;
+  }
+
+  @Override
+  public ClockRule clockRule() {
+    return rule;
   }
 }

@@ -1,0 +1,130 @@
+package meridian.server;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.client.Database;
+import meridian.directory.ClockSteward;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+
+/// What a cluster's map says about clocks: the settings that an operator has made, and the rule
+/// that is in force on the way there. The cluster file counts until the first of them.
+record LiveClocks(ClusterFile file, ClusterMap map) {
+  static final String PREFIX = "clocks.";
+  static final String BOUND = PREFIX + "bound";
+  static final String PREFER = PREFIX + "prefer";
+
+  /// Shown for as long as a change takes.
+  static final String CHANGING = PREFIX + "changing";
+
+  /// Not for operators: version, bound, how far ahead, and whether the present is read by the
+  /// clock.
+  private static final String RULE = PREFIX + "rule";
+
+  private static final String NONE = "none";
+
+  /// Refuses what is no setting, or no value for it.
+  static void check(String name, String value) throws Refused {
+    if (name.equals(BOUND)) {
+      if (!value.equals(NONE) && millis(value).isEmpty()) {
+        throw new Refused(
+            "%s wants 1ms to %dms, or none, not '%s'"
+                .formatted(name, Clocks.BOUND_MILLIS_MAX, value));
+      }
+    } else if (!name.equals(PREFER)) {
+      throw new Refused(
+          "there is no setting '%s': there are %s and %s".formatted(name, BOUND, PREFER));
+    } else if (!List.of(Clocks.READS, Clocks.WRITES).contains(value)) {
+      throw new Refused("%s wants reads or writes, not '%s'".formatted(name, value));
+    }
+  }
+
+  private static Optional<Long> millis(String text) {
+    return Optional.of(text)
+        .filter(any -> any.matches("\\d{1,3}ms"))
+        .map(any -> Long.parseLong(any.replace("ms", "")))
+        .filter(millis -> millis >= 1 && millis <= Clocks.BOUND_MILLIS_MAX);
+  }
+
+  private Optional<String> setting(String name) {
+    return Optional.ofNullable(map.wishes().settings().get(name));
+  }
+
+  ClockBound wanted() {
+    if (setting(BOUND).isEmpty() && setting(PREFER).isEmpty()) {
+      return file.clocks();
+    }
+    long millis =
+        setting(BOUND).map(text -> millis(text).orElse(0L)).orElse(file.clocks().millis());
+    return millis == 0
+        ? ClockBound.NONE
+        : Clocks.of(millis, setting(PREFER).orElse(Clocks.WRITES), file.nodes(), file.layout());
+  }
+
+  ClockRule rule() {
+    return setting(RULE)
+        .map(text -> text.split(" ", -1))
+        .map(
+            words ->
+                new ClockRule(
+                    Long.parseLong(words[0]),
+                    new ClockBound(Long.parseLong(words[1]), Long.parseLong(words[2])),
+                    Boolean.parseBoolean(words[3])))
+        .orElse(ClockRule.ofFile(file.clocks()));
+  }
+
+  ClusterMap with(ClockRule rule) {
+    String text =
+        rule.version()
+            + " "
+            + rule.bound().millis()
+            + " "
+            + rule.bound().aheadMillis()
+            + " "
+            + rule.readsByClock();
+    return map.with(map.wishes().with(Map.of(RULE, text)));
+  }
+
+  boolean isChanging() {
+    return !ClockSteward.isReached(rule(), wanted());
+  }
+
+  /// For people, by name.
+  SortedMap<String, String> shown() {
+    SortedMap<String, String> all = new TreeMap<>();
+    all.put(BOUND, wanted().isKnown() ? wanted().millis() + "ms" : NONE);
+    setting(PREFER).ifPresent(side -> all.put(PREFER, side));
+    if (isChanging()) {
+      all.put(CHANGING, "until every server has heard of it");
+    }
+    return all;
+  }
+
+  /// A server says that it has the rule on its disk.
+  void confirm(Database directory, NodeId server) {
+    directory.put(confirmation(server), Value.number(rule().version()));
+  }
+
+  /// Whether every server has said that.
+  boolean isKnownToAll(Database directory) {
+    List<Key> keys =
+        map.nodes().values().stream()
+            .filter(node -> node.state() != ClusterMap.State.RETIRED)
+            .map(node -> confirmation(node.id()))
+            .toList();
+    Value version = Value.number(rule().version());
+    return directory.getAll(keys).values().stream().filter(version::equals).count() == keys.size();
+  }
+
+  private static Key confirmation(NodeId server) {
+    return Key.tuple("clock-rule", server.number());
+  }
+}

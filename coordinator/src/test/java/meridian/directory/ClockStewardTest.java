@@ -1,0 +1,55 @@
+package meridian.directory;
+
+import static meridian.directory.ClockSteward.AHEAD_MILLIS;
+import static meridian.node.ClockBound.NONE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+import org.junit.jupiter.api.Test;
+
+/// The steps by which a clock bound comes and goes (rule K8).
+class ClockStewardTest {
+  private static final ClockBound TEN = new ClockBound(10, 50);
+  private static final ClockBound FIVE = new ClockBound(5, 55);
+
+  private final ClockSteward steward = new ClockSteward();
+
+  @Test
+  void readsBeginOnlyWhenAllHaveWaitedForAWhile() {
+    ClockRule waits = steward.next(ClockRule.ofFile(NONE), TEN, false, 0).orElseThrow();
+    assertEquals(new ClockRule(1, TEN, false), waits);
+    assertEquals(Optional.empty(), steward.next(waits, TEN, false, 60_000));
+    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 61_000));
+    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 60_999 + AHEAD_MILLIS));
+    ClockRule reads = steward.next(waits, TEN, true, 61_000 + AHEAD_MILLIS).orElseThrow();
+    assertEquals(new ClockRule(2, TEN, true), reads);
+    assertEquals(Optional.empty(), steward.next(reads, TEN, true, 99_000));
+  }
+
+  @Test
+  void answersWaitUntilAllKnowThatReadsHaveEnded() {
+    ClockRule waits = steward.next(ClockRule.ofFile(TEN), NONE, false, 0).orElseThrow();
+    assertEquals(new ClockRule(1, TEN, false), waits);
+    assertEquals(Optional.empty(), steward.next(waits, NONE, false, 60_000));
+    assertEquals(
+        Optional.of(new ClockRule(2, NONE, false)), steward.next(waits, NONE, true, 60_000));
+  }
+
+  @Test
+  void oneBoundGivesWayToAnotherAtOnce() {
+    assertEquals(
+        Optional.of(new ClockRule(1, FIVE, true)),
+        steward.next(ClockRule.ofFile(TEN), FIVE, false, 0));
+  }
+
+  @Test
+  void anOperatorWhoChangesHisMindHalfWayHasAllServersAskedAgain() {
+    ClockRule waits = new ClockRule(1, TEN, false);
+    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 0));
+    ClockRule other = steward.next(waits, FIVE, true, 60_000).orElseThrow();
+    assertEquals(new ClockRule(2, FIVE, false), other);
+    assertEquals(Optional.empty(), steward.next(other, FIVE, true, 60_500));
+  }
+}

@@ -1,0 +1,180 @@
+package meridian.shard;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.ledger.StateMessage;
+import meridian.log.Ballot;
+import meridian.log.Configuration;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.paxos.Log;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StatePiece;
+import meridian.storage.StateReader;
+import meridian.storage.Tables;
+import meridian.storage.TxnRecord;
+
+/// Sends a replica's flushed state to others, piece by piece; see [Transfer].
+///
+/// Only a piece tells where the next begins. So that a round trip carries more than one, the sender
+/// goes on unasked, as far ahead of the last request as the receiver has room for.
+final class PieceSender {
+  static final long CHUNK_BYTES_MAX = 1024 * 1024;
+
+  /// Instead of the slot that rows show. It must not look like a piece, for an empty piece would
+  /// say that there are no keys.
+  static final long NOT_TO_BE_HAD = 0;
+
+  private static final int OUTCOMES_PER_CHUNK = 500;
+  private static final long RETAIN_MICROS = 10_000_000;
+
+  /// To read more for one request would hold up the node's clients.
+  private static final int PIECES_PER_FETCH_MAX = 2;
+
+  /// A follower's transfer.
+  ///
+  /// @param slot that it started from
+  /// @param unasked where the pieces begin that were sent and not asked for yet, in order
+  /// @param next where the first piece begins that was not sent, unless all were
+  private record Outgoing(
+      long slot,
+      long askedMicros,
+      List<StateMessage.Cursor> unasked,
+      Optional<StateMessage.Cursor> next) {}
+
+  private final ShardId shard;
+  private final StateReader state;
+  private final SortedMap<NodeId, Outgoing> outgoing = new TreeMap<>();
+
+  PieceSender(ShardId shard, StateReader state) {
+    this.shard = shard;
+    this.state = state;
+  }
+
+  /// The last slot that may be cut from the log without spoiling a transfer.
+  long cutThroughMax(Now now) {
+    outgoing.values().removeIf(o -> now.monotonicMicros() - o.askedMicros() >= RETAIN_MICROS);
+    return outgoing.values().stream().mapToLong(Outgoing::slot).min().orElse(Long.MAX_VALUE);
+  }
+
+  /// Offers the last flushed state to a follower that wants what was cut.
+  ///
+  /// @param newest the configuration that this replica knows of
+  void offer(NodeId follower, Ballot ballot, Configuration newest, Effects out) {
+    Optional<Configuration> told = Optional.of(newest).filter(any -> any.number() > 0);
+    state
+        .tables(shard)
+        .ifPresent(
+            tables ->
+                out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, tables, told)));
+  }
+
+  /// Sends a piece, if what comes after it is still in the log.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version in it is stored damaged
+  void onFetch(StateMessage.SnapshotFetch m, NodeId from, Log log, Now now, Effects out) {
+    Optional<Tables> tables = state.tables(shard);
+    if (tables.isEmpty()) {
+      return;
+    }
+    if (m.slot() > tables.get().slot() || log.slotFirst() > m.slot() + 1) {
+      // That snapshot is not to be had here any more.
+      out.send(
+          from,
+          new StateMessage.SnapshotChunk(
+              shard,
+              m.ballot(),
+              m.slot(),
+              m.after(),
+              NOT_TO_BE_HAD,
+              List.of(),
+              List.of(),
+              Optional.empty()));
+      return;
+    }
+    Optional<Outgoing> before =
+        Optional.ofNullable(outgoing.get(from))
+            .filter(any -> any.slot() == m.slot() && any.unasked().contains(m.after()));
+    // Damage may keep the piece from being read for a while, and the log must wait for that.
+    outgoing.put(from, new Outgoing(m.slot(), now.monotonicMicros(), List.of(), Optional.empty()));
+    // Whoever asks for a piece a second time has lost it: then it is not among the unasked any
+    // more.
+    List<StateMessage.Cursor> unasked =
+        new ArrayList<>(before.map(Outgoing::unasked).orElse(List.of()));
+    unasked.subList(0, unasked.indexOf(m.after()) + 1).clear();
+    Optional<StateMessage.Cursor> next =
+        before.isPresent() ? before.get().next() : send(m, m.after(), from, out);
+    int sent = before.isPresent() ? 0 : 1;
+    for (;
+        sent < PIECES_PER_FETCH_MAX && next.isPresent() && unasked.size() < m.piecesAhead();
+        sent++) {
+      StateMessage.Cursor begin = next.get();
+      next = send(m, begin, from, out);
+      unasked.add(begin);
+    }
+    outgoing.put(from, new Outgoing(m.slot(), now.monotonicMicros(), unasked, next));
+  }
+
+  /// @return where the next piece begins
+  private Optional<StateMessage.Cursor> send(
+      StateMessage.SnapshotFetch m, StateMessage.Cursor begin, NodeId to, Effects out) {
+    StateMessage.SnapshotChunk chunk =
+        switch (begin) {
+          case StateMessage.Cursor.Keys keys -> keysChunk(m, keys);
+          case StateMessage.Cursor.Outcomes outcomes -> outcomesChunk(m, outcomes);
+        };
+    out.send(to, chunk);
+    return chunk.next();
+  }
+
+  private StateMessage.SnapshotChunk keysChunk(
+      StateMessage.SnapshotFetch m, StateMessage.Cursor.Keys keys) {
+    StatePiece piece =
+        state.piece(shard, KeyRange.from(keys.from()), keys.atMost(), CHUNK_BYTES_MAX);
+    return new StateMessage.SnapshotChunk(
+        shard,
+        m.ballot(),
+        m.slot(),
+        keys,
+        flushedSlot(),
+        piece.rows(),
+        List.of(),
+        Optional.of(piece.isLast() ? StateMessage.Cursor.Outcomes.ALL : after(piece)));
+  }
+
+  /// Where a piece ends.
+  private static StateMessage.Cursor after(StatePiece piece) {
+    SnapshotRow last = piece.rows().getLast();
+    long oldest = last.versions().getLast().ts().packed();
+    return new StateMessage.Cursor.Keys(last.key(), new Timestamp(oldest - 1));
+  }
+
+  private StateMessage.SnapshotChunk outcomesChunk(
+      StateMessage.SnapshotFetch m, StateMessage.Cursor.Outcomes outcomes) {
+    List<TxnRecord> records =
+        state.outcomesAfter(
+            shard, Optional.of(outcomes.after()), OUTCOMES_PER_CHUNK, CHUNK_BYTES_MAX);
+    Optional<StateMessage.Cursor> next =
+        records.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new StateMessage.Cursor.Outcomes(records.getLast().txn()));
+    return new StateMessage.SnapshotChunk(
+        shard, m.ballot(), m.slot(), outcomes, flushedSlot(), List.of(), records, next);
+  }
+
+  /// The slot that rows read before this call show at the latest: where this state came in pieces
+  /// itself, that may be later than its tables.
+  private long flushedSlot() {
+    return state
+        .tables(shard)
+        .map(tables -> Math.max(tables.slot(), tables.wholeFromSlot()))
+        .orElse(0L);
+  }
+}

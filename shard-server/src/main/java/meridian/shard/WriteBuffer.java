@@ -1,0 +1,60 @@
+package meridian.shard;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import meridian.node.Now;
+
+/// What all replicas of a node have applied and not flushed yet. It is on the heap, so it must not
+/// grow when clients write faster than the state store takes it (rule M7).
+final class WriteBuffer {
+  // The limits are multiples of what one shard gathers for a flush.
+  private static final long FLUSH_TIMES = 4;
+  private static final long LEAD_TIMES = 8;
+
+  /// Leaders refuse first. That costs less than entries that are sent again.
+  private static final long FOLLOW_TIMES = 16;
+
+  private static final long COUNT_MICROS = 50_000;
+
+  /// Whoever wants small flushes does not want writers to wait for each.
+  private final long unitBytes;
+
+  /// At the last count.
+  private long bytes;
+
+  private long countAtMicros;
+
+  WriteBuffer(Tuning tuning) {
+    unitBytes = Math.max(tuning.flushBytes(), Tuning.DEFAULT.flushBytes());
+  }
+
+  /// Counts anew, if that is due.
+  ///
+  /// @return who is to flush before its time, since all together hold too much
+  Optional<ShardReplica> count(Collection<ShardReplica> replicas, Now now) {
+    if (now.monotonicMicros() < countAtMicros) {
+      return Optional.empty();
+    }
+    countAtMicros = now.monotonicMicros() + COUNT_MICROS;
+    bytes = 0;
+    for (ShardReplica replica : replicas) {
+      bytes += replica.bufferedBytes();
+    }
+    return bytes / unitBytes < FLUSH_TIMES
+        ? Optional.empty()
+        : replicas.stream()
+            .max(Comparator.comparingLong(ShardReplica::bufferedBytes))
+            .filter(ShardReplica::mayFlush);
+  }
+
+  /// Whether leaders here take more writes.
+  boolean hasRoomToLead() {
+    return bytes / unitBytes < LEAD_TIMES;
+  }
+
+  /// Whether followers here take more entries.
+  boolean hasRoomToFollow() {
+    return bytes / unitBytes < FOLLOW_TIMES;
+  }
+}
