@@ -96,9 +96,10 @@ public final class Key implements Comparable<Key> {
     return other instanceof Key key && Arrays.equals(bytes, key.bytes);
   }
 
+  /// Not `Arrays.hashCode`, which gives a million binary numbers a few ten thousand hashes.
   @Override
   public int hashCode() {
-    return Arrays.hashCode(bytes);
+    return (int) new Digest().add(bytes).value();
   }
 
   /// For people, and not to be parsed: the text where the bytes are printable ASCII, the parts of a

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyTest {
@@ -58,6 +60,17 @@ class KeyTest {
     }
     assertTrue(Key.EMPTY.toTuple().isEmpty());
     assertEquals("é", Key.utf8("é").toUtf8());
+  }
+
+  /// As those of an SQL table are. Keys with one hash make caches and lock tables slow.
+  @Test
+  void keysOfBinaryNumbersHaveHashesOfTheirOwn() {
+    long hashes =
+        IntStream.range(0, 100_000)
+            .map(i -> Key.wrap(ByteBuffer.allocate(4).putInt(i).array()).hashCode())
+            .distinct()
+            .count();
+    assertTrue(hashes > 99_900, hashes + " hashes");
   }
 
   /// The JDK would write each as a question mark.
