@@ -25,6 +25,7 @@ import meridian.shell.LocalCluster;
 import meridian.shell.ShellError;
 import meridian.shell.ShellRunner;
 import meridian.shell.Style;
+import meridian.sql.h2.Engine;
 import meridian.tls.TlsFiles;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
@@ -176,6 +177,16 @@ public final class SqlCommand implements Callable<Integer> {
                     "Which cluster? Use --connect HOST:PORT, or --dev to start one"));
   }
 
+  /// Has H2's classes initialised while the main thread waits for the cluster.
+  private static void loadEngine() {
+    try (var engine = new Engine();
+        var statement = engine.jdbc().createStatement()) {
+      statement.execute("select 1");
+    } catch (SQLException unusable) {
+      // The shell's own engine will meet the same, and say it.
+    }
+  }
+
   private int call(String endpoints, TlsFiles certificates, ClusterCommands cluster, String note)
       throws IOException, SQLException {
     Mode mode = Mode.of(format);
@@ -185,6 +196,7 @@ public final class SqlCommand implements Callable<Integer> {
     Duration timeout = Duration.ofSeconds(timeoutSeconds);
     Options options =
         Options.defaults().withTimeout(timeout).withConnectTimeout(timeout).withTls(certificates);
+    Thread.ofPlatform().daemon().name("meridian-sql-warm-up").start(SqlCommand::loadEngine);
     try (Database database = Meridian.connect(endpoints, options);
         Connection connection = MeridianDriver.connect(database);
         var shell =
