@@ -157,6 +157,11 @@ final class FrameStream {
     return response.status() == null ? "ended" : "ended with " + response.status().name();
   }
 
+  /// The other side has proved to be a node.
+  void isOfNode() {
+    PortGuard.isOfNode(connection);
+  }
+
   /// What the other side has shown of itself over TLS.
   Optional<X509Certificate> certificate() {
     return TlsPort.shownOn(connection);

@@ -244,6 +244,7 @@ final class Peers {
       } else if (joins) {
         admit(frame.join().orElseThrow(), frame.hello().orElseThrow().node());
       } else {
+        stream.isOfNode();
         stream.offer(PeerFrame.ofHello(hello()));
         link = Optional.of(opened(accepted, frame.hello().orElseThrow(), stream));
       }

@@ -33,9 +33,10 @@ public final class PortGuard {
     private static final int IDLE_MILLIS = 60_000;
     private static final long HEAP = Runtime.getRuntime().maxMemory();
 
-    /// For clients and nodes. The largest frame always fits.
+    /// For clients and nodes. The largest frame always fits. Vert.x doubles a buffer that is full,
+    /// so an eighth of the heap in bytes takes up to a quarter.
     static final Bounds OF_NODE =
-        new Bounds(10_000, Math.max(PeerFrame.BYTES_MAX + (1L << 20), HEAP / 4), IDLE_MILLIS);
+        new Bounds(10_000, Math.max(PeerFrame.BYTES_MAX + (1L << 20), HEAP / 8), IDLE_MILLIS);
 
     /// For the health address, which has no sessions and takes short requests.
     public static final Bounds OF_HEALTH = new Bounds(256, 16L << 20, IDLE_MILLIS);
@@ -46,6 +47,9 @@ public final class PortGuard {
   static final int RESETS_MAX = 200;
 
   private static final int RESETS_SECONDS = 30;
+
+  /// With more of an unfinished message, a connection may have to wait for its turn.
+  private static final int LARGE_BYTES = 64 * 1024;
 
   /// So many pings fit into the idle time.
   private static final int LOOKS = 4;
@@ -58,6 +62,7 @@ public final class PortGuard {
   /// The oldest first.
   private final Set<Caller> callers = new LinkedHashSet<>();
 
+  private final ReadTurns turns = new ReadTurns();
   private long unreadBytes;
 
   /// @param name whose port it is, for people
@@ -99,6 +104,12 @@ public final class PortGuard {
       caller.hasSpoken = true;
       caller.hold(-bytes);
     }
+  }
+
+  /// A node has introduced itself on a connection. Its heartbeats must not wait for a turn.
+  static void isOfNode(HttpConnection connection) {
+    Optional.ofNullable(channel(connection).attr(CALLER).get())
+        .ifPresent(caller -> caller.isNode = true);
   }
 
   static Channel channel(HttpConnection connection) {
@@ -143,11 +154,13 @@ public final class PortGuard {
   private void makeRoom() {
     while (unreadBytes > bounds.unreadBytes) {
       long share = unreadBytes / callers.stream().filter(any -> any.heldBytes > 0).count();
-      callers.stream()
-          .filter(any -> any.heldBytes >= share)
-          .min(Comparator.comparingLong(any -> any.heardNanos))
-          .orElseThrow()
-          .refuse("unfinished messages take more than " + bounds.unreadBytes + " bytes together");
+      Caller silent =
+          callers.stream()
+              .filter(any -> any.heldBytes >= share)
+              .min(Comparator.comparingLong(any -> any.heardNanos))
+              .orElseThrow();
+      turns.suspect(silent.host);
+      silent.refuse("unfinished messages take more than " + bounds.unreadBytes + " bytes together");
     }
   }
 
@@ -163,6 +176,7 @@ public final class PortGuard {
     private long heardNanos;
     private int looksIdle;
     private boolean hasSpoken;
+    private boolean isNode;
     private boolean isGone;
 
     Caller(HttpConnection connection) {
@@ -206,6 +220,9 @@ public final class PortGuard {
       if (!isGone) {
         heldBytes += bytes;
         unreadBytes += bytes;
+        if (heldBytes <= LARGE_BYTES) {
+          turns.leaves(channel);
+        }
       }
     }
 
@@ -242,6 +259,9 @@ public final class PortGuard {
         hold(data.readableBytes());
         int processed = super.onDataRead(context, stream, data, padding, isLast);
         makeRoom();
+        if (heldBytes > LARGE_BYTES && !isNode) {
+          turns.arrives(host, channel);
+        }
         return processed;
       }
     }
