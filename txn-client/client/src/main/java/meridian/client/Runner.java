@@ -44,6 +44,9 @@ final class Runner implements Body {
   /// Whether the thread was interrupted already when it last asked for something.
   private boolean askedInterrupted;
 
+  /// Whether an interruption has ended the wait for the store.
+  private boolean isLetGo;
+
   Runner(Driver driver, Memory memory, TxnOptions options, Optional<Recording> recording) {
     this.driver = driver;
     this.memory = memory;
@@ -172,6 +175,9 @@ final class Runner implements Body {
   /// Nobody said in time whether what was read is true. It does not matter how the commit ended
   /// that was to find out: it wrote nothing.
   private MeridianException unvalidated(TxnResult result) {
+    if (isLetGo) {
+      return Driver.interrupted();
+    }
     var reason =
         AbortReason.of(
             AbortReason.Kind.DEADLINE,
@@ -215,6 +221,7 @@ final class Runner implements Body {
         } catch (InterruptedException interrupted) {
           wasInterrupted = true;
           askedInterrupted = true;
+          isLetGo = true;
           underway.ifPresent(driver::letGo);
         }
       }

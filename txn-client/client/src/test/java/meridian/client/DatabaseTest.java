@@ -128,6 +128,27 @@ class DatabaseTest {
     assertInstanceOf(Outcome.Committed.class, db.outcome(token));
   }
 
+  /// Whoever takes it for a conflict runs again what somebody has just stopped.
+  @Test
+  void readsThatAreInterruptedWhileTheyAreConfirmedAreCancelled() {
+    Thread reader = Thread.currentThread();
+    for (int coordinator = 0; coordinator < 2; coordinator++) {
+      transport.lose(
+          coordinator,
+          request -> {
+            if (request instanceof ClientMessage.Commit) {
+              reader.interrupt();
+            }
+            return request instanceof ClientMessage.Commit;
+          },
+          reply -> false);
+    }
+    var error =
+        assertThrows(MeridianException.class, () -> db.transact(tx -> tx.get(A).equals(tx.get(Z))));
+    assertTrue(Thread.interrupted(), "the interruption is still known");
+    assertEquals(AbortReason.Kind.CANCELLED, error.reason().orElseThrow().kind());
+  }
+
   /// Each of these compiles, and means what it looks like.
   @Test
   void takesCodeInAllFormsThatPeopleWrite() throws IOException {

@@ -44,11 +44,7 @@ final class StatementHandler implements InvocationHandler {
   /// Whether rows are to be read as they are asked for: somebody has said how many at a time.
   private boolean isToStream;
 
-  /// The thread that waits for the store.
-  private volatile Optional<Thread> running = Optional.empty();
-
-  /// Whether that thread was interrupted by `cancel`, and by nobody else.
-  private volatile boolean isCancelled;
+  private final Cancellation cancellation = new Cancellation();
 
   /// One of a batch.
   private sealed interface Batched {
@@ -100,8 +96,7 @@ final class StatementHandler implements InvocationHandler {
       case "clearParameters" -> parameters.clear();
       case "cancel" -> {
         h2.cancel();
-        isCancelled = running.isPresent();
-        running.ifPresent(Thread::interrupt);
+        cancellation.cancel();
         return null;
       }
       case "close" -> session.endStream(this);
@@ -158,7 +153,7 @@ final class StatementHandler implements InvocationHandler {
       return run(what, work);
     }
     if (isToStream) {
-      return cancellably(() -> session.stream(this, what, work));
+      return cancellation.run(() -> session.stream(this, what, work));
     }
     try {
       return run(what, work);
@@ -166,7 +161,7 @@ final class StatementHandler implements InvocationHandler {
       if (!isTooLarge(tooLarge)) {
         throw tooLarge;
       }
-      return cancellably(
+      return cancellation.run(
           () -> session.stream(this, what, work)); // more than a transaction may read
     }
   }
@@ -196,7 +191,7 @@ final class StatementHandler implements InvocationHandler {
   }
 
   private Object control(Method method, Plan what) throws SQLException {
-    Optional<String> rows = cancellably(() -> session.control(what));
+    Optional<String> rows = cancellation.run(() -> session.control(what));
     boolean wantsRows = method.getName().equals("executeQuery");
     if (rows.isEmpty()) {
       if (wantsRows) {
@@ -284,19 +279,6 @@ final class StatementHandler implements InvocationHandler {
   }
 
   private <T> T run(Plan what, SqlSession.Work<T> work) throws SQLException {
-    return cancellably(() -> session.execute(what, work));
-  }
-
-  private <T> T cancellably(SqlSession.Work<T> work) throws SQLException {
-    running = Optional.of(Thread.currentThread());
-    try {
-      return work.run();
-    } finally {
-      running = Optional.empty();
-      if (isCancelled) {
-        isCancelled = false;
-        var ignored = Thread.interrupted(); // it may have come too late
-      }
-    }
+    return cancellation.run(() -> session.execute(what, work));
   }
 }

@@ -50,10 +50,18 @@ public final class Errors {
     };
   }
 
+  /// The error of a statement that has changed nothing, since a step of its own got no answer.
+  static SQLException unanswered(String why) {
+    return Thread.currentThread().isInterrupted()
+        ? new SQLException("the statement was cancelled", "57014")
+        : new SQLTransactionRollbackException(why, "40001");
+  }
+
   /// H2 parses and evaluates by recursion.
   static SQLException tooDeep() {
     return new SQLException(
-        "the statement is nested too deeply: use fewer parentheses, subqueries or operators in a row, or give Java more stack (-Xss)",
+        "the statement is nested too deeply: use fewer parentheses, subqueries or operators in a"
+            + " row, or give Java more stack (-Xss)",
         "54001");
   }
 

@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.client.Database;
@@ -35,8 +34,8 @@ final class IndexMaker {
       remove(made, failed);
       if (failed instanceof UnknownOutcomeException) {
         // Its token is of one step. Of the statement it is known that nothing stays.
-        throw new SQLTransactionRollbackException(
-            "the store did not answer while the index was filled: create it again", "40001");
+        throw Errors.unanswered(
+            "the store did not answer while the index was filled: create it again");
       }
       throw failed;
     }

@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -88,8 +87,7 @@ final class StatementRunner {
     } catch (UnknownOutcomeException ofNumbers) {
       // Only numbers were being reserved. Their token would say "committed" of this statement.
       undo(writer, mark, atFirst, defines);
-      throw new SQLTransactionRollbackException(
-          "no numbers of a sequence could be reserved in time: try again", "40001");
+      throw Errors.unanswered("no numbers of a sequence could be reserved in time: try again");
     } catch (MeridianException failed) {
       undo(writer, mark, atFirst, defines); // the transaction may go on
       throw failed;
