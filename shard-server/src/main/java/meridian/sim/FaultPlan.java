@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Room;
@@ -65,6 +67,8 @@ public final class FaultPlan {
   /// nobody else does.
   private boolean diskLost;
 
+  private final SortedSet<NodeId> spoilt = new TreeSet<>();
+
   private boolean losesDisks = true;
 
   /// @param rotting whether what is on the disks may be damaged or lost
@@ -100,7 +104,8 @@ public final class FaultPlan {
     }
     if (rotting && losesDisks && !diskLost && chance.percent(DISK_LOST_PERCENT)) {
       diskLost = true;
-      Fault lost = new Fault.LostDisk(chance.pick(targets.servers()), chance.between(0, SECONDS));
+      Fault lost =
+          new Fault.LostDisk(spoil(chance.pick(targets.servers())), chance.between(0, SECONDS));
       plan.add(new Strike(chance.between(fromMicros, toMicros), lost));
     }
     Chance log = chance.split("damaged log");
@@ -213,9 +218,18 @@ public final class FaultPlan {
       case SLOW_MACHINE -> new Fault.SlowMachine(server, chance.between(10, 500), micros);
       case SLOW_DISK -> new Fault.SlowDisk(server, chance.between(10, 500), micros);
       case CLOCK -> clock(chance.percent(75) ? server : chance.pick(everyone()), micros);
-      case ROT -> new Fault.Rot(server, micros);
+      case ROT -> new Fault.Rot(spoil(server), micros);
       case MOVE_LEADER -> new Fault.MoveLeader(chance.pick(targets.shards()), server, micros);
     };
+  }
+
+  /// The server whose stored state is to suffer: that one, unless two others do. No store keeps a
+  /// version whose three copies are all gone.
+  private NodeId spoil(NodeId wanted) {
+    if (spoilt.size() < 2) {
+      spoilt.add(wanted);
+    }
+    return spoilt.contains(wanted) ? wanted : spoilt.last();
   }
 
   private static Fault links(String name, Rule rule, long micros) {

@@ -33,6 +33,22 @@ class FaultPlanTest {
     }
   }
 
+  /// No store keeps a version whose three copies are all gone.
+  @Test
+  void oneServerKeepsWhatItHasStored() {
+    for (long seed = 0; seed < 3_000; seed++) {
+      var spoilt = new TreeSet<NodeId>();
+      for (Nemesis.Strike strike : plan(seed)) {
+        if (strike.fault() instanceof Fault.Rot rot) {
+          spoilt.add(rot.node());
+        } else if (strike.fault() instanceof Fault.LostDisk lost) {
+          spoilt.add(lost.node());
+        }
+      }
+      assertTrue(spoilt.size() < 3, "seed " + seed);
+    }
+  }
+
   @Test
   void everyKindOfFaultIsDrawnSoonerOrLater() {
     var kinds = new TreeSet<String>();
@@ -40,8 +56,9 @@ class FaultPlanTest {
       plan(seed).forEach(strike -> kinds.add(strike.fault().kind()));
     }
     assertEquals(
-        "[clock freeze, clock slew, clock step, crash, damaged log, leader transfer, loss, lost disk,"
-            + " one-way partition, partition, pause, rot, slow disk, slow link, slow machine]",
+        "[clock freeze, clock slew, clock step, crash, damaged log, leader transfer, loss, lost"
+            + " disk, one-way partition, partition, pause, rot, slow disk, slow link, slow"
+            + " machine]",
         kinds.toString());
   }
 }
