@@ -212,7 +212,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--shards",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Of a cluster that is started for the purpose (4)")
+      description = "Of a cluster that is started for the purpose, up to 200 (4)")
   private int shards;
 
   @Option(

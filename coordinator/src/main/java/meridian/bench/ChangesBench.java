@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
@@ -88,7 +89,9 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter e
       figures.put("failedDuring", (double) during.aborted() + during.unknown());
       return figures;
     } catch (ExecutionException failed) {
-      throw new CannotMeasure(String.valueOf(failed.getCause().getMessage()), failed);
+      throw new CannotMeasure(
+          String.valueOf(Objects.requireNonNullElse(failed.getCause(), failed).getMessage()),
+          failed);
     }
   }
 

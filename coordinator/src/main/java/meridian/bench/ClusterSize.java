@@ -19,6 +19,7 @@ record ClusterSize(int nodes, int shards) {
       List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
 
   private static final int LETTERS = 26;
+  private static final int DIGITS = 16;
   private static final int REPLICAS_MAX = 3;
   private static final int SHARDS_MAX = 200;
 
@@ -41,11 +42,11 @@ record ClusterSize(int nodes, int shards) {
     return nodes < REPLICAS_MAX ? 1 : REPLICAS_MAX;
   }
 
-  /// A letter, and a digit too where there are more shards than letters.
+  /// A letter; where there are more shards than letters, a record's first hexadecimal digit too.
   private String firstKey(int shard) {
-    int tenths = 10 * LETTERS * shard / shards;
-    String letter = String.valueOf((char) ('a' + tenths / 10));
-    return shards > LETTERS ? letter + tenths % 10 : letter;
+    int place = DIGITS * LETTERS * shard / shards;
+    String letter = String.valueOf((char) ('a' + place / DIGITS));
+    return shards > LETTERS ? letter + Character.forDigit(place % DIGITS, DIGITS) : letter;
   }
 
   /// Writes the cluster file.

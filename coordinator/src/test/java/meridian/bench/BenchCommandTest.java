@@ -77,6 +77,9 @@ final class BenchCommandTest {
   @Test
   void whatCannotBeIsRefusedBeforeAnythingStarts() throws Exception {
     assertEquals(ExitCode.USAGE, run("--delays=perhaps"));
+    assertEquals(ExitCode.USAGE, run("--shards 201"));
+    assertEquals(ExitCode.USAGE, run("changes --seconds 0"));
+    assertEquals(ExitCode.USAGE, run("changes --data " + folder.resolve("missing")));
     assertEquals(
         ExitCode.USAGE, run("--electorate off,nearest --record " + folder.resolve("history")));
     assertEquals(
