@@ -1,6 +1,7 @@
 package meridian.ledger;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -311,7 +312,8 @@ public final class VersionStore {
   /// The flushed rows of a range with what memory has there, in the same order.
   private List<SnapshotRow> withMemory(
       List<SnapshotRow> rows, KeyRange range, boolean reverse, BinaryOperator<List<Version>> join) {
-    Map<Key, List<Version>> middle = flushing.map(f -> f.within(range)).orElse(Map.of());
+    Map<Key, List<Version>> middle =
+        flushing.map(f -> f.within(range)).orElse(Collections.emptySortedMap());
     Map<Key, List<Version>> young = fresh.within(range);
     if (middle.isEmpty() && young.isEmpty()) {
       return rows;
