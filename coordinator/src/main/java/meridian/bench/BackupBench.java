@@ -45,7 +45,7 @@ record BackupBench(
       throws CannotMeasure, IOException, InterruptedException {
     var figures = new LinkedHashMap<String, Double>();
     figures.put("megabytes", (double) megabytes);
-    Path folder = Files.createTempDirectory(parent, "meridian-backup-");
+    Path folder = Folders.create(parent, "meridian-backup-");
     Path backup = folder.resolve("idle");
     try {
       figures.put("diskMBPerSecond", diskSpeed(folder, Math.min(megabytes, DISK_MEGABYTES_MAX)));

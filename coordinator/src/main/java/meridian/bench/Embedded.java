@@ -1,7 +1,6 @@
 package meridian.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,7 @@ final class Embedded implements Target {
   static Embedded start(
       ClusterSize layout, FastPath fastPath, Optional<RegionMatrix> delays, Path parent)
       throws CannotMeasure, IOException, InterruptedException {
-    Path folder = Files.createTempDirectory(parent, "meridian-");
+    Path folder = Folders.create(parent, "meridian-");
     Optional<DevCluster> started = Optional.empty();
     try {
       ClusterFile file = layout.write(folder, Folders.freePorts(layout.nodes()));

@@ -5,7 +5,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,8 +46,7 @@ final class EtcdCluster implements AutoCloseable {
         Folders.freePorts(2 * NODES).stream().map(port -> "http://127.0.0.1:" + port).toList();
     List<String> clients = urls.subList(0, NODES);
     List<String> peers = urls.subList(NODES, 2 * NODES);
-    EtcdCluster cluster =
-        new EtcdCluster(Files.createTempDirectory(parent, "etcd-"), List.copyOf(clients));
+    EtcdCluster cluster = new EtcdCluster(Folders.create(parent, "etcd-"), List.copyOf(clients));
     try {
       for (int node = 0; node < NODES; node++) {
         cluster.start(program, node, clients.get(node), peers);

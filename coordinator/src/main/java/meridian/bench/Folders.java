@@ -5,15 +5,48 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Room for clusters that live as long as a measurement: folders and ports.
 final class Folders {
+  private static final int TRIES_MAX = 20;
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /// Those that are in use. They may hold gigabytes, which Ctrl-C must not leave behind.
+  private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
+
+  static {
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> IN_USE.forEach(Folders::abandon)));
+  }
+
   private Folders() {}
+
+  /// A new folder, which goes with [#delete], or else when this process is told to end.
+  static Path create(Path parent, String prefix) throws IOException {
+    Path folder = Files.createTempDirectory(parent, prefix);
+    IN_USE.add(folder);
+    return folder;
+  }
+
+  /// Servers that are just being ended may still make files in it.
+  private static void abandon(Path folder) {
+    for (int tries = 0; tries < TRIES_MAX && Files.exists(folder); tries++) {
+      try {
+        delete(folder);
+      } catch (UncheckedIOException stillInUse) {
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    }
+  }
 
   /// Ports that were free a moment ago, all different.
   static List<Integer> freePorts(int count) throws IOException {
@@ -31,11 +64,14 @@ final class Folders {
   }
 
   /// Takes a folder away with all that is in it.
-  static void delete(Path folder) {
+  static synchronized void delete(Path folder) {
     try (Stream<Path> all = Files.walk(folder)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(path);
       }
+      IN_USE.remove(folder);
+    } catch (NoSuchFileException abandoned) {
+      IN_USE.remove(folder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

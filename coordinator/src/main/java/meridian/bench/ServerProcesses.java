@@ -77,7 +77,7 @@ final class ServerProcesses implements Target {
   static ServerProcesses start(
       List<String> meridian, ClusterSize layout, Variant variant, Path parent)
       throws CannotMeasure, IOException, InterruptedException {
-    Path folder = Files.createTempDirectory(parent, "meridian-");
+    Path folder = Folders.create(parent, "meridian-");
     List<Integer> ports = Folders.freePorts(2 * layout.nodes());
     ClusterFile file = layout.write(folder, ports);
     ServerProcesses servers = new ServerProcesses(meridian, folder, file, ports, variant);

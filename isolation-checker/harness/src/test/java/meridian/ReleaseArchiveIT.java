@@ -123,9 +123,9 @@ class ReleaseArchiveIT {
         Files.writeString(
             inputs.resolve("history.edn"),
             """
-        {:type :invoke, :f :txn, :process 0, :value [[:w 1 1]]}
-        {:type :ok, :f :txn, :process 0, :value [[:w 1 1]]}
-        """);
+            {:type :invoke, :f :txn, :process 0, :value [[:w 1 1]]}
+            {:type :ok, :f :txn, :process 0, :value [[:w 1 1]]}
+            """);
     String meridian = "./" + TOP + "/meridian ";
     for (String command : List.of("--version", "shell --help", "check " + history)) {
       Ran lost = run(JAVA, "sh", "-c", meridian + command + " > /dev/full");
@@ -174,6 +174,30 @@ class ReleaseArchiveIT {
     List<String> stores =
         ran.output().lines().map(line -> line.substring(0, line.indexOf(','))).toList();
     assertEquals(List.of("store", "meridian", "release " + TOP), stores, ran::output);
+  }
+
+  @Test
+  void aBenchmarkThatIsEndedLeavesNoData(@TempDir Path data) throws Exception {
+    var builder =
+        new ProcessBuilder("./" + TOP + "/meridian", "bench", "--processes=1", "--data=" + data)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().putAll(JAVA);
+    Process bench = builder.start();
+    while (bench.isAlive() && (isEmpty(data) || bench.children().findAny().isEmpty())) {
+      Thread.sleep(50);
+    }
+    assertTrue(bench.isAlive());
+    bench.destroy();
+    bench.waitFor();
+    assertTrue(isEmpty(data));
+  }
+
+  private static boolean isEmpty(Path place) throws IOException {
+    try (var files = Files.list(place)) {
+      return files.findAny().isEmpty();
+    }
   }
 
   private static Ran run(Map<String, String> environment, String... command) throws Exception {
