@@ -82,7 +82,7 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--codec",
       paramLabel = "gzip|zstd",
       description =
-          "zstd is several times as fast; earlier releases read only gzip (${DEFAULT-VALUE}).",
+          "zstd takes half the processor time; earlier releases read only gzip (${DEFAULT-VALUE}).",
       defaultValue = "gzip")
   private Codec codec = Codec.gzip;
 
