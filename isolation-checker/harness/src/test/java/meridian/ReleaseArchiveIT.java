@@ -179,24 +179,34 @@ class ReleaseArchiveIT {
   @Test
   void aBenchmarkThatIsEndedLeavesNoData(@TempDir Path data) throws Exception {
     var builder =
-        new ProcessBuilder("./" + TOP + "/meridian", "bench", "--processes=1", "--data=" + data)
+        new ProcessBuilder(
+                "./" + TOP + "/meridian",
+                "bench",
+                "--processes=1",
+                "--no-wide-area",
+                "--data=" + data)
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD);
     builder.environment().putAll(JAVA);
     Process bench = builder.start();
-    while (bench.isAlive() && (isEmpty(data) || bench.children().findAny().isEmpty())) {
+    while (bench.isAlive() && !hasServerWritten(data)) {
       Thread.sleep(50);
     }
     assertTrue(bench.isAlive());
     bench.destroy();
     bench.waitFor();
-    assertTrue(isEmpty(data));
+    assertEquals(List.of(), entries(data));
   }
 
-  private static boolean isEmpty(Path place) throws IOException {
+  private static boolean hasServerWritten(Path data) throws IOException {
+    return entries(data).stream()
+        .anyMatch(cluster -> Files.exists(cluster.resolve("node1/FORMAT")));
+  }
+
+  private static List<Path> entries(Path place) throws IOException {
     try (var files = Files.list(place)) {
-      return files.findAny().isEmpty();
+      return files.toList();
     }
   }
 

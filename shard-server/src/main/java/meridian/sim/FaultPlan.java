@@ -67,6 +67,7 @@ public final class FaultPlan {
   /// nobody else does.
   private boolean diskLost;
 
+  /// The servers whose stored state is damaged or lost in this plan.
   private final SortedSet<NodeId> spoilt = new TreeSet<>();
 
   private boolean losesDisks = true;
@@ -223,8 +224,8 @@ public final class FaultPlan {
     };
   }
 
-  /// The server whose stored state is to suffer: that one, unless two others do. No store keeps a
-  /// version whose three copies are all gone.
+  /// Chooses whose stored state is damaged: the wanted server's, unless two others are damaged
+  /// already. No store keeps a version whose three copies are all gone.
   private NodeId spoil(NodeId wanted) {
     if (spoilt.size() < 2) {
       spoilt.add(wanted);

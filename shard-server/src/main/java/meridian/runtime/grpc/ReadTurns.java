@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 
-/// Has large messages take turns that come from an address whose unfinished messages have filled a
-/// port. To read all that such an address sends, only to throw it away, would slow all others down.
+/// Reads the large messages of an address one at a time, once that address has filled a port with
+/// unfinished ones. To read all that it sends, only to throw it away, would slow all others down.
 ///
 /// It belongs to the event loop of its port.
 final class ReadTurns {

@@ -128,7 +128,7 @@ class DatabaseTest {
     assertInstanceOf(Outcome.Committed.class, db.outcome(token));
   }
 
-  /// Whoever takes it for a conflict runs again what somebody has just stopped.
+  /// A retriable error would have the caller repeat a read that was just cancelled.
   @Test
   void readsThatAreInterruptedWhileTheyAreConfirmedAreCancelled() {
     Thread reader = Thread.currentThread();
