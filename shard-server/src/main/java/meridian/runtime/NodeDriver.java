@@ -95,6 +95,7 @@ public final class NodeDriver {
   private boolean tickDue;
 
   private boolean turnDue;
+  private boolean framesDue;
   private boolean paused;
   private boolean crowded;
   private Consumer<Boolean> crowdListener = crowdedNow -> {};
@@ -305,7 +306,28 @@ public final class NodeDriver {
   private void letOut(Gate.Open open, Now now) {
     release(open.sends(), now);
     flush(open.flushes());
-    outbox.flush();
+    scheduleFrames();
+  }
+
+  /// What a node sends to itself brings on a turn at once, which sends more to the same peers.
+  /// Frames leave after that turn, and wait for no later one: each costs a system call at both
+  /// ends.
+  private void scheduleFrames() {
+    if (!framesDue) {
+      framesDue = true;
+      loop.runOnContext(go -> sendFrames());
+    }
+  }
+
+  private void sendFrames() {
+    framesDue = false;
+    try {
+      if (!stopped) {
+        outbox.flush();
+      }
+    } catch (Throwable broken) {
+      fail(broken);
+    }
   }
 
   private void release(List<Effects.Send> sends, Now now) {

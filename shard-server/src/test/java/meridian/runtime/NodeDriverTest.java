@@ -56,6 +56,7 @@ class NodeDriverTest {
   private static final long WRITE_AND_SEND_TO_SELF = 4_000;
   private static final long WRITE_AND_FLUSH = 5_000;
   private static final long BREAK = 6_000;
+  private static final long SEND_AND_GO_ON = -1;
 
   private final Vertx vertx = Vertx.vertx();
   private final ContextInternal loop = ((VertxInternal) vertx).createEventLoopContext();
@@ -175,6 +176,24 @@ class NodeDriverTest {
     log.letEnd(1);
     assertEquals(SEND, outgoing.next()); // which is what the message to itself asked for
     assertEquals(2, node.steps());
+  }
+
+  @Test
+  void whatAMessageToOneselfBringsOnLeavesInTheSameFrame() throws InterruptedException {
+    driver.start();
+
+    deliver(SEND_AND_GO_ON);
+
+    assertEquals(List.of(SEND_AND_GO_ON, SEND), outgoing.frames.poll(10, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aNodeThatGoesOnTalkingToItselfHoldsNoFrameBack() throws InterruptedException {
+    driver.start();
+
+    deliver(-100);
+
+    assertEquals(List.of(-100L, -99L), outgoing.frames.poll(10, TimeUnit.SECONDS));
   }
 
   @Test
@@ -435,7 +454,10 @@ class NodeDriverTest {
     }
 
     private void obey(long ask, Message message, Effects out) {
-      if (ask < WRITE_AND_SEND) {
+      if (ask <= SEND_AND_GO_ON) {
+        out.send(OTHER, message);
+        out.send(SELF, message(ask == SEND_AND_GO_ON ? SEND : ask + 1));
+      } else if (ask < WRITE_AND_SEND) {
         out.send(OTHER, message);
       } else if (ask < WRITE_AND_SEND_AHEAD) {
         write(ask, out);
@@ -471,6 +493,7 @@ class NodeDriverTest {
 
   /// What left, by number.
   private static final class Outgoing implements Outbox {
+    final BlockingQueue<List<Long>> frames = new LinkedBlockingQueue<>();
     private final List<Long> taken = new ArrayList<>();
     private final BlockingQueue<Long> left = new LinkedBlockingQueue<>();
 
@@ -487,6 +510,9 @@ class NodeDriverTest {
 
     @Override
     public void flush() {
+      if (!taken.isEmpty()) {
+        frames.add(List.copyOf(taken));
+      }
       left.addAll(taken);
       taken.clear();
     }
