@@ -56,6 +56,8 @@ class NodeDriverTest {
   private static final long WRITE_AND_SEND_TO_SELF = 4_000;
   private static final long WRITE_AND_FLUSH = 5_000;
   private static final long BREAK = 6_000;
+
+  /// Sends, and asks itself for `SEND`. A lower number asks itself for the next higher one.
   private static final long SEND_AND_GO_ON = -1;
 
   private final Vertx vertx = Vertx.vertx();
