@@ -89,8 +89,14 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
   }
 
   /// Whether the map may have changed since the cluster began.
-  boolean isInDirectory() {
+  private boolean isInDirectory() {
     return features.isInUse(Feature.CONFIGURATIONS) || features.isInUse(Feature.CESSIONS);
+  }
+
+  /// Whether servers keep their reports in the directory. That takes servers that all can write
+  /// there, as those do that know procedures.
+  boolean sharesReports() {
+    return isInDirectory() || features.isInUse(Feature.PROCEDURES);
   }
 
   private ClusterMap first() {
@@ -175,7 +181,7 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
   /// What all nodes have measured, as far as the directory tells.
   Reports reports() {
     try {
-      return isInDirectory()
+      return sharesReports()
           ? ReportRows.read(store.database(), this::isUp).and(measured)
           : measured;
     } catch (MeridianException unreachable) {

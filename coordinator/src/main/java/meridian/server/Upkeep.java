@@ -96,7 +96,7 @@ final class Upkeep implements AutoCloseable {
         .anyMatch(shard -> automation.isTooLarge(shard.bytes().total()))) {
       keeper.use(Feature.CESSIONS);
     }
-    if (!isClosed && keeper.isInDirectory() && !own.equals(written)) {
+    if (!isClosed && keeper.sharesReports() && !own.equals(written)) {
       ReportRows.write(node.server().directory(), node.server().self(), own);
       written = own;
     }
