@@ -3,7 +3,9 @@ package meridian.bench;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import meridian.client.Address;
 import meridian.client.Endpoint;
+import meridian.client.Login;
 import meridian.runtime.Meters;
 import meridian.tls.TlsFiles;
 
@@ -51,9 +53,13 @@ interface Target extends AutoCloseable {
         throw new CannotMeasure("--connect wants meridian://host:port,host:port, not " + uri);
       }
       try {
+        Address address = Address.parse(uri, tls);
+        if (!address.login().equals(Login.ofEnvironment())) {
+          throw new CannotMeasure(
+              "--connect takes no password: set MERIDIAN_USER and MERIDIAN_PASSWORD");
+        }
         return new Connected(
-            Endpoint.parseAll(uri).stream().map(Endpoint::toString).toList(),
-            TlsFiles.ofUri(uri).or(tls));
+            address.endpoints().stream().map(Endpoint::toString).toList(), address.tls());
       } catch (IllegalArgumentException wrong) {
         throw new CannotMeasure("--connect: " + wrong.getMessage(), wrong);
       }

@@ -3,9 +3,6 @@ package meridian.server;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
@@ -39,7 +36,7 @@ final class OperatorCall {
   private final PrintWriter err;
   private final String at;
   private final Optional<Credentials> certificates;
-  private final HttpClient client;
+  private final OperatorClient client;
 
   /// @param at the health address of a node
   /// @param certificates if it has TLS
@@ -48,9 +45,7 @@ final class OperatorCall {
     this.out = spec.commandLine().getOut();
     this.err = spec.commandLine().getErr();
     this.at = at.replaceFirst("^http://", "");
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(PATIENCE);
-    certificates.ifPresent(ours -> builder.sslContext(ours.context()));
-    this.client = builder.build();
+    this.client = new OperatorClient(certificates, Login.ofEnvironment(), PATIENCE);
   }
 
   /// @param at the health address of a node, which has TLS if it begins with `https://`
@@ -113,17 +108,9 @@ final class OperatorCall {
   private HttpResponse<String> send(String method, String path, String body)
       throws IOException, InterruptedException {
 
-    String scheme = certificates.isPresent() ? SECURE : "http://";
     HostPort address =
         HostPort.parse(certificates.isPresent() ? at.substring(SECURE.length()) : at);
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(scheme + address + path))
-            .timeout(PATIENCE)
-            .method(method, HttpRequest.BodyPublishers.ofString(body));
-    Login.ofEnvironment().ifPresent(who -> request.header("authorization", who.authorization()));
-    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
-        .ifPresent(token -> request.header(HealthToken.HEADER, token.strip()));
-    return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return client.send(method, address, path, body);
   }
 
   private int call(String method, String path, String body, Consumer<String> then, String wanted)

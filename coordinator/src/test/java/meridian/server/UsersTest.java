@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.NetSocket;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,10 +37,13 @@ import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
+import meridian.shell.Exit;
+import meridian.shell.ShellCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// A cluster gets users, as an operator gives it some.
 class UsersTest {
@@ -207,6 +213,43 @@ class UsersTest {
     assertEquals("ada", users.getJsonObject(0).getString("name"));
     assertTrue(!users.encode().contains("argon2"), "passwords are nobody's business");
     assertEquals(200, ask(Optional.empty(), "GET", "/metrics", nothing).statusCode());
+  }
+
+  @Test
+  void aShellShowsShardsAndNodesToAdministratorsOnly() throws Exception {
+    addUsers();
+    String listed = shell(ROOT, "\\shards; \\nodes", Exit.OK);
+    assertTrue(listed.startsWith("shard,keys,replicas,leader,bytes,"), listed);
+    assertEquals(2, listed.lines().filter(line -> line.matches("s[12],.*,n1,.*")).count(), listed);
+    assertTrue(listed.contains("n1,oregon,127.0.0.1:"), listed);
+
+    String refused = shell(ADA, "\\shards", Exit.FAILED);
+    assertTrue(refused.contains("administrator"), refused);
+    String wrong = shell(ROOT, "\\shards s1", Exit.USAGE);
+    assertTrue(wrong.contains("\\shards takes no arguments"), wrong);
+  }
+
+  /// What a shell prints whose first coordinator hangs up on everybody.
+  private String shell(Login who, String commands, int exitCode) {
+    int gone =
+        vertx
+            .createNetServer()
+            .connectHandler(NetSocket::close)
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+    String address =
+        "meridian://%s:%s@127.0.0.1:%d,127.0.0.1:%d"
+            .formatted(who.user(), who.password().replace(" ", "%20"), gone, node.server().port());
+    var printed = new StringWriter();
+    var out = new PrintWriter(printed);
+    int code =
+        new CommandLine(new ShellCommand())
+            .setOut(out)
+            .setErr(out)
+            .execute("--connect", address, "--format", "csv", "--execute", commands);
+    assertEquals(exitCode, code, printed::toString);
+    return printed.toString();
   }
 
   private List<JsonObject> audit() throws Exception {

@@ -87,8 +87,10 @@ class SecureClusterIT {
     Map<String, String> ana = Map.of("MERIDIAN_TLS", "certs/ana", "MERIDIAN_CONNECT", address);
     processes.start("backup", ana, "backup", "--to", "monday");
     assertEquals(0, processes.exitCode("backup"), () -> said("backup"));
-    processes.start("sql", ana, "sql", "-c", "create table city(id int primary key)");
+    processes.start(
+        "sql", ana, "sql", "-c", "create table city(id int primary key)", "-c", "\\nodes");
     assertEquals(0, processes.exitCode("sql"), () -> said("sql"));
+    assertTrue(said("sql").contains(address), said("sql"));
 
     processes.start("stranger", "shell", "--connect", address, "--timeout", "1", "-e", "get alice");
     assertEquals(UNAVAILABLE, processes.exitCode("stranger"), () -> said("stranger"));

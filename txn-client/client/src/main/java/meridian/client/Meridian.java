@@ -2,15 +2,12 @@ package meridian.client;
 
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import meridian.client.grpc.GrpcTransport;
 import meridian.model.AbortReason;
 import meridian.model.NodeId;
-import meridian.tls.TlsFiles;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
 
@@ -36,11 +33,10 @@ public final class Meridian {
   /// @throws PermanentException if the cluster does not let this user in, or the thread is
   ///   interrupted
   public static Database connect(String uri, Options options) {
-    Login.Split split = Login.split(uri);
-    Optional<Login> login = split.login().or(Login::ofEnvironment);
-    List<Endpoint> endpoints = Endpoint.parseAll(split.address());
-    TlsFiles tls = TlsFiles.ofUri(uri).or(options.tls());
-    return connect(new GrpcTransport(endpoints, options.region(), tls, login), options);
+    Address address = Address.parse(uri, options.tls());
+    return connect(
+        new GrpcTransport(address.endpoints(), options.region(), address.tls(), address.login()),
+        options);
   }
 
   /// Connects over another transport.

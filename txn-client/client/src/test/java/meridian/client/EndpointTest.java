@@ -5,9 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
+import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.Test;
 
 class EndpointTest {
+  @Test
+  void anAddressShowsNoPassword() {
+    Address address =
+        Address.parse("meridian://ada:secret@eu-1:7400,us-1:7400?ca=ca.crt", TlsFiles.NONE);
+    assertEquals(Optional.of(new Login("ada", "secret")), address.login());
+    assertEquals("eu-1:7400,us-1:7400", address.toString());
+  }
+
   @Test
   void readsSeveralWithAndWithoutTheScheme() {
     List<Endpoint> two = List.of(new Endpoint("eu-1", 7400), new Endpoint("10.0.0.1", 1));

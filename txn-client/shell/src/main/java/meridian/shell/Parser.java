@@ -78,12 +78,7 @@ final class Parser {
 
   private Statement cluster(List<String> clusterCommands) {
     if (!clusterCommands.contains(name)) {
-      if (name.equals("\\shards") || name.equals("\\nodes")) {
-        throw ShellError.usage(
-            "only `meridian dev` has "
-                + name
-                + "; of other clusters `meridian admin status --at HOST:PORT` shows the shards");
-      }
+
       throw ShellError.usage("there is no command '" + name + "'; see \\help");
     }
     List<String> arguments = words.stream().map(Word::text).toList();

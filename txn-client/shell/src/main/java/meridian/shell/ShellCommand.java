@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import meridian.client.Address;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -77,10 +78,13 @@ public final class ShellCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Optional<Recorder> recorder;
+    Address address;
     Database database;
     try {
       recorder = shell.recorder();
-      database = Meridian.connect(endpoints, options(recorder));
+      Options options = options(recorder);
+      address = Address.parse(endpoints, options.tls());
+      database = Meridian.connect(endpoints, options);
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()));
     } catch (MeridianException unreachable) {
@@ -90,14 +94,10 @@ public final class ShellCommand implements Callable<Integer> {
     }
     try (database) {
       String greeting =
-          "Meridian "
-              + Version.CURRENT
-              + ", connected to "
-              + endpoints
-              + ". \\help shows commands.";
+          "Meridian " + Version.CURRENT + ", connected to " + address + ". \\help shows commands.";
       CommandLine line = spec.commandLine();
       return ShellRunner.run(
-          database, ClusterCommands.NONE, shell, greeting, line.getOut(), line.getErr());
+          database, new Listings(address), shell, greeting, line.getOut(), line.getErr());
     } finally {
       recorder.ifPresent(Recorder::close);
     }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import meridian.client.Address;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -21,6 +22,7 @@ import meridian.jdbc.MeridianDriver;
 import meridian.shell.ClusterCommands;
 import meridian.shell.Exit;
 import meridian.shell.History;
+import meridian.shell.Listings;
 import meridian.shell.LocalCluster;
 import meridian.shell.ShellError;
 import meridian.shell.ShellRunner;
@@ -138,9 +140,7 @@ public final class SqlCommand implements Callable<Integer> {
           spec.commandLine(), "--data is where --dev keeps its files: give both, or neither");
     }
     try {
-      return where.isLocal
-          ? callLocal()
-          : call(endpoints(), TlsFiles.parse(tls, Path.of("")), ClusterCommands.NONE, "");
+      return where.isLocal ? callLocal() : callRemote();
     } catch (ShellError wrong) {
       return fail(wrong.exitCode(), wrong);
     } catch (IllegalArgumentException wrong) {
@@ -160,6 +160,12 @@ public final class SqlCommand implements Callable<Integer> {
       String note = "Other programs find it at " + cluster.endpoints() + ".\n";
       return call(cluster.endpoints(), TlsFiles.NONE, cluster.commands(), note);
     }
+  }
+
+  private int callRemote() throws IOException, SQLException {
+    TlsFiles certificates = TlsFiles.parse(tls, Path.of(""));
+    var cluster = new Listings(Address.parse(endpoints(), certificates));
+    return call(endpoints(), certificates, cluster, "");
   }
 
   private boolean isScript() {
