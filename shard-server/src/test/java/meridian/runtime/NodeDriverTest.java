@@ -1,5 +1,16 @@
 package meridian.runtime;
 
+import static meridian.runtime.ScriptedNode.BREAK;
+import static meridian.runtime.ScriptedNode.OTHER;
+import static meridian.runtime.ScriptedNode.SELF;
+import static meridian.runtime.ScriptedNode.SEND;
+import static meridian.runtime.ScriptedNode.SEND_AND_GO_ON;
+import static meridian.runtime.ScriptedNode.SHARD;
+import static meridian.runtime.ScriptedNode.WRITE_AND_FLUSH;
+import static meridian.runtime.ScriptedNode.WRITE_AND_SEND;
+import static meridian.runtime.ScriptedNode.WRITE_AND_SEND_AHEAD;
+import static meridian.runtime.ScriptedNode.WRITE_AND_SEND_TO_SELF;
+import static meridian.runtime.ScriptedNode.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -19,53 +30,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import meridian.commit.CoordinatorMessage.PromisedTo;
-import meridian.commit.ParticipantMessage.MapRequest;
-import meridian.log.Ballot;
-import meridian.model.Message;
 import meridian.model.NodeId;
-import meridian.model.ShardId;
-import meridian.model.Timestamp;
-import meridian.node.Effects;
 import meridian.node.Input;
-import meridian.node.Node;
-import meridian.node.Now;
 import meridian.node.Room;
 import meridian.node.Stamp;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
-import meridian.storage.StateFlush;
-import meridian.storage.Tables;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// The driver with a node that does what each message asks for, and a log that is held in the hand.
 class NodeDriverTest {
-  private static final NodeId SELF = new NodeId(1);
-  private static final NodeId OTHER = new NodeId(2);
   private static final NodeId CLIENT = new NodeId(1L << 40);
-  private static final ShardId SHARD = new ShardId(3);
   private static final Input NONE = new Input.RoomLeft(Room.NONE);
   private static final Input SCARCE = new Input.RoomLeft(Room.SCARCE);
   private static final Input ENOUGH = new Input.RoomLeft(Room.ENOUGH);
-
-  // What a message to the scripted node asks for, by its number.
-  private static final long SEND = 1_000;
-  private static final long WRITE_AND_SEND = 2_000;
-  private static final long WRITE_AND_SEND_AHEAD = 3_000;
-  private static final long WRITE_AND_SEND_TO_SELF = 4_000;
-  private static final long WRITE_AND_FLUSH = 5_000;
-  private static final long BREAK = 6_000;
-
-  /// Sends, and asks itself for `SEND`. A lower number asks itself for the next higher one.
-  private static final long SEND_AND_GO_ON = -1;
 
   private final Vertx vertx = Vertx.vertx();
   private final ContextInternal loop = ((VertxInternal) vertx).createEventLoopContext();
   private final GatedLog log = new GatedLog();
   private final RecordingState state = new RecordingState();
-  private final Outgoing outgoing = new Outgoing();
-  private final Scripted node = new Scripted();
+  private final RecordingOutbox outgoing = new RecordingOutbox();
+  private final ScriptedNode node = new ScriptedNode();
   private final Meters meters = new Meters();
   private final AtomicLong freeBytes = new AtomicLong(Long.MAX_VALUE);
   private final BlockingQueue<Throwable> fatal = new LinkedBlockingQueue<>();
@@ -382,10 +368,6 @@ class NodeDriverTest {
     onLoop(() -> driver.deliverFromNode(OTHER, Stamp.NONE, message(ask), 10));
   }
 
-  private static Message message(long number) {
-    return new PromisedTo(SHARD, number, Ballot.ZERO);
-  }
-
   /// Everything that the loop has been asked to do so far, and what follows from it, is done.
   private void letTheLoopRun() throws InterruptedException {
     for (int i = 0; i < 5; i++) {
@@ -404,129 +386,6 @@ class NodeDriverTest {
       done.get(10, TimeUnit.SECONDS);
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
       throw new AssertionError(e);
-    }
-  }
-
-  /// Does what the number of each message asks for.
-  private static final class Scripted implements Node {
-    final BlockingQueue<Input> news = new LinkedBlockingQueue<>();
-    final BlockingQueue<Input> ticked = new LinkedBlockingQueue<>(2);
-    volatile int writesEach = 1;
-    volatile boolean broken;
-    volatile int stepsAtTick;
-    private volatile int steps;
-
-    int steps() {
-      return steps;
-    }
-
-    Input awaitNews() throws InterruptedException {
-      Input next = news.poll(10, TimeUnit.SECONDS);
-      assertNotNull(next, "the node was not told");
-      return next;
-    }
-
-    /// The next that is not known yet.
-    Input awaitNewsBut(Input known) throws InterruptedException {
-      Input next = awaitNews();
-      while (next.equals(known)) {
-        next = awaitNews();
-      }
-      return next;
-    }
-
-    @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-    public void step(Input input, Now now, Effects out) {
-      switch (input) {
-        case Input.Deliver(NodeId from, Stamp sent, PromisedTo request) -> {
-          steps++;
-          obey(request.id(), request, out);
-        }
-        case Input.Deliver other -> broken = true;
-        case Input.Tick tick -> {
-          stepsAtTick = ticked.isEmpty() ? steps : stepsAtTick;
-          ticked.offer(tick);
-        }
-        case Input.Mapped mapped -> {}
-        case Input.Measured measured -> {}
-        case Input.Flushed flushed -> news.add(flushed);
-        case Input.RoomLeft left -> news.add(left);
-      }
-    }
-
-    private void obey(long ask, Message message, Effects out) {
-      if (ask <= SEND_AND_GO_ON) {
-        out.send(OTHER, message);
-        out.send(SELF, message(ask == SEND_AND_GO_ON ? SEND : ask + 1));
-      } else if (ask < WRITE_AND_SEND) {
-        out.send(OTHER, message);
-      } else if (ask < WRITE_AND_SEND_AHEAD) {
-        write(ask, out);
-        out.send(OTHER, message);
-      } else if (ask < WRITE_AND_SEND_TO_SELF) {
-        write(ask, out);
-        out.send(OTHER, new MapRequest(SHARD, ask));
-      } else if (ask < WRITE_AND_FLUSH) {
-        write(ask, out);
-        out.send(SELF, message(SEND));
-      } else if (ask < BREAK) {
-        write(ask, out);
-        out.flush(new StateFlush(SHARD, List.of(), List.of(), List.of(), Tables.empty()));
-      } else {
-        throw new IllegalStateException("broken as asked");
-      }
-    }
-
-    private void write(long ask, Effects out) {
-      for (int i = 0; i < writesEach; i++) {
-        out.write(new LogWrite.Cut(SHARD, ask));
-      }
-    }
-
-    @Override
-    public void finish(Now now, Effects out) {}
-
-    @Override
-    public Timestamp clock(Now now) {
-      return Timestamp.ofMicros(now.wallMicros());
-    }
-  }
-
-  /// What left, by number.
-  private static final class Outgoing implements Outbox {
-    final BlockingQueue<List<Long>> frames = new LinkedBlockingQueue<>();
-    private final List<Long> taken = new ArrayList<>();
-    private final BlockingQueue<Long> left = new LinkedBlockingQueue<>();
-
-    @Override
-    public void send(NodeId to, Stamp stamp, Message message) {
-      assertEquals(OTHER, to);
-      taken.add(
-          switch (message) {
-            case PromisedTo waits -> waits.id();
-            case MapRequest ahead -> ahead.id();
-            default -> -1L;
-          });
-    }
-
-    @Override
-    public void flush() {
-      if (!taken.isEmpty()) {
-        frames.add(List.copyOf(taken));
-      }
-      left.addAll(taken);
-      taken.clear();
-    }
-
-    boolean isEmpty() {
-      return left.isEmpty();
-    }
-
-    long next() throws InterruptedException {
-      Long next = left.poll(10, TimeUnit.SECONDS);
-      assertNotNull(next, "nothing left");
-      return next == null ? -1 : next;
     }
   }
 }
