@@ -93,6 +93,7 @@ final class BenchCommandTest {
     assertEquals(ExitCode.USAGE, run("--workload tpcc --warehouses 0"));
     assertEquals(ExitCode.USAGE, run("--connect meridian://localhost:1 --delays"));
     run("--connect meridian://ada:secret@localhost:1");
+    run("--connect ada:secret@localhost:1");
     assertTrue(err.toString().contains("set MERIDIAN_USER"), err::toString);
     assertFalse(err.toString().contains("secret"), err::toString);
   }

@@ -31,6 +31,12 @@ public record Endpoint(String host, int port) {
       }
       return new Endpoint(address.host(), address.port());
     } catch (IllegalArgumentException wrong) {
+      if (uri.contains("@")) {
+        // Without the text and the cause: both may hold part of a password.
+        throw new IllegalArgumentException(
+            "not an address: want meridian://USER:PASSWORD@HOST:PORT, with %3F for ?"
+                + " in the password");
+      }
       throw new IllegalArgumentException(
           "not an endpoint: '%s' in '%s': %s; several are separated by commas"
               .formatted(text, uri, wrong.getMessage()),

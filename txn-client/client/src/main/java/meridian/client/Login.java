@@ -22,8 +22,9 @@ public record Login(String user, String password) {
   static Split split(String uri) {
     String rest = uri.startsWith(SCHEME) ? uri.substring(SCHEME.length()) : uri;
     int question = rest.indexOf('?');
-    int at = rest.indexOf('@');
-    if (at < 0 || (question >= 0 && question < at)) {
+    // The last one, as no host has any; those after the question mark are in names of files.
+    int at = rest.lastIndexOf('@', question < 0 ? rest.length() : question);
+    if (at < 0) {
       return new Split(uri, Optional.empty());
     }
     int colon = rest.indexOf(':');

@@ -1,6 +1,7 @@
 package meridian.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,9 +14,20 @@ class EndpointTest {
   @Test
   void anAddressShowsNoPassword() {
     Address address =
-        Address.parse("meridian://ada:secret@eu-1:7400,us-1:7400?ca=ca.crt", TlsFiles.NONE);
-    assertEquals(Optional.of(new Login("ada", "secret")), address.login());
+        Address.parse("meridian://ada:top@secret@eu-1:7400,us-1:7400?ca=a@b.crt", TlsFiles.NONE);
+    assertEquals(Optional.of(new Login("ada", "top@secret")), address.login());
     assertEquals("eu-1:7400,us-1:7400", address.toString());
+  }
+
+  @Test
+  void anErrorShowsNoPassword() {
+    for (String password : List.of("top?secret", "secret?top")) {
+      String uri = "meridian://ada:" + password + "@eu-1:7400";
+      var error =
+          assertThrows(IllegalArgumentException.class, () -> Address.parse(uri, TlsFiles.NONE));
+      assertTrue(error.toString().contains("%3F for ?"), error::toString);
+      assertFalse(error.toString().contains("secret"), error::toString);
+    }
   }
 
   @Test
