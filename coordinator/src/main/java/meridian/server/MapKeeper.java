@@ -93,8 +93,8 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
     return features.isInUse(Feature.CONFIGURATIONS) || features.isInUse(Feature.CESSIONS);
   }
 
-  /// Whether servers keep their reports in the directory. That takes servers that all can write
-  /// there, as those do that know procedures.
+  /// Whether servers keep their reports in the directory. All servers must be able to write there.
+  /// Every release with procedures can, since it stores them there.
   boolean sharesReports() {
     return isInDirectory() || features.isInUse(Feature.PROCEDURES);
   }

@@ -20,7 +20,7 @@ import meridian.tls.Credentials;
 /// Gives a shell the tables of `meridian admin shards` and `meridian admin nodes`, from the first
 /// of its coordinators that answers.
 public final class MapLister implements Listings.Lister {
-  /// For each coordinator. One that runs has the map in memory.
+  /// How long to wait for one coordinator before asking the next.
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   @Override

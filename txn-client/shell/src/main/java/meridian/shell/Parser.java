@@ -78,7 +78,6 @@ final class Parser {
 
   private Statement cluster(List<String> clusterCommands) {
     if (!clusterCommands.contains(name)) {
-
       throw ShellError.usage("there is no command '" + name + "'; see \\help");
     }
     List<String> arguments = words.stream().map(Word::text).toList();
