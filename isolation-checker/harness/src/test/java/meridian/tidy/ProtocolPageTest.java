@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.mutants.MutantBank;
 import org.junit.jupiter.api.Test;
 
 /// A rule whose test was renamed away is a rule without a test, and a rule that is cited and not on
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.Test;
 class ProtocolPageTest {
   private static final Path ROOT = Path.of("..", "..");
   private static final Path PAGE = ROOT.resolve("shard-server/PROTOCOL.md");
-  private static final Path BANK =
-      ROOT.resolve("isolation-checker/simulator/src/test/resources/meridian/mutants/bank.txt");
 
   private static final int NAMES_LEAST = 60;
   private static final int CITATIONS_LEAST = 300;
@@ -47,7 +46,7 @@ class ProtocolPageTest {
                 cited.put(type, ProtocolPage.cited(source, rules));
               }
             });
-    cited.put("the mutant bank", ProtocolPage.banked(Files.readString(BANK)));
+    cited.put("the mutant bank", ProtocolPage.banked(MutantBank.text()));
     cited.put("the page", rules);
     long found = cited.values().stream().mapToLong(List::size).sum();
     assertTrue(found >= CITATIONS_LEAST, () -> "only " + found + " citations were read");
@@ -60,7 +59,7 @@ class ProtocolPageTest {
 
   @Test
   void everyTestThatTheMutantBankNamesIsThere() throws IOException {
-    assertEquals(List.of(), ProtocolPage.missingOfBank(Files.readString(BANK), sources()));
+    assertEquals(List.of(), ProtocolPage.missingOfBank(MutantBank.text(), sources()));
   }
 
   @Test

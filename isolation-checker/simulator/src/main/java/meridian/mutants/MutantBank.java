@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// All mutants, from `bank.txt`, and the sources that they change; in a checkout, seen from its
-/// root or from one of its modules.
+/// All mutants, from the text files of the bank, and the sources that they change; in a checkout,
+/// seen from its root or from one of its modules.
 public final class MutantBank {
   private static final String BANK =
-      "isolation-checker/simulator/src/test/resources/meridian/mutants/bank.txt";
+      "isolation-checker/simulator/src/test/resources/meridian/mutants";
 
   /// Modules whose classes may be mutated.
   private static final List<String> SOURCES =
@@ -29,7 +31,7 @@ public final class MutantBank {
 
   private MutantBank() {}
 
-  /// Every mutant, in the order of the file.
+  /// Every mutant, in the order of the files' names and of the text.
   ///
   /// @throws IllegalStateException if this is no checkout
   public static List<Mutant> all() {
@@ -52,8 +54,13 @@ public final class MutantBank {
         "no " + BANK + " here: mutants are made from sources, so run this from a checkout's root");
   }
 
-  private static String text() {
-    return read(root().resolve(BANK));
+  /// The files of the bank, joined. Only the first has a heading that is no mutant.
+  public static String text() {
+    try (Stream<Path> files = Files.list(root().resolve(BANK))) {
+      return files.sorted().map(MutantBank::read).collect(Collectors.joining("\n"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static String read(Path file) {
