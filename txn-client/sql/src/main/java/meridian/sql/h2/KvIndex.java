@@ -57,11 +57,22 @@ final class KvIndex extends Index {
       int uniqueColumns,
       IndexType type,
       boolean isFilled) {
-    super(table, id, name, columns, uniqueColumns, type);
+    super(table, id, name, inKeyOrder(columns), uniqueColumns, type);
     this.kv = table;
     this.number = number;
     this.isFilled = isFilled;
     this.prefix = new TupleWriter().raw(table.format().prefix()).integer(number).toBytes();
+  }
+
+  /// Keys ascend with NULL first, whatever CREATE INDEX said. H2 skips a sort when it believes that
+  /// an index has the order of the query, so it must be told the true order.
+  private static IndexColumn[] inKeyOrder(IndexColumn[] declared) {
+    IndexColumn[] columns =
+        IndexColumn.wrap(Arrays.stream(declared).map(one -> one.column).toArray(Column[]::new));
+    for (IndexColumn column : columns) {
+      column.sortType = SortOrder.ASCENDING | SortOrder.NULLS_FIRST;
+    }
+    return columns;
   }
 
   int number() {

@@ -13,7 +13,6 @@ import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.index.IndexType;
 import org.h2.message.DbException;
-import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +123,6 @@ final class TableIndexes {
   }
 
   private static void prepare(IndexColumn one, IndexType type) {
-    one.sortType &= ~SortOrder.DESCENDING; // an index is read backwards as fast
     if (!RowCodec.isOrdered(one.column.getType())) {
       throw DbException.getUnsupportedException(
           "an index on " + one.column.getName() + ", whose type has no order in keys");
