@@ -1,0 +1,39 @@
+package meridian.sql.h2;
+
+import java.util.function.Consumer;
+
+/// How a connection divides work on a large table into transactions, and where it reports progress.
+public final class Steps {
+  /// A step ends after about this many bytes, well below the limit of a transaction.
+  public static final long BYTES = 2 * 1024 * 1024;
+
+  private int rows = 5_000;
+  private Consumer<Progress> listener = progress -> {};
+
+  /// The state of a long statement.
+  ///
+  /// @param activity such as `building index by_name`
+  /// @param rows how many rows or keys the activity has processed
+  public record Progress(String activity, long rows) {}
+
+  /// The most rows that one step processes. A table with more rows counts as large.
+  public int rows() {
+    return rows;
+  }
+
+  public void setRows(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("a step needs at least 1 row, not " + count);
+    }
+    rows = count;
+  }
+
+  /// Sets the listener, which runs on the statement's thread between steps.
+  public void onProgress(Consumer<Progress> to) {
+    listener = to;
+  }
+
+  public void report(String activity, long rowsDone) {
+    listener.accept(new Progress(activity, rowsDone));
+  }
+}
