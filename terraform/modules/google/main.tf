@@ -112,7 +112,7 @@ resource "terraform_data" "cluster" {
 resource "google_compute_disk" "data" {
   for_each = var.topology.nodes
 
-  name   = "${local.prefix}-${each.key}"
+  name   = "${local.prefix}-${each.key}-data" # the boot disk has the machine's name
   zone   = local.zones[each.key]
   type   = "pd-ssd"
   size   = var.disk_gb
