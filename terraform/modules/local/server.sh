@@ -86,7 +86,7 @@ server() {
   if [ $# = 0 ] && [ "$(getconf _NPROCESSORS_ONLN)" -le $FEW_PROCESSORS ]; then
     options=${options:--XX:TieredStopAtLevel=1}
   fi
-  MERIDIAN_JAVA_OPTS=$options "$MERIDIAN" server --config "$PWD/node.yaml" --data data "${delays[@]}" "$@"
+  MERIDIAN_JAVA_HEAP=${MERIDIAN_JAVA_HEAP:-512m} MERIDIAN_JAVA_OPTS=$options "$MERIDIAN" server --config "$PWD/node.yaml" --data data "${delays[@]}" "$@"
 }
 
 # Runs the server, and again when it was killed or has crashed. One that was told to stop, or that cannot

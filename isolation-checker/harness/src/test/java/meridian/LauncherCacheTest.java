@@ -3,13 +3,19 @@ package meridian;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +28,7 @@ class LauncherCacheTest {
   private static final String JAVA =
       """
       #!/bin/sh
+      echo "$*" >>options
       for word; do
         case $word in
           -XX:AOTCacheOutput=*) echo trains >>calls; : >"${word#*=}"; exec ${TRAINING:-true} ;;
@@ -80,6 +87,37 @@ class LauncherCacheTest {
     assertEquals(143, launcher.waitFor());
     assertFalse(training.isAlive());
     assertEquals("trains quick", calls("", "server"));
+  }
+
+  @Test
+  void theCacheIsMadeAndUsedWithoutMachineCode() throws Exception {
+    assertEquals("trains quick", calls("", "server"));
+    for (String options : Files.readAllLines(folder.resolve("options"))) {
+      assertTrue(options.contains(" -XX:-AOTAdapterCaching "), options);
+    }
+  }
+
+  @Test
+  void onlyTheHeapOfANodeFollowsTheMemory() throws Exception {
+    var machine = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    assumeTrue(machine.getTotalMemorySize() >= 2L << 30, "a small machine has another rule");
+    assertEquals("-XX:MaxRAMPercentage=25", heap("", "server"));
+    assertEquals("-XX:MaxRAMPercentage=25", heap("", "coordinator"));
+    assertEquals("-Xmx512m", heap("", "dev"));
+    assertEquals("-Xmx512m", heap("", "shell"));
+    assertEquals("-Xmx2g", heap("MERIDIAN_JAVA_HEAP=2g", "server"));
+    for (String size : List.of("2", "g", "2gb", "1.5g")) {
+      assertEquals(64, start("MERIDIAN_JAVA_HEAP=" + size, "server").waitFor(), size);
+    }
+    String half = "-XX:MaxRAMPercentage=50";
+    assertEquals(half, heap("MERIDIAN_JAVA_OPTS=" + half, "shell"));
+  }
+
+  private String heap(String variable, String command) throws Exception {
+    calls(variable, command);
+    return Stream.of(Files.readAllLines(folder.resolve("options")).getLast().split(" "))
+        .filter(option -> option.startsWith("-Xmx") || option.startsWith("-XX:MaxRAM"))
+        .collect(Collectors.joining(" "));
   }
 
   private String calls(String variable, String arguments) throws Exception {
