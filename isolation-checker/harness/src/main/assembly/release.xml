@@ -7,8 +7,11 @@
     <format>tar.gz</format>
   </formats>
   <fileSets>
-    <!-- The sources with their pages, in which every link and every command works as it does in a checkout.
-         The launcher runs what is in lib, and builds nothing. -->
+    <!-- The sources and the manual, so that every link and command works as it does in a checkout. The launcher
+         runs what is in lib, and builds nothing.
+
+         This lists what belongs in a release, by kind of file. A checkout also holds what was run in it: private
+         keys, passwords, Terraform state and variables, data directories. The build does not need Git. -->
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory/>
@@ -16,26 +19,20 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>pom.xml</include>
-        <include>.mvn/**</include>
+        <include>.mvn/*.config</include>
+        <include>.mvn/*.java</include>
         <include>.ci/simulations/pom.xml</include>
-        <include>coordinator/**</include>
-        <include>isolation-checker/**</include>
-        <include>shard-server/**</include>
-        <include>terraform/**</include>
-        <include>txn-client/**</include>
+        <include>terraform/tests/provider/*.json</include>
+        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?(pom\.xml|[^/]*\.(md|svg))]</include>
+        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(java|kt|clj|proto)]</include>
+        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(txt|csv|sql|xml|properties|jsonl|gz|zst)]</include>
+        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*/META-INF/services/[^/]*]</include>
+        <include>%regex[terraform/.*\.(md|tf|tftest\.hcl|tfmock\.hcl|sh|service|timer|java)]</include>
       </includes>
       <excludes>
         <exclude>**/target/**</exclude>
-        <!-- What Terraform leaves where it was tried. -->
         <exclude>**/.terraform/**</exclude>
-        <exclude>**/*.tfstate*</exclude>
-        <exclude>terraform/examples/local/cluster/**</exclude>
-        <!-- These are below. -->
-        <exclude>terraform/check</exclude>
-        <exclude>terraform/image/build</exclude>
-        <exclude>terraform/tests/image/run</exclude>
-        <exclude>terraform/tests/machine/boot</exclude>
-        <exclude>txn-client/sql/examples/packages.sh</exclude>
+        <exclude>**/*override.tf</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </fileSet>
@@ -50,15 +47,16 @@
         <include>terraform/image/build</include>
         <include>terraform/tests/image/run</include>
         <include>terraform/tests/machine/boot</include>
-        <include>txn-client/sql/examples/packages.sh</include>
+        <include>txn-client/sql/examples/*.sh</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/lib</directory>
-      <outputDirectory>lib</outputDirectory>
+      <directory>${project.build.directory}</directory>
+      <outputDirectory/>
       <includes>
-        <include>*.jar</include>
+        <include>THIRD-PARTY.txt</include>
+        <include>lib/*.jar</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -3,6 +3,7 @@ package meridian;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +44,7 @@ class ReleaseArchiveIT {
         var top = Files.list(folder)) {
       assertEquals(1, top.count());
       var names = inTop.map(file -> file.getFileName().toString()).sorted().toList();
-      var program = List.of("LICENSE", "README.md", "lib", "meridian");
+      var program = List.of("LICENSE", "README.md", "THIRD-PARTY.txt", "lib", "meridian");
       var sources =
           List.of(
               ".ci",
@@ -56,6 +57,103 @@ class ReleaseArchiveIT {
               "txn-client");
       assertEquals(Stream.of(program, sources).flatMap(List::stream).sorted().toList(), names);
     }
+  }
+
+  @Test
+  void holdsTheLicenceOfEveryLibrary() throws IOException {
+    String licences = Files.readString(folder.resolve(TOP + "/THIRD-PARTY.txt"));
+    for (Path file : entries(folder.resolve(TOP + "/lib"))) {
+      String name = String.valueOf(file.getFileName());
+      if (name.endsWith(".jar") && !name.startsWith("meridian-")) {
+        assertTrue(licences.contains(name + "\n  Licence: "), name);
+      }
+    }
+    for (String text :
+        List.of("Mozilla Public License", "OpenLDAP Public License", "NOTICE in jackson-core")) {
+      assertTrue(licences.contains(text), text);
+    }
+  }
+
+  /// The descriptor lists kinds of files, so a source file of a new kind would be left out.
+  @Test
+  void holdsEveryTrackedFile() throws Exception {
+    Path checkout = TypedTest.script().toRealPath().getParent();
+    assumeTrue(Files.exists(checkout.resolve(".git")), "this is not a Git checkout");
+    Ran tracked = run(Map.of(), "git", "-C", checkout.toString(), "ls-files");
+    assertEquals(0, tracked.exitCode(), tracked::output);
+    List<String> missing =
+        tracked
+            .output()
+            .lines()
+            .filter(file -> !file.endsWith(".gitignore") && !file.equals(".editorconfig"))
+            .filter(file -> Files.exists(checkout.resolve(file)))
+            .filter(file -> Files.notExists(folder.resolve(TOP).resolve(file)))
+            .toList();
+    assertEquals(List.of(), missing, "add them to release.xml");
+  }
+
+  /// Runs the release's own descriptor on a tree in which examples and commands were used.
+  @Test
+  void noKeyStateOrVariableFileGetsIn(@TempDir Path tree) throws Exception {
+    List<String> secrets =
+        List.of(
+            "certs/ca.key",
+            "certs/ca.crt",
+            "certs/root.password",
+            "tls.pem",
+            "terraform.tfstate",
+            "terraform.tfstate.backup",
+            "terraform.tfvars",
+            "prod.auto.tfvars.json",
+            "tfplan",
+            "override.tf",
+            ".terraform/modules/a/main.tf",
+            ".env",
+            "credentials.json",
+            "n1/FORMAT");
+    String example = "terraform/examples/three-regions/";
+    for (String place :
+        List.of("", ".mvn/", example, "coordinator/", "coordinator/src/test/resources/")) {
+      for (String secret : secrets) {
+        write(tree.resolve(place + secret), "secret");
+      }
+    }
+    write(tree.resolve(example + "main.tf"), "");
+    write(tree.resolve("target/lib/a.jar"), "");
+    write(
+        tree.resolve("pom.xml"),
+        """
+        <project><modelVersion>4.0.0</modelVersion>
+        <groupId>a</groupId><artifactId>a</artifactId><version>0</version><packaging>pom</packaging>
+        <build><plugins><plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version>
+        <configuration><descriptors><descriptor>%s</descriptor></descriptors></configuration>
+        </plugin></plugins></build></project>
+        """
+            .formatted(
+                folder.resolve(TOP + "/isolation-checker/harness/src/main/assembly/release.xml")));
+    Ran built =
+        run(
+            Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "MAVEN_OPTS",
+                "-XX:TieredStopAtLevel=1"),
+            System.getProperty("maven.home") + "/bin/mvn",
+            "-q",
+            "-Dmaven.repo.local=" + System.getProperty("maven.repo.local"),
+            "-f",
+            tree.resolve("pom.xml").toString(),
+            "assembly:single");
+    assertEquals(0, built.exitCode(), built::output);
+    Ran packed = run(Map.of(), "tar", "-tzf", tree.resolve("target/a-0-release.tar.gz").toString());
+    assertEquals(
+        List.of("a-0/lib/a.jar", "a-0/pom.xml", "a-0/" + example + "main.tf"),
+        packed.output().lines().filter(entry -> !entry.endsWith("/")).sorted().toList());
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
   }
 
   @Test
