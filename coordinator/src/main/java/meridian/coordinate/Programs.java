@@ -409,7 +409,11 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   private void end(
       PendingProgram program, Outcome outcome, Optional<Executed> executed, Now now, Effects out) {
-    pending.remove(program.txn());
+    // A late copy of the request may have come since this one was let go; it ends as well.
+    Optional.ofNullable(pending.remove(program.txn()))
+        .filter(copy -> !copy.equals(program))
+        .ifPresent(copy -> program.waiters.addAll(copy.waiters));
+    sequencer.remove(program.txn());
     alarms.clear(program.txn());
     answers.end(program, outcome, executed, now, out);
   }

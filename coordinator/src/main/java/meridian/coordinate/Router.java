@@ -1,5 +1,6 @@
 package meridian.coordinate;
 
+import meridian.commit.Participants;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class Router {
   }
 
   /// What a vote must say of its participants to count for these (rule H8).
-  List<ShardId> division(List<ShardId> participants) {
+  Participants division(List<ShardId> participants) {
     return first.division(participants);
   }
 

@@ -134,7 +134,7 @@ final class VoteCollector {
   /// (rule H8).
   private boolean isOfOtherDivision(TxnStatus status, TwoPhaseCommit txn) {
     return status instanceof TxnStatus.Prepared prepared
-        && !prepared.division().equals(router.division(txn.participants()));
+        && !prepared.division().matches(router.division(txn.participants()));
   }
 
   /// Something is known of a participant; perhaps the outcome is (rule C3).

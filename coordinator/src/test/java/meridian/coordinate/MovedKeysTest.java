@@ -1,5 +1,7 @@
 package meridian.coordinate;
 
+import meridian.commit.Participants;
+import static meridian.coordinate.CoordinatorBench.MIDDLE;
 import static meridian.coordinate.CoordinatorBench.A;
 import static meridian.coordinate.CoordinatorBench.B;
 import static meridian.coordinate.CoordinatorBench.C;
@@ -99,7 +101,7 @@ class MovedKeysTest {
   @Test
   void votesOnAnotherDivisionAreNotCounted() {
     TxnId txn = bench.commit(put("a"), put("e"), put("z"));
-    var ofNewerMap = new TxnStatus.Prepared(bench.clock(), Inputs.NONE, List.of(LOW, HIGH, HEIR));
+    var ofNewerMap = new TxnStatus.Prepared(bench.clock(), Inputs.NONE, new Participants(List.of(LOW, HIGH, HEIR), false));
     bench.status(LOW, txn, ofNewerMap);
     bench.status(HIGH, txn, ofNewerMap);
     assertEquals(List.of(), bench.outcomes());
@@ -140,5 +142,16 @@ class MovedKeysTest {
         new ClientMessage.Resolve(
             1, new Outcome.Token(bench.txn(), List.of(), key("e")), 1_000_000));
     assertEquals(List.of(ShardId.DIRECTORY), asked());
+  }
+
+  @Test
+  void votesOnAnotherDivisionAmongInitialShardsAreNotCounted() {
+    TxnId txn = bench.commit(put("a"), put("z"));
+    var afterMerge =
+        new TxnStatus.Prepared(
+            bench.clock(), Inputs.NONE, new Participants(List.of(MIDDLE, HIGH), true));
+    bench.status(LOW, txn, new TxnStatus.Prepared(bench.clock()));
+    bench.status(HIGH, txn, afterMerge);
+    assertEquals(List.of(), bench.outcomes());
   }
 }

@@ -388,4 +388,22 @@ class ProgramBatchTest {
             .sorted()
             .toList());
   }
+
+  /// C5: the first request has timed out and was let go, while its batch went on.
+  @Test
+  void aLateCopyOfARequestIsAnsweredByTheBatchOfTheFirst() {
+    TxnId txn = move();
+    TxnPart low = bench.part(LOW);
+    TxnPart high = bench.part(HIGH);
+    bench.pass(3_100_000);
+    move(txn);
+    bench.sent.clear();
+
+    proves(LOW, yes(low, 5, 50));
+    proves(HIGH, yes(high, 6, 60));
+    says(high, FIRST, 6, 20);
+    says(low, FIRST, 5, 10);
+    assertEquals("21", z(bench.takeOne(ClientMessage.Ended.class)));
+    assertEquals(List.of(), bench.take(ParticipantMessage.PrepareTxn.class));
+  }
 }

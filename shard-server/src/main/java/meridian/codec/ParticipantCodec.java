@@ -1,5 +1,6 @@
 package meridian.codec;
 
+import meridian.commit.Participants;
 import static meridian.wire.ModelCodec.node;
 import static meridian.wire.ModelCodec.shard;
 import static meridian.wire.ModelCodec.shards;
@@ -220,10 +221,7 @@ final class ParticipantCodec {
 
   static void status(WireWriter out, TxnStatus status) {
     switch (status) {
-      case TxnStatus.Prepared(Timestamp ts, Inputs inputs, List<ShardId> division)
-          when inputs.isEmpty() && division.isEmpty() ->
-          out.fixedAlways(1, ts.packed());
-      case TxnStatus.Prepared prepared -> out.message(4, prepared, ParticipantCodec::preparedWith);
+      case TxnStatus.Prepared prepared -> prepared(out, prepared);
       case TxnStatus.Settled settled -> out.message(2, settled.decision(), RecordCodec::decision);
       case TxnStatus.Forgotten forgotten -> out.flag(3, true);
     }
@@ -231,22 +229,41 @@ final class ParticipantCodec {
 
   static TxnStatus status(WireReader in) throws BadMessage {
     return switch (in.field()) {
-      case 1 -> new TxnStatus.Prepared(ts(in, 1));
+      case 1 -> withInitialShards(in, new TxnStatus.Prepared(ts(in, 1)));
       case 2 -> new TxnStatus.Settled(in.message(2, RecordCodec::decision));
       case 3 -> ModelCodec.present(in, 3, new TxnStatus.Forgotten());
-      case 4 -> in.message(4, ParticipantCodec::preparedWith);
+      case 4 -> withInitialShards(in, in.message(4, ParticipantCodec::preparedWith));
       default -> throw unknownCase(in);
     };
+  }
+
+  /// Initial shards are named in a field that earlier releases skip. In `division` they would take
+  /// the names for another division than their own, and abort.
+  private static void prepared(WireWriter out, TxnStatus.Prepared prepared) {
+    Participants division = prepared.division();
+    if (prepared.inputs().isEmpty() && division.areInitial()) {
+      out.fixedAlways(1, prepared.ts().packed());
+    } else {
+      out.message(4, prepared, ParticipantCodec::preparedWith);
+    }
+    shards(out, 5, division.areInitial() ? division.shards() : List.of());
+  }
+
+  private static TxnStatus.Prepared withInitialShards(WireReader in, TxnStatus.Prepared read)
+      throws BadMessage {
+    return read.division().areInitial()
+        ? new TxnStatus.Prepared(read.ts(), read.inputs(), new Participants(shards(in, 5), true))
+        : read;
   }
 
   private static void preparedWith(WireWriter out, TxnStatus.Prepared prepared) {
     ts(out, 1, prepared.ts());
     ProgramCodec.inputs(out, 2, prepared.inputs());
-    shards(out, 3, prepared.division());
+    shards(out, 3, prepared.division().areInitial() ? List.of() : prepared.division().shards());
   }
 
   private static TxnStatus.Prepared preparedWith(WireReader in) throws BadMessage {
-    return new TxnStatus.Prepared(ts(in, 1), ProgramCodec.inputs(in, 2), shards(in, 3));
+    return new TxnStatus.Prepared(ts(in, 1), ProgramCodec.inputs(in, 2), new Participants(shards(in, 3), false));
   }
 
   private static void mapRequest(WireWriter out, MapRequest request) {

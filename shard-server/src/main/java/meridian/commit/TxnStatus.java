@@ -12,16 +12,11 @@ public sealed interface TxnStatus {
   ///
   /// @param inputs what the keys hold that the transaction's programs read here: locks keep it so
   ///   (rule Q2)
-  /// @param division the participants that it voted with (rule H8); nobody where the cluster began
-  ///   with all of them, since there is only one such division
-  record Prepared(Timestamp ts, Inputs inputs, List<ShardId> division) implements TxnStatus {
-    public Prepared {
-      division = List.copyOf(division);
-    }
-
+  /// @param division the participants that it voted with (rule H8)
+  record Prepared(Timestamp ts, Inputs inputs, Participants division) implements TxnStatus {
     /// Among shards that the cluster began with.
     public Prepared(Timestamp ts, Inputs inputs) {
-      this(ts, inputs, List.of());
+      this(ts, inputs, Participants.UNNAMED);
     }
 
     /// Of a transaction without programs.

@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import meridian.commit.Participants;
 import java.util.List;
 import java.util.Optional;
 import meridian.log.Ballot;
@@ -79,5 +80,5 @@ public interface Group {
   void tellMap(NodeId coordinator, Effects out);
 
   /// What a vote says of the participants that it was cast with (rule H8).
-  List<ShardId> division(List<ShardId> participants);
+  Participants division(List<ShardId> participants);
 }

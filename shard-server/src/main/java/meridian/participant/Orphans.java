@@ -112,7 +112,7 @@ final class Orphans {
     }
     // Each has cast its one vote on another division, so that neither can commit (rule H8).
     if (report.status() instanceof TxnStatus.Prepared theirs
-        && !theirs.division().equals(group.division(p.part().participants()))) {
+        && !theirs.division().matches(group.division(p.part().participants()))) {
       return Optional.of(new Decision.Abort(Voter.MOVING));
     }
     question.votes.put(report.from(), report.status());

@@ -278,11 +278,15 @@ final class Voter {
     return tail.undecided(txn).or(() -> waiting.part(txn));
   }
 
-  /// Has the log refuse a transaction that it does not know.
+  /// Has the log refuse a transaction that it does not know. A program in a batch has had its vote
+  /// under the batch's id, so nothing is logged for it, whatever the reason (rule Q6): its
+  /// coordinator asks again, and hears how the batch ended.
   void fence(
       TxnId txn, List<ShardId> participants, NodeId coordinator, AbortReason reason, Effects out) {
     stopWaiting(txn);
-    append(new Command.Fence(txn, participants, coordinator, reason), out);
+    if (!tail.isInBatch(txn)) {
+      append(new Command.Fence(txn, participants, coordinator, reason), out);
+    }
   }
 
   /// Logs how a transaction that is prepared here ended.

@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import meridian.commit.Participants;
 import java.util.List;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -63,13 +64,13 @@ public record Layout(ShardMap map, List<NodeId> directory) {
     return longest;
   }
 
-  /// What tells one division of a transaction from another (rule H8): its participants, or nobody
-  /// where this first layout has them all. So earlier releases hear nothing that they do not know.
-  public List<ShardId> division(List<ShardId> participants) {
+  /// What tells one division of a transaction from another (rule H8), if this is the layout that
+  /// the cluster began with.
+  public Participants division(List<ShardId> participants) {
     boolean areFirst =
         participants.stream()
             .allMatch(id -> id.equals(ShardId.DIRECTORY) || map.find(id).isPresent());
-    return areFirst ? List.of() : participants;
+    return new Participants(participants, areFirst);
   }
 
   /// What this layout and one from the directory know together.

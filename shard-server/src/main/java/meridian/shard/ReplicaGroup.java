@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import meridian.commit.Participants;
 import java.util.List;
 import java.util.Optional;
 import meridian.log.Ballot;
@@ -127,7 +128,7 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
-  public List<ShardId> division(List<ShardId> participants) {
+  public Participants division(List<ShardId> participants) {
     return layout.first().division(participants);
   }
 }

@@ -1,5 +1,15 @@
 package meridian.participant;
 
+import meridian.model.Write;
+import meridian.commit.Participants;
+import meridian.model.Observed;
+import meridian.model.BatchedProgram;
+import meridian.program.ProgramCall;
+import java.util.stream.Stream;
+import java.util.Map;
+import meridian.program.Program;
+import meridian.wire.ProgramCodec;
+import java.util.TreeMap;
 import static meridian.participant.LeaderBench.ELSEWHERE;
 import static meridian.participant.LeaderBench.LAYOUT;
 import static meridian.participant.LeaderBench.OTHER_PEER;
@@ -259,7 +269,7 @@ class CessionTest {
             SHARD,
             ELSEWHERE,
             part.txn(),
-            new TxnStatus.Prepared(part.ts(), Inputs.NONE, List.of(SHARD, ELSEWHERE, HEIR))));
+            new TxnStatus.Prepared(part.ts(), Inputs.NONE, new Participants(List.of(SHARD, ELSEWHERE, HEIR), false))));
     assertEquals(
         new Command.Decide(part.txn(), new Decision.Abort(Voter.MOVING)),
         bench.about(part.txn()).getLast());
@@ -370,5 +380,42 @@ class CessionTest {
     offer("b", 1);
     bench.chooseAll();
     assertEquals(Optional.empty(), bench.ledger().latest(Key.utf8("b")), "a late piece");
+  }
+
+  /// Q6: a NO would tell the client that the program has not run, and it would send it again.
+  @Test
+  void aProgramInABatchIsNotRefusedWhenAnOldMapSendsItAlone() {
+    cede(PLANNED);
+    TxnId program = bench.txn();
+    TxnPart batch = running(bench.txn(), program, List.of(SHARD, HEIR), "a");
+    TxnPart alone = running(program, program, List.of(SHARD), "a", "h");
+    bench.prepare(batch);
+    bench.chooseAll();
+    bench.prepare(alone);
+    var inputs = new TreeMap<Key, Optional<Value>>();
+    alone.keys().forEach(keys -> inputs.put(keys.start(), Optional.empty()));
+    bench.decide(batch.txn(), new Decision.Commit(bench.ts(batch.txn()), new Inputs(inputs)));
+    bench.prepare(alone);
+    assertEquals(List.of(), bench.about(program));
+
+    bench.chooseAll();
+    bench.sent.clear();
+    bench.prepare(alone);
+    assertTrue(
+        bench.takeOne(CoordinatorMessage.Status.class).status()
+            instanceof TxnStatus.Settled(Decision.Commit _));
+  }
+
+  private TxnPart running(TxnId id, TxnId program, List<ShardId> shards, String... names) {
+    List<Key> keys = Stream.of(names).map(Key::utf8).toList();
+    Value code =
+        ProgramCodec.encode(ProgramCall.of(Program.parse("add \"a\" 1\nadd \"h\" 1"), Map.of()));
+    return bench
+        .part(
+            id,
+            shards,
+            keys.stream().map(key -> new Observed(KeyRange.point(key), Observed.AT_VOTE)).toList(),
+            keys.stream().map(Write.Computed::new).toArray(Write[]::new))
+        .running(List.of(new BatchedProgram(program, shards, code)));
   }
 }

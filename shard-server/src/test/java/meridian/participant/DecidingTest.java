@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import meridian.program.Inputs;
 import static meridian.participant.LeaderBench.ABORT;
 import static meridian.participant.LeaderBench.COORDINATOR;
 import static meridian.participant.LeaderBench.ELSEWHERE;
@@ -239,7 +240,7 @@ class DecidingTest {
     query(txn);
     assertEquals(List.of(), answers());
     bench.chooseAll();
-    assertEquals(List.of(new TxnStatus.Prepared(bench.ts(txn))), answers());
+    assertEquals(List.of(bench.preparedStatus(txn, Inputs.NONE)), answers());
   }
 
   /// R1.
@@ -273,7 +274,7 @@ class DecidingTest {
     bench.prepared(txn, List.of(), put("a", "1"));
     bench.depose();
     query(txn);
-    assertEquals(List.of(new TxnStatus.Prepared(bench.ts(txn))), answers());
+    assertEquals(List.of(bench.preparedStatus(txn, Inputs.NONE)), answers());
   }
 
   // ---- R3: orphans

@@ -1,5 +1,8 @@
 package meridian.participant;
 
+import meridian.program.Inputs;
+import meridian.commit.TxnStatus;
+import meridian.commit.Participants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -459,5 +462,11 @@ public final class LeaderBench {
         .map(command -> ((Command.Prepare) command).ts())
         .findFirst()
         .orElseThrow();
+  }
+
+  /// What this shard says of a transaction over both shards that it has prepared.
+  public TxnStatus preparedStatus(TxnId txn, Inputs inputs) {
+    return new TxnStatus.Prepared(
+        ts(txn), inputs, new Participants(List.of(SHARD, ELSEWHERE), true));
   }
 }

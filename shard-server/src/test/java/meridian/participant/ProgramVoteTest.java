@@ -123,7 +123,7 @@ class ProgramVoteTest {
     bench.ask(
         new ParticipantMessage.QueryOrFence(SHARD, part.txn(), BOTH, Participant.COORDINATOR));
     assertEquals(
-        new TxnStatus.Prepared(bench.ts(part.txn()), inputs("5")),
+        bench.preparedStatus(part.txn(), inputs("5")),
         bench.takeOne(CoordinatorMessage.Status.class).status());
   }
 
@@ -146,7 +146,7 @@ class ProgramVoteTest {
     bench.written("b", "1");
     bench.prepare(part);
     assertEquals(
-        new TxnStatus.Prepared(bench.ts(part.txn()), inputs("5")),
+        bench.preparedStatus(part.txn(), inputs("5")),
         bench.takeOne(CoordinatorMessage.Status.class).status());
   }
 

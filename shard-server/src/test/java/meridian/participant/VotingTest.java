@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import meridian.program.Inputs;
 import static meridian.participant.LeaderBench.ABORT;
 import static meridian.participant.LeaderBench.COORDINATOR;
 import static meridian.participant.LeaderBench.ELSEWHERE;
@@ -76,7 +77,7 @@ class VotingTest {
     bench.prepare(part);
     assertTrue(bench.votes().isEmpty());
     var status = bench.takeOne(CoordinatorMessage.Status.class);
-    assertEquals(new TxnStatus.Prepared(bench.ts(part.txn())), status.status());
+    assertEquals(bench.preparedStatus(part.txn(), Inputs.NONE), status.status());
   }
 
   /// L7.
