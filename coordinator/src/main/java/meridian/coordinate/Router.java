@@ -1,6 +1,5 @@
 package meridian.coordinate;
 
-import meridian.commit.Participants;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.commit.Participants;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
 import meridian.model.NodeId;

@@ -1,7 +1,5 @@
 package meridian.coordinate;
 
-import meridian.commit.Participants;
-import static meridian.coordinate.CoordinatorBench.MIDDLE;
 import static meridian.coordinate.CoordinatorBench.A;
 import static meridian.coordinate.CoordinatorBench.B;
 import static meridian.coordinate.CoordinatorBench.C;
@@ -9,6 +7,7 @@ import static meridian.coordinate.CoordinatorBench.CLIENT;
 import static meridian.coordinate.CoordinatorBench.HIGH;
 import static meridian.coordinate.CoordinatorBench.LAYOUT;
 import static meridian.coordinate.CoordinatorBench.LOW;
+import static meridian.coordinate.CoordinatorBench.MIDDLE;
 import static meridian.coordinate.CoordinatorBench.key;
 import static meridian.coordinate.CoordinatorBench.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +18,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage.PrepareTxn;
 import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.ParticipantMessage.ReadRequest;
+import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
@@ -101,7 +101,9 @@ class MovedKeysTest {
   @Test
   void votesOnAnotherDivisionAreNotCounted() {
     TxnId txn = bench.commit(put("a"), put("e"), put("z"));
-    var ofNewerMap = new TxnStatus.Prepared(bench.clock(), Inputs.NONE, new Participants(List.of(LOW, HIGH, HEIR), false));
+    var ofNewerMap =
+        new TxnStatus.Prepared(
+            bench.clock(), Inputs.NONE, new Participants(List.of(LOW, HIGH, HEIR), false));
     bench.status(LOW, txn, ofNewerMap);
     bench.status(HIGH, txn, ofNewerMap);
     assertEquals(List.of(), bench.outcomes());

@@ -1,6 +1,5 @@
 package meridian.codec;
 
-import meridian.commit.Participants;
 import static meridian.wire.ModelCodec.node;
 import static meridian.wire.ModelCodec.shard;
 import static meridian.wire.ModelCodec.shards;
@@ -26,12 +25,11 @@ import meridian.commit.ParticipantMessage.ReadRequest;
 import meridian.commit.ParticipantMessage.Resolved;
 import meridian.commit.ParticipantMessage.StatusReport;
 import meridian.commit.ParticipantMessage.WhoLeads;
+import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.program.Inputs;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.ProgramCodec;
@@ -263,7 +261,8 @@ final class ParticipantCodec {
   }
 
   private static TxnStatus.Prepared preparedWith(WireReader in) throws BadMessage {
-    return new TxnStatus.Prepared(ts(in, 1), ProgramCodec.inputs(in, 2), new Participants(shards(in, 3), false));
+    return new TxnStatus.Prepared(
+        ts(in, 1), ProgramCodec.inputs(in, 2), new Participants(shards(in, 3), false));
   }
 
   private static void mapRequest(WireWriter out, MapRequest request) {

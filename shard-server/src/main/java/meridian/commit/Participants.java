@@ -1,7 +1,8 @@
 package meridian.commit;
 
-import meridian.model.ShardId;
 import java.util.List;
+import meridian.model.ShardId;
+
 /// The shards that a YES was cast for: what tells one division of a transaction from another (rule
 /// H8).
 ///
@@ -20,7 +21,7 @@ public record Participants(List<ShardId> shards, boolean areInitial) {
   /// Whether two votes may be counted together. A merge of two initial shards gives a transaction
   /// two divisions among initial shards, so the names decide wherever both votes have them.
   public boolean matches(Participants other) {
-    return shards.isEmpty() || other.shards.isEmpty()
+    return (shards.isEmpty() || other.shards.isEmpty())
         ? areInitial == other.areInitial
         : shards.equals(other.shards);
   }

@@ -1,8 +1,6 @@
 package meridian.commit;
 
-import java.util.List;
 import meridian.log.Decision;
-import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.program.Inputs;
 

@@ -192,6 +192,19 @@ public final class Acceptor {
     return stagedBallot.equals(ballot) && stagedLast() >= slot;
   }
 
+  /// The staged log is known to be chosen up to a slot: takes that much of it. The log stays one of
+  /// its ballot, as after a snapshot, since every log that is ever adopted has these entries.
+  void takeChosen(long slotThrough, Effects out) {
+    long through = Math.min(slotThrough, stagedLast());
+    if (through > stagedAfter) {
+      List<LogEntry> chosen = staged.subList(0, (int) (through - stagedAfter));
+      overwrite(chosen, out);
+      chosen.clear();
+      stagedAfter = through;
+    }
+    choose(through);
+  }
+
   /// Moves to a higher ballot's log in one durable step (rule P5): the staged entries replace
   /// whatever this log has in their place, and more may be appended in the same step (a leader's
   /// own barrier).
@@ -215,6 +228,14 @@ public final class Acceptor {
   private void replaceFrom(List<LogEntry> suffix, Effects out) {
     // After a snapshot even a whole log may end before what is known to be chosen; that stays.
     long end = Math.max(chosenThrough, stagedAfter + suffix.size());
+    overwrite(suffix, out);
+    if (log.slotLast() > end) {
+      truncate(end + 1, out);
+    }
+  }
+
+  /// Puts entries into the log. The first that differs from what is there cuts off all the rest.
+  private void overwrite(List<LogEntry> suffix, Effects out) {
     boolean truncated = false;
     for (LogEntry entry : suffix) {
       if (!truncated && log.matches(entry.slot(), entry.origin())) {
@@ -229,9 +250,6 @@ public final class Acceptor {
       truncated = true;
       log.append(entry);
       out.write(new LogWrite.Append(shard, entry));
-    }
-    if (log.slotLast() > end) {
-      truncate(end + 1, out);
     }
   }
 

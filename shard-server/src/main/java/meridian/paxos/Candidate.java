@@ -61,6 +61,10 @@ final class Candidate {
   /// The electorate that the ballot is to have, if that is what it is for.
   private Optional<Electorate> electorateWanted = Optional.empty();
 
+  /// A slot that was chosen before any promise was asked for. The best log of a majority has the
+  /// chosen entries up to it (rule P2).
+  private long chosenBefore;
+
   Candidate(Ballot ballot, Configuration configuration, long dueMicros) {
     this.ballot = ballot;
     this.configuration = configuration;
@@ -100,7 +104,9 @@ final class Candidate {
     return members.stream().filter(some::contains).count() >= Configuration.majority(members);
   }
 
-  void prepare(Now now) {
+  /// @param chosen a slot that is known to be chosen by now
+  void prepare(long chosen, Now now) {
+    chosenBefore = chosen;
     phase = Phase.PREPARING;
     preparedMicros = now.monotonicMicros();
   }
@@ -184,12 +190,11 @@ final class Candidate {
     return Invariant.present(quorum.get(from), "%s never promised %s", from, ballot);
   }
 
-  /// The largest slot known to be chosen to anyone who promised.
+  /// The largest slot known to be chosen, here or to a replica that promised.
   long chosenThrough() {
     return promises.values().stream()
         .mapToLong(PaxosMessage.Promise::chosenThrough)
-        .max()
-        .orElse(0);
+        .reduce(chosenBefore, Math::max);
   }
 
   Map<NodeId, PaxosMessage.Promise> promises() {

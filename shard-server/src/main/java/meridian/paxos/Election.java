@@ -20,6 +20,9 @@ final class Election {
   private final Succession succession;
   private final StateMachine machine;
 
+  /// The newest slot that a piece of a transfer has shown here; it was chosen.
+  private long shownSlot;
+
   private Optional<Candidate> running = Optional.empty();
 
   /// The highest round seen anywhere, so that the next attempt is above it.
@@ -63,6 +66,11 @@ final class Election {
   /// Somebody speaks of a round.
   void saw(long round) {
     roundSeen = Math.max(roundSeen, round);
+  }
+
+  /// The state here shows effects of a slot, which it may not have applied.
+  void shown(long slot) {
+    shownSlot = slot;
   }
 
   private Candidate begin(Now now) {
@@ -128,7 +136,7 @@ final class Election {
       end();
       return;
     }
-    attempt.prepare(now);
+    attempt.prepare(shownSlot, now);
     attempt.continueUntil(dueMicros(now));
     acceptor.promise(attempt.ballot, out);
     for (NodeId node : membership.electors()) {

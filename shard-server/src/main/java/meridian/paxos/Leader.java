@@ -52,6 +52,8 @@ public final class Leader {
 
     long probe;
 
+    final Lag lag = new Lag();
+
     /// On its disk, by its word.
     Room room = Room.ENOUGH;
 
@@ -205,13 +207,15 @@ public final class Leader {
     return probe;
   }
 
-  /// Whether a follower is up, as far as is known, and holds nearly all of the log.
+  /// Whether a follower is up, as far as is known, and holds nearly all of the log: all but a few
+  /// entries, or all but the most recent (rule N10).
   public boolean isReady(NodeId node, Now now) {
     Progress progress = followers.get(node);
     return progress != null
         && progress.match > 0
         && progress.heardMicros >= now.monotonicMicros() - timing.suspectMicros()
-        && acceptor.log().slotLast() - progress.match <= ENTRIES_PER_ACCEPT_MAX;
+        && (acceptor.log().slotLast() - progress.match <= ENTRIES_PER_ACCEPT_MAX
+            || progress.lag.isWithin(timing.suspectMicros(), now));
   }
 
   /// A follower tells how much room its disk has (rule F1).
@@ -281,6 +285,7 @@ public final class Leader {
         ballot,
         acceptor.log().slotLast());
     follower.match = Math.max(follower.match, slot);
+    follower.lag.acknowledged(follower.match, acceptor.log().slotLast(), now);
     if (slot > 0) {
       follower.wanted = Math.max(follower.wanted, follower.match + 1);
       follower.next = Math.max(follower.next, follower.wanted);

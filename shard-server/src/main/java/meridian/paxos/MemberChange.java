@@ -14,7 +14,8 @@ import meridian.node.Now;
 /// Brings a group to other members, while the replica here leads it:
 ///
 /// 1. New members copy log and state, and count for nothing (rule N4).
-/// 2. Once they have nearly all, the next configuration is chosen like any entry (rule N3).
+/// 2. Once they have nearly all, and a majority of the next members does, the next configuration is
+///    chosen like any entry (rule N3).
 /// 3. The leader goes on in a ballot of it, or has one of its members do so (rule N2).
 /// 4. When that ballot's barrier is chosen, whoever is out is told to leave (rules N6, N7).
 ///
@@ -35,6 +36,9 @@ final class MemberChange {
   private Ballot configuredIn = Ballot.ZERO;
 
   private long toldMicros;
+
+  /// How often this replica has asked a member of the next configuration to lead.
+  private int handovers;
 
   MemberChange(Replica replica, Membership membership, StateMachine machine) {
     this.replica = replica;
@@ -125,13 +129,12 @@ final class MemberChange {
   }
 
   private void copy(Leader leader, Configuration newest, List<NodeId> next, Now now, Effects out) {
-    for (NodeId node : next) {
-      if (!isHere(node) && !leader.follows(node)) {
-        leader.copyTo(node);
-        machine.tellMembers(node, out);
-      }
-    }
-    boolean isReady = next.stream().allMatch(node -> isHere(node) || leader.isReady(node, now));
+    sendLogTo(next, leader, out);
+    List<NodeId> ready = ready(next, leader, now);
+    // A member that stays may be down: the group is no worse off for it afterwards (rule N10).
+    boolean isReady =
+        ready.size() >= Configuration.majority(next)
+            && next.stream().allMatch(node -> newest.isMember(node) || ready.contains(node));
     if (isReady && replica.mayPropose() && !configuredIn.equals(leader.ballot())) {
       configuredIn = leader.ballot();
       replica.propose(new Command.Configure(newest.next(next)), out);
@@ -140,18 +143,31 @@ final class MemberChange {
 
   /// The next configuration is chosen: begins it once that costs no more than an election.
   private void begin(Leader leader, Configuration newest, Now now, Effects out) {
-    List<NodeId> ready =
-        newest.members().stream()
-            .filter(node -> isHere(node) || leader.isReady(node, now))
-            .toList();
+    // Another leader may have had it chosen: this one knows of no copies then (rule N10).
+    sendLogTo(newest.members(), leader, out);
+    List<NodeId> ready = ready(newest.members(), leader, now);
     if (!replica.mayPropose() || ready.size() < newest.majority()) {
       return;
     }
     if (newest.isMember(membership.self())) {
       replica.reconfigure(now, out);
     } else {
-      leader.handOver(ready.getFirst(), now);
+      // In turn, since a member can hold the log and be unable to lead.
+      leader.handOver(ready.get(Math.floorMod(handovers++, ready.size())), now);
     }
+  }
+
+  private void sendLogTo(List<NodeId> nodes, Leader leader, Effects out) {
+    for (NodeId node : nodes) {
+      if (!isHere(node) && !leader.follows(node)) {
+        leader.copyTo(node);
+        machine.tellMembers(node, out);
+      }
+    }
+  }
+
+  private List<NodeId> ready(List<NodeId> nodes, Leader leader, Now now) {
+    return nodes.stream().filter(node -> isHere(node) || leader.isReady(node, now)).toList();
   }
 
   private boolean isHere(NodeId node) {

@@ -278,8 +278,8 @@ public final class Replica {
       }
       return;
     }
-    boolean mayLead = membership.isMember() && !follower.isDamaged() && machineReady();
-    if ((mayLead || !membership.isMember()) && suspicion.isDue(room(), now)) {
+    boolean mayLead = membership.isMember() && !follower.isDamaged();
+    if ((mayLead || !membership.isMember()) && suspicion.isDue(room(), machineReady(), now)) {
       election.canvass(now, out);
       if (!mayLead) {
         // Somebody will tell whether this replica is still wanted, however little it has.
@@ -313,6 +313,7 @@ public final class Replica {
   /// The state is whole only once everything up to a slot was applied: until then, no leading.
   public void wholeFrom(long slot) {
     wholeFromSlot = slot;
+    election.shown(slot);
   }
 
   /// A snapshot has brought the state up to a slot.
@@ -412,7 +413,14 @@ public final class Replica {
 
   /// Adopts the log that was found, and leads.
   private void becomeLeader(Candidate running, Now now, Effects out) {
-    Optional<Succession.Reign> reign = succession.adopt(running, applied, now, out);
+    if (!machineReady()) {
+      // After a restart no replica may know that those slots are chosen, and only a leader would
+      // tell. The log that was found has them (rule M5).
+      acceptor.takeChosen(running.chosenThrough(), out);
+      applyChosen(now, out);
+    }
+    Optional<Succession.Reign> reign =
+        machineReady() ? succession.adopt(running, applied, now, out) : Optional.empty();
     if (reign.isEmpty()) {
       // Somebody else may be able to tell, or this replica later.
       standDown(now, out);

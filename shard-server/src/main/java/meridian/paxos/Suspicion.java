@@ -66,9 +66,9 @@ final class Suspicion {
   }
 
   /// Whether it is time for this replica to try. One whose disk has little room lets all others try
-  /// first, and leads if none can (rule F1).
-  boolean isDue(Room room, Now now) {
-    long more = room == Room.ENOUGH ? 0 : 2 * timing.suspectMicros();
+  /// first, and leads if none can (rule F1). So does one whose state is in pieces (rule M5).
+  boolean isDue(Room room, boolean isWhole, Now now) {
+    long more = room == Room.ENOUGH && isWhole ? 0 : 2 * timing.suspectMicros();
     if (acceptor.promised().equals(Ballot.ZERO)) {
       more *= 2; // as the patience of the others
     }

@@ -1,7 +1,7 @@
 package meridian.shard;
 
-import meridian.commit.Participants;
 import java.util.List;
+import meridian.commit.Participants;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;

@@ -1,8 +1,8 @@
 package meridian.shard;
 
-import meridian.commit.Participants;
 import java.util.List;
 import java.util.Optional;
+import meridian.commit.Participants;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.model.NodeId;

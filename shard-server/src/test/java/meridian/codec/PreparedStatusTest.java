@@ -1,17 +1,19 @@
 package meridian.codec;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
-import meridian.model.Timestamp;
-import meridian.model.ShardId;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
-import org.junit.jupiter.api.Test;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.program.Inputs;
-import meridian.commit.Participants;
+import org.junit.jupiter.api.Test;
+
 /// Servers of earlier releases read a YES among initial shards as they always have (rule H8).
 class PreparedStatusTest {
   private static final List<ShardId> SHARDS = List.of(new ShardId(2), new ShardId(3));

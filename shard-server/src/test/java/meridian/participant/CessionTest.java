@@ -1,15 +1,5 @@
 package meridian.participant;
 
-import meridian.model.Write;
-import meridian.commit.Participants;
-import meridian.model.Observed;
-import meridian.model.BatchedProgram;
-import meridian.program.ProgramCall;
-import java.util.stream.Stream;
-import java.util.Map;
-import meridian.program.Program;
-import meridian.wire.ProgramCodec;
-import java.util.TreeMap;
 import static meridian.participant.LeaderBench.ELSEWHERE;
 import static meridian.participant.LeaderBench.LAYOUT;
 import static meridian.participant.LeaderBench.OTHER_PEER;
@@ -24,8 +14,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.CopyKeys;
@@ -33,24 +26,31 @@ import meridian.commit.ParticipantMessage.HeirReply;
 import meridian.commit.ParticipantMessage.KeysCeded;
 import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.ParticipantMessage.ReadRequest;
+import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.Electorate;
 import meridian.log.Tentative;
+import meridian.model.BatchedProgram;
 import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.paxos.Log;
 import meridian.program.Inputs;
+import meridian.program.Program;
+import meridian.program.ProgramCall;
 import meridian.txn.Reading;
+import meridian.wire.ProgramCodec;
 import org.junit.jupiter.api.Test;
 
 /// A shard gives its keys from `g` on to an heir, which the test plays (rules H2 to H9).
@@ -269,7 +269,8 @@ class CessionTest {
             SHARD,
             ELSEWHERE,
             part.txn(),
-            new TxnStatus.Prepared(part.ts(), Inputs.NONE, new Participants(List.of(SHARD, ELSEWHERE, HEIR), false))));
+            new TxnStatus.Prepared(
+                part.ts(), Inputs.NONE, new Participants(List.of(SHARD, ELSEWHERE, HEIR), false))));
     assertEquals(
         new Command.Decide(part.txn(), new Decision.Abort(Voter.MOVING)),
         bench.about(part.txn()).getLast());

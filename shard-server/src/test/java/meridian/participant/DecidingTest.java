@@ -1,6 +1,5 @@
 package meridian.participant;
 
-import meridian.program.Inputs;
 import static meridian.participant.LeaderBench.ABORT;
 import static meridian.participant.LeaderBench.COORDINATOR;
 import static meridian.participant.LeaderBench.ELSEWHERE;
@@ -30,6 +29,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.program.Inputs;
 import meridian.sim.Exhaustive;
 import org.junit.jupiter.api.Test;
 

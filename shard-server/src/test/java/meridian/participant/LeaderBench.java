@@ -1,8 +1,5 @@
 package meridian.participant;
 
-import meridian.program.Inputs;
-import meridian.commit.TxnStatus;
-import meridian.commit.Participants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.Participants;
+import meridian.commit.TxnStatus;
 import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Command;
@@ -41,6 +40,7 @@ import meridian.node.Room;
 import meridian.paxos.FastPath;
 import meridian.paxos.Log;
 import meridian.paxos.PaxosMessage;
+import meridian.program.Inputs;
 import meridian.shard.Layout;
 import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;

@@ -1,6 +1,5 @@
 package meridian.participant;
 
-import meridian.program.Inputs;
 import static meridian.participant.LeaderBench.ABORT;
 import static meridian.participant.LeaderBench.COORDINATOR;
 import static meridian.participant.LeaderBench.ELSEWHERE;
@@ -27,6 +26,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Room;
+import meridian.program.Inputs;
 import meridian.sim.Exhaustive;
 import org.junit.jupiter.api.Test;
 

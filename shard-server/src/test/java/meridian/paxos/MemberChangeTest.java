@@ -190,4 +190,57 @@ class MemberChangeTest {
     assertEquals(0, newest(B).number());
     assertFalse(group.get(D).hasReplica());
   }
+
+  /// N10: otherwise neither of two dead members of five could ever be replaced.
+  @Test
+  void aChangeEndsWhileAMemberThatStaysIsDown() {
+    group.get(C).crash();
+    order(A, D, C);
+    run(60, to(C).negate());
+    assertEquals(List.of(A, D, C), group.get(A).replica().membership().newest().members());
+    assertEquals(1, group.get(A).replica().ballot().configuration());
+  }
+
+  /// N10: the group would stop, where it now goes on.
+  @Test
+  void noConfigurationIsChosenOfWhichNoMajorityIsUp() {
+    group.get(C).crash();
+    run(10, to(C).negate());
+    order(A, C);
+    run(60, to(C).negate());
+    assertEquals(0, configurationsIn(A));
+  }
+
+  /// N10: the next leader finds the configuration in its log, and has never heard of D.
+  @Test
+  void theNextLeaderFinishesAChangeThatItsPredecessorHadChosen() {
+    order(A, B, D);
+    Predicate<HandGroup.Letter> configures =
+        letter ->
+            letter.message() instanceof PaxosMessage.Accept m
+                && m.entries().stream().anyMatch(e -> e.command() instanceof Command.Configure);
+    while (configurationsIn(A) == 0) {
+      run(1, configures.negate());
+    }
+    group.deliver(configures.and(to(D).negate()));
+    group.get(A).crash();
+    group.lose(letter -> true);
+    group.elect(B, C);
+    run(60);
+    assertEquals(1, group.get(D).acceptor().logBallot().configuration());
+    assertFalse(group.get(C).hasReplica());
+  }
+
+  /// N10: what is in flight to D is always more than a few entries.
+  @Test
+  void aBusyGroupTakesInADistantMember() {
+    order(A, B, D);
+    for (int round = 0; round < 16 && configurationsIn(A) == 0; round++) {
+      List<HandGroup.Letter> inFlight = group.lose(to(D));
+      group.propose(A, 600);
+      inFlight.forEach(group::hand);
+      run(1, to(D).negate());
+    }
+    assertEquals(1, configurationsIn(A));
+  }
 }

@@ -154,9 +154,9 @@ class TransferTest {
         bench.fetches().stream().map(StateMessage.SnapshotFetch::after).distinct().count());
   }
 
-  /// A state that is still being pieced together is not read, and its owner does not lead.
+  /// A state that is still being pieced together is not read, and its owner lets others lead.
   @Test
-  void aReplicaWhoseStateIsNotWholeNeitherAnswersReadsNorLeads() {
+  void aReplicaWhoseStateIsNotWholeLetsOthersRunForLeaderFirst() {
     bench.leaveBehind();
     bench.micros += 200_000;
     bench.step(A, new Input.Tick());
@@ -164,7 +164,7 @@ class TransferTest {
     bench.letters.clear();
     assertFalse(bench.machines.get(C).replica().ledger().isWhole());
     bench.machines.get(A).up = false;
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < 15; i++) {
       bench.micros += 100_000;
       bench.step(C, new Input.Tick());
       assertTrue(

@@ -1,0 +1,31 @@
+package meridian.paxos;
+
+import meridian.node.Now;
+
+/// How far a follower is behind its leader, in time. On a busy shard a distant follower always
+/// lacks the many entries that are in flight, so a count of slots cannot tell whether it keeps up.
+final class Lag {
+  private static final long NEVER = Long.MIN_VALUE / 2;
+
+  /// The end of the leader's log at some time, which the follower has yet to acknowledge.
+  private long markSlot;
+
+  private long markMicros = NEVER;
+
+  /// The follower holds all that the log had at this time.
+  private long heldMicros = NEVER;
+
+  /// The follower holds the log up to `match`, and the log ends at `slotLast`.
+  void acknowledged(long match, long slotLast, Now now) {
+    if (match >= markSlot) {
+      heldMicros = markMicros;
+      markSlot = slotLast;
+      markMicros = now.monotonicMicros();
+    }
+  }
+
+  /// Whether the follower holds all that the log had so long ago.
+  boolean isWithin(long micros, Now now) {
+    return now.monotonicMicros() - heldMicros <= micros;
+  }
+}

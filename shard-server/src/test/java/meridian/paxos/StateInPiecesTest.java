@@ -1,0 +1,52 @@
+package meridian.paxos;
+
+import static meridian.paxos.Entries.A;
+import static meridian.paxos.Entries.B;
+import static meridian.paxos.Entries.C;
+import static meridian.paxos.HandGroup.of;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Elections among replicas whose state shows later slots than they know to be chosen, as after a
+/// state transfer and a restart (rule M5).
+class StateInPiecesTest {
+  private final HandGroup group = new HandGroup(A, B, C);
+
+  StateInPiecesTest() {
+    group.chooseFive(A, B);
+    group.get(A).crash();
+    group.get(B).restart();
+  }
+
+  @Test
+  void aReplicaThatHasTheLogAppliesItAndLeads() {
+    group.get(B).replica().wholeFrom(5);
+    group.electUnheard(B, C);
+    assertEquals(5, group.get(B).applied.size());
+  }
+
+  @Test
+  void aReplicaThatLacksTheLogFetchesAndAppliesItBeforeItLeads() {
+    group.get(C).replica().wholeFrom(4);
+    group.electUnheard(C, B);
+    assertEquals(4, group.get(C).applied.size());
+    group.beat(C, B);
+    assertEquals(6, group.get(B).applied.size());
+  }
+
+  /// The later slot may have been chosen in a higher ballot than the one that was promised.
+  @Test
+  void aPieceThatComesDuringTheElectionSaysNothingOfTheLogThatIsFound() {
+    group.pass(2 * Timing.WIDE_AREA.suspectMicros() + 1);
+    group.get(B).tick();
+    group.deliver(of(PaxosMessage.Promise.class).negate());
+    assertEquals(B, group.get(C).replica().ballot().leader());
+    group.get(B).replica().wholeFrom(5);
+    group.deliver(of(PaxosMessage.Promise.class));
+    assertFalse(group.get(B).leads);
+    assertEquals(List.of(), group.get(B).applied);
+  }
+}
