@@ -69,7 +69,7 @@ final class SqlClient {
     } catch (SQLException error) {
       return switch (String.valueOf(error.getSQLState())) {
         case "40001" -> End.ABORTED;
-        case "40003" -> End.UNKNOWN;
+        case "08007", "40003" -> End.UNKNOWN;
         default -> throw new IllegalStateException("no fault explains " + error, error);
       };
     }
