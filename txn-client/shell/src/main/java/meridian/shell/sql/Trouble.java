@@ -97,7 +97,7 @@ record Trouble(String text, int exitCode) {
           "\nhint: nothing of the transaction happened: ROLLBACK if it is open, and do it again";
       case "90040" ->
           "\nhint: no statement may read files, run Java or change the engine; .import reads CSV";
-      case "40003" -> "\nhint: ask again with `meridian shell -e 'outcome TOKEN'`";
+      case "08007", "40003" -> "\nhint: ask again with `meridian shell -e 'outcome TOKEN'`";
       case "25P01" -> "\nhint: begin one with BEGIN";
       default -> "";
     };
@@ -106,7 +106,7 @@ record Trouble(String text, int exitCode) {
   private static int exitCode(String state) {
     return switch (state) {
       case "40001", "57014" -> Exit.ABORTED;
-      case "40003" -> Exit.UNKNOWN;
+      case "08007", "40003" -> Exit.UNKNOWN;
       case "42000", "42001", "42601" -> Exit.USAGE;
       case "08001", "08003" -> Exit.UNAVAILABLE;
       default -> Exit.FAILED;
