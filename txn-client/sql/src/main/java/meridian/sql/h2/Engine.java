@@ -46,6 +46,8 @@ public final class Engine implements AutoCloseable {
   private Optional<KvSchema> schema = Optional.empty();
   private final Sequences sequences = new Sequences();
 
+  private final Steps steps = new Steps();
+  private final ExistingRows existingRows = new ExistingRows();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
 
@@ -236,6 +238,14 @@ public final class Engine implements AutoCloseable {
 
   public Sequences sequences() {
     return sequences;
+  }
+
+  public Steps steps() {
+    return steps;
+  }
+
+  public ExistingRows existingRows() {
+    return existingRows;
   }
 
   // --- for its tables ---
