@@ -234,6 +234,11 @@ public final class ShardNode implements Node {
     return clusterClock.adjust(now);
   }
 
+  /// The clock that this node goes by.
+  public ClusterClock clusterClock() {
+    return clusterClock;
+  }
+
   /// Whether the time that this node goes by is more than its own opinion.
   public boolean knowsTime() {
     return clusterClock.hasHeardMajority();
