@@ -35,9 +35,10 @@ public final class ClockSteward {
     if (isReached(rule, wanted)) {
       return Optional.empty();
     } else if (rule.readsByClock()) {
-      // Two bounds may be in use together: whichever is true, it is enough for those who read.
-      return Optional.of(
-          wanted.isKnown() ? rule.next(wanted, true) : rule.next(rule.bound(), false));
+      // A smaller bound may be in use beside the present one. A larger one is like a first one:
+      // clocks may already differ by more than the bound that other servers still wait for.
+      boolean isNoLarger = wanted.isKnown() && wanted.millis() <= rule.bound().millis();
+      return Optional.of(rule.next(wanted.isKnown() ? wanted : rule.bound(), isNoLarger));
     } else if (!wanted.isKnown()) {
       return isKnownToAll ? Optional.of(rule.next(wanted, false)) : Optional.empty();
     } else if (!rule.bound().equals(wanted)) {

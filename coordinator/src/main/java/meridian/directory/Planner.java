@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
@@ -29,16 +30,13 @@ public final class Planner {
 
   private static final int REPLICAS_MAX = 9;
 
-  /// A lost majority may have gone on through some configurations that no survivor knows, but not
-  /// so many.
-  private static final int CONFIGURATIONS_UNKNOWN_MAX = 1_000;
-
   /// Round trips that differ by less count as equal.
   private static final long NEAR_MICROS = 20_000;
 
   private final ClusterMap map;
   private final Predicate<NodeId> isUp;
   private final Reports reports;
+  private final BiPredicate<ShardId, NodeId> isAvoided;
 
   /// @param isUp whether a node answers whoever asks
   public Planner(ClusterMap map, Predicate<NodeId> isUp) {
@@ -47,15 +45,25 @@ public final class Planner {
 
   /// One that knows sizes, loads and distances.
   public Planner(ClusterMap map, Predicate<NodeId> isUp, Reports reports) {
+    this(map, isUp, reports, (shard, node) -> false);
+  }
+
+  /// @param isAvoided whether a node must not get a new replica of a shard
+  Planner(
+      ClusterMap map,
+      Predicate<NodeId> isUp,
+      Reports reports,
+      BiPredicate<ShardId, NodeId> isAvoided) {
     this.reports = reports;
     this.map = map;
     this.isUp = isUp;
+    this.isAvoided = isAvoided;
   }
 
   /// One node's replica of a shard goes to another.
   public List<Order> move(ShardId id, NodeId from, NodeId to) throws Refused {
     Shard shard = shard(id);
-    known(from);
+    checkExists(from);
     if (!shard.members().contains(from)) {
       throw new Refused(
           "%s has no replica of %s: %s have one".formatted(from, id, names(shard.members())));
@@ -65,7 +73,7 @@ public final class Planner {
 
   /// All replicas of a node, which may be dead, go to another; those that it has already stay.
   public List<Order> replace(NodeId gone, NodeId by) throws Refused {
-    known(gone);
+    checkExists(gone);
     List<Order> orders = new ArrayList<>();
     for (Shard shard : map.shards().values()) {
       if (shard.members().contains(gone)) {
@@ -78,7 +86,7 @@ public final class Planner {
   /// Some nodes get rid of all that they have, each replica to where there are fewest.
   public List<Order> drain(List<NodeId> nodes) throws Refused {
     for (NodeId node : nodes) {
-      known(node);
+      checkExists(node);
     }
     List<Order> orders = new ArrayList<>();
     ClusterMap planned = map;
@@ -143,7 +151,8 @@ public final class Planner {
     return best(
             map,
             others(shard, node.id()),
-            any -> region(any).equals(node.region()) && weight(map, any) <= less)
+            allowed(shard)
+                .and(any -> region(any).equals(node.region()) && weight(map, any) <= less))
         .flatMap(next -> possible(shard, replaced(shard.members(), node.id(), next)));
   }
 
@@ -188,7 +197,8 @@ public final class Planner {
   }
 
   /// The configuration in which the members that answer go on without a majority that is lost (rule
-  /// N9).
+  /// N9). Fewer survivors get a higher number, so that a second rebuild, after one more loss,
+  /// replaces a first one that the map does not show yet.
   public Configuration rebuild(ShardId id) throws Refused {
     Shard shard = shard(id);
     List<NodeId> left = shard.members().stream().filter(isUp).toList();
@@ -201,7 +211,8 @@ public final class Planner {
           "no replica of %s answers: start one of %s, or restore a backup into a new cluster"
               .formatted(id, names(shard.members())));
     }
-    return new Configuration(shard.configuration() + CONFIGURATIONS_UNKNOWN_MAX, left, List.of());
+    int steps = shard.shard().majority() - left.size();
+    return new Configuration(shard.configuration() + steps * Rebuilds.STEP, left, List.of());
   }
 
   // ---- policies
@@ -235,6 +246,7 @@ public final class Planner {
     return policy(shard)
         .filter(policy -> complaint(policy, shard.members()).isPresent())
         .flatMap(policy -> meeting(policy, shard.members()))
+        .filter(next -> next.stream().noneMatch(node -> isAvoided.test(shard.shard().id(), node)))
         .flatMap(next -> possible(shard, next));
   }
 
@@ -261,6 +273,13 @@ public final class Planner {
             .orElse(from.members());
     checkMajority(from.shard().id(), from.members());
     checkMajority(from.shard().id(), members);
+    for (NodeId member : members) {
+      if (map.node(member).filter(node -> node.state() != State.RETIRED).isEmpty()) {
+        throw new Refused(
+            "%s has a replica on %s, which has left the cluster: run `meridian admin replace` first"
+                .formatted(from.shard().id(), member));
+      }
+    }
     return members.stream()
         .sorted(
             Comparator.<NodeId, Boolean>comparing(node -> !isUp.test(node))
@@ -302,7 +321,9 @@ public final class Planner {
   }
 
   private Predicate<NodeId> allowed(Shard shard) {
-    return node -> policy(shard).map(policy -> policy.allows(region(node))).orElse(true);
+    return node ->
+        !isAvoided.test(shard.shard().id(), node)
+            && policy(shard).map(policy -> policy.allows(region(node))).orElse(true);
   }
 
   private Optional<String> complaint(Policy policy, List<NodeId> members) {
@@ -312,11 +333,38 @@ public final class Planner {
   /// Why a node cannot be gone for good, if it cannot.
   public Optional<String> complaintAboutRetiring(NodeId node) {
     long replicas = map.replicasOf(node);
-    return replicas == 0
-        ? Optional.empty()
-        : Optional.of(
-            "%s has %d replicas: drain it first, or replace it if it is dead"
-                .formatted(node, replicas));
+    if (replicas > 0) {
+      return Optional.of(
+          "%s has %d replicas: drain it first, or replace it if it is dead"
+              .formatted(node, replicas));
+    }
+    return reports.shards().entrySet().stream()
+        .filter(report -> report.getValue().copies().containsKey(node))
+        .findFirst()
+        .map(
+            report ->
+                "%s is copying %s: wait and drain it, or run `meridian admin cancel %2$s`"
+                    .formatted(node, report.getKey()));
+  }
+
+  /// Refuses an order that would give a replica to a server that is draining, retired or unknown.
+  public void checkNewMembers(Order order) throws Refused {
+    Shard shard = shard(order.shard());
+    for (NodeId id : order.members()) {
+      if (!shard.members().contains(id)) {
+        checkIn(known(id));
+      }
+    }
+  }
+
+  private static void checkIn(Node node) throws Refused {
+    if (node.state() != State.IN) {
+      throw new Refused(
+          node.state() == State.DRAINING
+              ? "%s is to go itself: name another node, or run `meridian admin undrain %1$s`"
+                  .formatted(node.id())
+              : "%s is retired: name another node".formatted(node.id()));
+    }
   }
 
   // ---- choosing
@@ -368,8 +416,9 @@ public final class Planner {
     return some.stream().filter(node -> region(node).equals(region)).count();
   }
 
+  /// A member that the map lacks counts as a region of its own.
   private RegionId region(NodeId node) {
-    return map.node(node).map(Node::region).orElseThrow();
+    return map.node(node).map(Node::region).orElseGet(() -> new RegionId("unknown-" + node));
   }
 
   // ---- refusing
@@ -383,6 +432,13 @@ public final class Planner {
                         .formatted(id, map.shards().firstKey(), map.shards().lastKey())));
   }
 
+  /// A shard can have a member that the map lacks, and its replica must be removable.
+  private void checkExists(NodeId id) throws Refused {
+    if (map.replicasOf(id) == 0) {
+      known(id);
+    }
+  }
+
   private Node known(NodeId id) throws Refused {
     return map.node(id)
         .orElseThrow(
@@ -393,9 +449,9 @@ public final class Planner {
     Node node = known(id);
     if (shard.members().contains(id)) {
       throw new Refused("%s has a replica of %s already".formatted(id, shard.shard().id()));
-    } else if (node.state() != State.IN) {
-      throw new Refused("%s is to go itself: name another node".formatted(id));
-    } else if (!isUp.test(id)) {
+    }
+    checkIn(node);
+    if (!isUp.test(id)) {
       throw new Refused("%s does not answer: start it, or name another node".formatted(id));
     }
     return id;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
@@ -18,8 +19,21 @@ import meridian.model.ShardId;
 /// nothing that an operator would be refused. It knows nothing but the map and since when nodes are
 /// silent, so that any node can go on where another one stopped.
 public final class Steward {
+  /// The reason for a step, the most urgent first.
+  public enum Cause {
+    REPLACEMENT,
+    DRAIN,
+    POLICY,
+    BALANCE
+  }
+
   /// @param why for people
-  public record Step(Order order, String why) {}
+  public record Step(Order order, Cause cause, String why) {}
+
+  /// The copies that have failed recently, and are not to be tried again yet.
+  interface Avoided {
+    boolean contains(Cause cause, ShardId shard, NodeId target);
+  }
 
   private final SortedMap<NodeId, Long> silentSince = new TreeMap<>();
 
@@ -29,40 +43,52 @@ public final class Steward {
   /// @param nowMillis of a clock that never goes back
   public Optional<Step> next(
       ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
-    silentSince.keySet().removeIf(isUp);
-    map.nodes().keySet().stream()
-        .filter(isUp.negate())
-        .forEach(node -> silentSince.putIfAbsent(node, nowMillis));
-    Planner planner = new Planner(map, isUp, reports);
-    return drained(map, planner)
-        .or(() -> replaced(map, planner, nowMillis))
-        .or(() -> conformed(map, planner))
-        .or(() -> map.automation().balances() ? balanced(map, planner) : Optional.empty());
+    return next(map, isUp, reports, nowMillis, (cause, shard, target) -> false);
   }
 
-  /// Whoever was told to drain a node may have been interrupted.
+  Optional<Step> next(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis, Avoided avoided) {
+    silentSince.keySet().removeIf(isUp);
+    Stream.concat(
+            map.nodes().keySet().stream(),
+            map.shards().values().stream().flatMap(shard -> shard.members().stream()))
+        .filter(isUp.negate())
+        .forEach(node -> silentSince.putIfAbsent(node, nowMillis));
+    for (Cause cause : Cause.values()) {
+      Planner planner =
+          new Planner(map, isUp, reports, (shard, node) -> avoided.contains(cause, shard, node));
+      Optional<Step> step =
+          switch (cause) {
+            case REPLACEMENT -> replaced(map, planner, nowMillis);
+            case DRAIN -> drained(map, planner);
+            case POLICY -> conformed(map, planner);
+            case BALANCE -> map.automation().balances() ? balanced(map, planner) : Optional.empty();
+          };
+      if (step.isPresent()) {
+        return step;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The command that began a drain may have been interrupted. A retired server has replicas if a
+  /// change of members ended while it was unreachable.
   private static Optional<Step> drained(ClusterMap map, Planner planner) {
     return map.nodes().values().stream()
-        .filter(node -> node.state() == State.DRAINING)
-        .flatMap(node -> relieved(map, planner, node.id(), "is to lose its replicas").stream())
+        .filter(node -> node.state() != State.IN)
+        .flatMap(
+            node ->
+                relieved(map, planner, node.id(), Cause.DRAIN, "is to lose its replicas").stream())
         .findFirst();
   }
 
   private Optional<Step> replaced(ClusterMap map, Planner planner, long nowMillis) {
     Duration after = map.automation().replaceAfter();
-    return after.isZero()
-        ? Optional.empty()
-        : silentSince.entrySet().stream()
-            .filter(silent -> nowMillis - silent.getValue() >= after.toMillis())
-            .flatMap(
-                silent ->
-                    relieved(
-                        map,
-                        planner,
-                        silent.getKey(),
-                        "has been silent for " + after.toSeconds() + " s")
-                        .stream())
-            .findFirst();
+    String why = "has been silent for " + after.toSeconds() + " s";
+    return silentSince.entrySet().stream()
+        .filter(silent -> !after.isZero() && nowMillis - silent.getValue() >= after.toMillis())
+        .flatMap(silent -> relieved(map, planner, silent.getKey(), Cause.REPLACEMENT, why).stream())
+        .findFirst();
   }
 
   private static Optional<Step> conformed(ClusterMap map, Planner planner) {
@@ -73,17 +99,21 @@ public final class Steward {
                     .conform(shard)
                     .map(
                         order ->
-                            new Step(order, "its policy " + planner.unmet(shard).orElseThrow()))
+                            new Step(
+                                order,
+                                Cause.POLICY,
+                                "its policy " + planner.unmet(shard).orElseThrow()))
                     .stream())
         .findFirst();
   }
 
   /// The first replica of a node that somebody else can take.
-  private static Optional<Step> relieved(ClusterMap map, Planner planner, NodeId node, String why) {
+  private static Optional<Step> relieved(
+      ClusterMap map, Planner planner, NodeId node, Cause cause, String why) {
     return map.shards().values().stream()
         .filter(shard -> shard.members().contains(node))
         .flatMap(shard -> planner.relieve(shard, node).stream())
-        .map(order -> new Step(order, node + " " + why))
+        .map(order -> new Step(order, cause, node + " " + why))
         .findFirst();
   }
 
@@ -93,7 +123,10 @@ public final class Steward {
       Optional<Order> spread = planner.spread(shard);
       if (spread.isPresent()) {
         return Optional.of(
-            new Step(spread.get(), shard.shard().id() + " can survive the loss of a region"));
+            new Step(
+                spread.get(),
+                Cause.BALANCE,
+                shard.shard().id() + " can survive the loss of a region"));
       }
     }
     List<Node> fullestFirst =
@@ -109,7 +142,8 @@ public final class Steward {
                 ? Optional.empty()
                 : planner.ease(shard, node);
         if (eased.isPresent()) {
-          return Optional.of(new Step(eased.get(), node.id() + " has more to bear than others"));
+          return Optional.of(
+              new Step(eased.get(), Cause.BALANCE, node.id() + " has more to bear than others"));
         }
       }
     }

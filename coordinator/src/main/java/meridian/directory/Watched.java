@@ -8,14 +8,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.model.Key;
-import meridian.model.Value;
 
-/// Something that a cluster keeps as rows among the directory's keys, and that every node follows:
-/// twice a second it looks whether there was a change. A counter of them makes a look cost one key.
+/// A [Watch] with a thread that looks for changes twice per second.
 ///
 /// @param <T> immutable
 public final class Watched<T> implements AutoCloseable {
@@ -36,21 +33,13 @@ public final class Watched<T> implements AutoCloseable {
   }
 
   private static final System.Logger LOG = System.getLogger("meridian.directory");
-  private static final long LOOK_MILLIS = 500;
-
-  private record Seen<T>(T what, long changes) {}
 
   private final Key counter;
-  private final Rows<T> rows;
+  private final Watch<T> watch;
   private final Supplier<Database> directory;
   private final BooleanSupplier isUsed;
   private final Consumer<T> listener;
-  private final Thread watch;
-  private volatile Optional<Seen<T>> seen = Optional.empty();
-
-  /// When `seen` was last known to be up to date.
-  private volatile long heardNanos;
-
+  private final Thread thread;
   private volatile boolean isClosed;
 
   /// @param counter of changes
@@ -65,25 +54,25 @@ public final class Watched<T> implements AutoCloseable {
       BooleanSupplier isUsed,
       Consumer<T> listener) {
     this.counter = counter;
-    this.rows = rows;
+    this.watch = new Watch<>(counter, rows, directory, System::nanoTime);
     this.directory = directory;
     this.isUsed = isUsed;
     this.listener = listener;
-    this.watch = Thread.ofVirtual().name("meridian-watch-" + counter).unstarted(this::watch);
+    this.thread = Thread.ofVirtual().name("meridian-watch-" + counter).unstarted(this::watch);
   }
 
   public void start() {
-    watch.start();
+    thread.start();
   }
 
   /// What this node saw last, if it has heard from the directory since it started.
   public Optional<T> current() {
-    return seen.map(Seen::what);
+    return watch.current();
   }
 
   /// How long ago the directory confirmed `current`.
   public Optional<Duration> sinceHeard() {
-    return seen.map(any -> Duration.ofNanos(System.nanoTime() - heardNanos));
+    return watch.sinceHeard();
   }
 
   /// Changes it, and returns what it is then. That has effect here at once, elsewhere a little
@@ -92,46 +81,12 @@ public final class Watched<T> implements AutoCloseable {
   /// @throws E if the change is refused; then nothing has changed
   /// @throws MeridianException if the directory cannot be reached
   public <E extends Exception> T change(Change<T, E> change) throws E {
-    database()
-        .<Long, E>transact(
-            tx -> {
-              long changes = changes(tx.get(counter));
-              T before = rows.read(tx, changes);
-              T after = change.apply(before);
-              if (!after.equals(before)) {
-                rows.write(tx, before, after);
-                tx.add(counter, 1);
-              }
-              return changes;
-            });
-    return look();
-  }
-
-  private static long changes(Optional<Value> counted) {
-    return counted.map(value -> value.asNumber().orElseThrow()).orElse(0L);
+    return watch.change(change);
   }
 
   /// Asks the directory now.
   public T look() {
-    Database from = database();
-    long askedNanos = System.nanoTime();
-    long changes = changes(from.get(counter));
-    Optional<Seen<T>> known = seen.filter(before -> before.changes() >= changes);
-    return take(known.orElseGet(() -> from.read(ReadOptions.STRICT, this::read)), askedNanos);
-  }
-
-  private Seen<T> read(ReadTransaction tx) {
-    long changes = changes(tx.get(counter));
-    return new Seen<>(rows.read(tx, changes), changes);
-  }
-
-  /// Two threads may look at the same time, and what was read later counts.
-  private synchronized T take(Seen<T> now, long askedNanos) {
-    if (seen.isEmpty() || now.changes() >= seen.get().changes()) {
-      heardNanos = askedNanos;
-      seen = Optional.of(now);
-    }
-    return seen.get().what();
+    return watch.look();
   }
 
   private void watch() {
@@ -147,7 +102,7 @@ public final class Watched<T> implements AutoCloseable {
         LOG.log(Level.WARNING, "{0} cannot be read: {1}", counter, unreadable.toString());
       }
       try {
-        Thread.sleep(LOOK_MILLIS);
+        Thread.sleep(Watch.INTERVAL);
       } catch (InterruptedException closed) {
         return;
       }
@@ -162,6 +117,6 @@ public final class Watched<T> implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    watch.interrupt();
+    thread.interrupt();
   }
 }

@@ -102,9 +102,10 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
   }
 
   /// Whether a row means the same in another cluster. A pinned leader names a shard and a node, and
-  /// a bound on clocks speaks of machines.
+  /// a bound on clocks and the state of a rebuild speak of machines.
   static boolean isPortable(MetadataRow row) {
     return !row.name().startsWith("setting leaders.pin.")
+        && !row.name().startsWith("setting rebuild.")
         && !row.name().startsWith("setting clocks.");
   }
 

@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
       ReplicaCommands.Move.class,
       ReplicaCommands.Replace.class,
       ReplicaCommands.Drain.class,
+      ReplicaCommands.Undrain.class,
       ReplicaCommands.Replicas.class,
       ReplicaCommands.Cancel.class,
       ReplicaCommands.Retire.class,

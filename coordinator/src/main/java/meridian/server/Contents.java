@@ -2,6 +2,7 @@ package meridian.server;
 
 import java.util.List;
 import java.util.Locale;
+import meridian.directory.MapText;
 import meridian.model.Cessions;
 import meridian.model.KeyRange;
 import meridian.storage.cells.StoredBytes;
@@ -15,18 +16,12 @@ public final class Contents {
 
   /// The keys of a shard.
   public static String keys(KeyRange range) {
-    if (range.isEmpty()) {
-      return "none";
-    }
-    if (range.start().isEmpty()) {
-      return range.end().map(end -> "below " + end).orElse("all");
-    }
-    return "from " + range.start() + range.end().map(end -> " to below " + end).orElse("");
+    return MapText.keys(range);
   }
 
   /// Which keys go where.
   public static String cession(Cessions.Plan plan) {
-    return "%s gives %s its keys %s".formatted(plan.from(), plan.heir(), keys(plan.keys()));
+    return MapText.cession(plan);
   }
 
   /// About how much they and their values take.

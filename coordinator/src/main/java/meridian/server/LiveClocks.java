@@ -1,17 +1,13 @@
 package meridian.server;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import meridian.client.Database;
+import meridian.directory.ClockRows;
 import meridian.directory.ClockSteward;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
-import meridian.model.Key;
-import meridian.model.NodeId;
-import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 
@@ -24,10 +20,6 @@ record LiveClocks(ClusterFile file, ClusterMap map) {
 
   /// Shown for as long as a change takes.
   static final String CHANGING = PREFIX + "changing";
-
-  /// Not for operators: version, bound, how far ahead, and whether the present is read by the
-  /// clock.
-  private static final String RULE = PREFIX + "rule";
 
   private static final String NONE = "none";
 
@@ -70,27 +62,7 @@ record LiveClocks(ClusterFile file, ClusterMap map) {
   }
 
   ClockRule rule() {
-    return setting(RULE)
-        .map(text -> text.split(" ", -1))
-        .map(
-            words ->
-                new ClockRule(
-                    Long.parseLong(words[0]),
-                    new ClockBound(Long.parseLong(words[1]), Long.parseLong(words[2])),
-                    Boolean.parseBoolean(words[3])))
-        .orElse(ClockRule.ofFile(file.clocks()));
-  }
-
-  ClusterMap with(ClockRule rule) {
-    String text =
-        rule.version()
-            + " "
-            + rule.bound().millis()
-            + " "
-            + rule.bound().aheadMillis()
-            + " "
-            + rule.readsByClock();
-    return map.with(map.wishes().with(Map.of(RULE, text)));
+    return ClockRows.rule(map, file.clocks());
   }
 
   boolean isChanging() {
@@ -106,25 +78,5 @@ record LiveClocks(ClusterFile file, ClusterMap map) {
       all.put(CHANGING, "until every server has heard of it");
     }
     return all;
-  }
-
-  /// A server says that it has the rule on its disk.
-  void confirm(Database directory, NodeId server) {
-    directory.put(confirmation(server), Value.number(rule().version()));
-  }
-
-  /// Whether every server has said that.
-  boolean isKnownToAll(Database directory) {
-    List<Key> keys =
-        map.nodes().values().stream()
-            .filter(node -> node.state() != ClusterMap.State.RETIRED)
-            .map(node -> confirmation(node.id()))
-            .toList();
-    Value version = Value.number(rule().version());
-    return directory.getAll(keys).values().stream().filter(version::equals).count() == keys.size();
-  }
-
-  private static Key confirmation(NodeId server) {
-    return Key.tuple("clock-rule", server.number());
   }
 }

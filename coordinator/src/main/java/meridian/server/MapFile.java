@@ -19,10 +19,10 @@ import meridian.model.ShardId;
 import meridian.net.HostPort;
 
 /// A cluster's map as JSON: for the file in which a node keeps it, and for whoever asks for it.
-final class MapFile {
+public final class MapFile {
   private MapFile() {}
 
-  static JsonObject write(ClusterMap map) {
+  public static JsonObject write(ClusterMap map) {
     JsonArray nodes = new JsonArray();
     for (ClusterMap.Node node : map.nodes().values()) {
       nodes.add(
@@ -65,7 +65,7 @@ final class MapFile {
   }
 
   /// @param first what the cluster began with; it has the keys of shards
-  static ClusterMap read(JsonObject json, ClusterMap first) {
+  public static ClusterMap read(JsonObject json, ClusterMap first) {
     ClusterMap map = new ClusterMap(json.getLong("changes"), first.nodes(), first.shards());
     map = json.containsKey("cuts") ? MapJson.withCuts(map, json.getJsonObject("cuts")) : map;
     for (Object each : json.getJsonArray("policies", new JsonArray())) {

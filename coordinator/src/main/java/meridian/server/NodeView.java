@@ -4,16 +4,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.control.LocalReplica;
 import meridian.coordinate.Committed;
 import meridian.coordinate.Contention;
 import meridian.coordinate.Coordinator;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.shard.ShardReplica;
 
 /// What a node looked like at one moment, for people.
@@ -83,7 +84,19 @@ public record NodeView(
       return configuration.members();
     }
 
-    static Replica of(ShardReplica replica) {
+    /// What the control plane needs to know of it.
+    public LocalReplica local() {
+      return new LocalReplica(
+          shard,
+          configuration,
+          serves,
+          isSettled,
+          changes.logged(),
+          changes.isSpent(),
+          changes.copies());
+    }
+
+    public static Replica of(ShardReplica replica) {
       var paxos = replica.replica();
       var acceptor = paxos.acceptor();
       Configuration configuration = paxos.membership().newest();
@@ -108,7 +121,7 @@ public record NodeView(
               replica.ledger().versions().writtenBytes(),
               replica.ledger().versions().flushedBytes(),
               replica.copies(),
-              replica.ledger().ownership().cessions(),
+              replica.ledger().ownership().map(),
               serves && replica.participant().isSpent()));
     }
   }
@@ -118,15 +131,15 @@ public record NodeView(
   /// @param writtenBytes of keys and values since it started, and `flushedBytes` those of them on
   ///   disk
   /// @param copies who is to become a member, and how many slots each has to go
-  /// @param cessions as far as it has applied them
+  /// @param logged the shard map of the last cession that it has applied
   /// @param isSpent whether it leads a shard that may be dissolved
   public record Changes(
       long writtenBytes,
       long flushedBytes,
       SortedMap<NodeId, Long> copies,
-      Cessions cessions,
+      Optional<ShardMap> logged,
       boolean isSpent) {
-    static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Cessions.NONE, false);
+    static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Optional.empty(), false);
   }
 
   public Optional<Replica> replica(ShardId shard) {

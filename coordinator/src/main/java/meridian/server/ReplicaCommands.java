@@ -174,7 +174,7 @@ final class ReplicaCommands {
       name = "drain",
       description = {
         "Moves all replicas of a server to others, each to where there are fewest.",
-        "It gets no more from then on. `retire` ends it.",
+        "It gets no more from then on. `retire` ends it, and `undrain` takes it back.",
         "",
         "  meridian admin drain n2 --at localhost:8101",
         "  meridian admin drain --region belgium --at localhost:8101"
@@ -210,6 +210,28 @@ final class ReplicaCommands {
           state(any.getString("node"), "DRAINING");
         }
       }
+    }
+  }
+
+  @Command(
+      name = "undrain",
+      description = {
+        "Lets a draining server keep its replicas, and get new ones.",
+        "Replicas that have moved stay where they are.",
+        "",
+        "  meridian admin undrain n2 --at localhost:8101"
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  static final class Undrain extends MapCommands.Base {
+    @Parameters(paramLabel = "NODE", description = "Such as n2.")
+    private String node = "";
+
+    @Override
+    int run() throws IOException, InterruptedException {
+      String path = "%s?node=%s&state=IN".formatted(MapOperations.STATE, MapFile.node(node));
+      say(admin.call(at).send(path).strip());
+      return ExitCode.OK;
     }
   }
 

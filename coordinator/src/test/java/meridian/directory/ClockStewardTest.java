@@ -45,6 +45,17 @@ class ClockStewardTest {
   }
 
   @Test
+  void aLargerBoundStopsReadsUntilAllWaitForIt() {
+    ClockRule waits = steward.next(ClockRule.ofFile(FIVE), TEN, false, 0).orElseThrow();
+    assertEquals(new ClockRule(1, TEN, false), waits);
+    assertEquals(Optional.empty(), steward.next(waits, TEN, false, 60_000));
+    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 60_000));
+    assertEquals(
+        Optional.of(new ClockRule(2, TEN, true)),
+        steward.next(waits, TEN, true, 60_000 + AHEAD_MILLIS));
+  }
+
+  @Test
   void anOperatorWhoChangesHisMindHalfWayHasAllServersAskedAgain() {
     ClockRule waits = new ClockRule(1, TEN, false);
     assertEquals(Optional.empty(), steward.next(waits, TEN, true, 0));

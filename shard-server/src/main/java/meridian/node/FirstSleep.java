@@ -1,11 +1,13 @@
 package meridian.node;
 
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.model.Timestamp;
 
 /// Has a node that starts for the first time sleep until it has streams to the others, or for a
 /// second: whoever asks to lead before anybody hears it loses the turn that the cluster file gave
-/// it. What arrives meanwhile is lost, as on a bad network.
+/// it. Messages that arrive meanwhile are lost, as on a bad network. The map is kept: it is given
+/// only once.
 public final class FirstSleep implements Node {
   private static final long MICROS_MAX = 1_000_000;
 
@@ -13,6 +15,7 @@ public final class FirstSleep implements Node {
   private final BooleanSupplier isConnected;
   private boolean asleep;
   private long sleptMicros;
+  private Optional<Input.Mapped> map = Optional.empty();
 
   /// @param first whether it starts for the first time; otherwise it is awake at once
   /// @param isConnected whether there are streams to all others
@@ -31,6 +34,12 @@ public final class FirstSleep implements Node {
     if (asleep) {
       asleep = real.monotonicMicros() < MICROS_MAX && !isConnected.getAsBoolean();
       sleptMicros = real.monotonicMicros();
+      if (input instanceof Input.Mapped mapped) {
+        map = Optional.of(mapped);
+      }
+      if (!asleep) {
+        map.ifPresent(mapped -> node.step(mapped, awake(real), out));
+      }
     } else {
       node.step(input, awake(real), out);
     }

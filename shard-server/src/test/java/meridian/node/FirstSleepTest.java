@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import org.junit.jupiter.api.Test;
 
@@ -16,10 +20,12 @@ class FirstSleepTest {
   private static final class Sleeper implements Node {
     final ClusterClock clock = new ClusterClock(1, true, Timestamp.ZERO);
     final List<Now> seen = new ArrayList<>();
+    final List<Input> inputs = new ArrayList<>();
 
     @Override
     public void step(Input input, Now now, Effects out) {
       seen.add(clock.adjust(now));
+      inputs.add(input);
     }
 
     @Override
@@ -51,5 +57,19 @@ class FirstSleepTest {
     Now last = node.seen.getLast();
     assertEquals(last.machineMicros(), last.wallMicros());
     assertEquals(195_000, last.monotonicMicros(), "its sleep did not happen");
+  }
+
+  /// A server that has joined, and restarts before it has a replica, sleeps again.
+  @Test
+  void theMapThatArrivesDuringTheSleepIsDeliveredAfterIt() {
+    Sleeper node = new Sleeper();
+    FirstSleep asleep = new FirstSleep(node, true, () -> false);
+    List<NodeId> members = List.of(new NodeId(4));
+    var shard = new ShardMap.Shard(new ShardId(1), KeyRange.ALL, 1, members);
+    Input mapped = new Input.Mapped(new ShardMap(7, List.of(shard)), members);
+    asleep.step(mapped, new Now(0, WALL_MICROS), new Effects());
+    assertEquals(List.of(), node.inputs);
+    asleep.step(new Input.Tick(), new Now(1_000_000, WALL_MICROS), new Effects());
+    assertEquals(List.of(mapped), node.inputs);
   }
 }

@@ -1,0 +1,71 @@
+package meridian.control;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.Database;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.node.ClockBound;
+import meridian.paxos.PaxosMessage;
+import meridian.storage.Feature;
+
+/// What the control plane needs from the process that it runs in.
+public interface Host {
+  /// This server; empty for a standalone coordinator.
+  Optional<NodeId> self();
+
+  /// Where this server listens, unless that is a wildcard address.
+  Optional<HostPort> address();
+
+  /// The map that the cluster began with.
+  ClusterMap firstMap();
+
+  /// The clock bound that a map asks for. For the first map, that of the cluster file.
+  ClockBound wantedClocks(ClusterMap map);
+
+  /// A client of the directory's keys.
+  Database directory();
+
+  /// A recent view of this server's replicas.
+  List<LocalReplica> replicas();
+
+  /// Whether a server is this one, or is connected to it.
+  boolean isUp(NodeId server);
+
+  /// Sends a message to every server of the map, this one included. It may be lost.
+  void tellAll(PaxosMessage message);
+
+  /// Makes the node connect to the servers of a map, and route by it.
+  void follow(ClusterMap map);
+
+  /// Writes a map to disk for the next start.
+  ///
+  /// @throws meridian.storage.StoreUnusable if the write fails
+  void store(ClusterMap map);
+
+  boolean isInUse(Feature feature);
+
+  /// Makes the cluster use a feature.
+  ///
+  /// @throws Refused if a server may not support it
+  void begin(Feature feature) throws Refused;
+
+  /// The same without asking other servers, which may be lost.
+  void force(Feature feature);
+
+  long monotonicNanos();
+
+  Instant wallTime();
+
+  /// Blocks the caller.
+  ///
+  /// @throws Refused if the process is stopping
+  void sleep(Duration duration) throws Refused;
+
+  void log(Level level, String line);
+}

@@ -1,0 +1,243 @@
+package meridian.control;
+
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.MeridianException;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap;
+import meridian.directory.Events;
+import meridian.directory.MapRows;
+import meridian.directory.MapText;
+import meridian.directory.Planner;
+import meridian.directory.Rebuilds;
+import meridian.directory.Refused;
+import meridian.directory.ReportRows;
+import meridian.directory.Reports;
+import meridian.directory.Watch;
+import meridian.directory.Watched;
+import meridian.model.Cessions;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.paxos.PaxosMessage;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+
+/// A node's copy of the cluster's map, and its way to change the map in the directory. Any thread
+/// may call. Methods that reach the directory throw a [MeridianException] if it does not answer.
+public final class LocalMap {
+  private final Host host;
+  private final Watch<ClusterMap> directory;
+  private final Events events;
+  private volatile Reports measured = Reports.NONE;
+
+  /// The map that the node routes by. Its counter never decreases.
+  private volatile ClusterMap map;
+
+  /// The map on disk. It is older than `map` while writes fail.
+  private volatile ClusterMap stored;
+
+  private boolean isStoreFailing;
+
+  /// @param stored the map on disk, or else the first map
+  public LocalMap(Host host, ClusterMap stored) {
+    this.host = host;
+    this.map = stored;
+    this.stored = stored;
+    this.directory =
+        new Watch<>(
+            MapRows.CHANGES,
+            Rebuilds.raisingCounters(new MapRows(this::first)),
+            host::directory,
+            host::monotonicNanos);
+    this.events = new Events(host.self().orElse(NodeId.NONE), host::directory);
+  }
+
+  /// Gives the stored map to a node that has just started.
+  public synchronized void begin() {
+    if (map.changes() > 0) {
+      host.follow(map);
+    }
+  }
+
+  private ClusterMap first() {
+    ClusterMap first = host.firstMap();
+    return host.isInUse(Feature.AUTOMATION) ? first.with(Automation.USUAL) : first;
+  }
+
+  /// The map as this node knows it.
+  public ClusterMap map() {
+    return map.changes() == 0 ? first() : map;
+  }
+
+  /// The map that this node would start with after a crash.
+  public ClusterMap stored() {
+    return stored;
+  }
+
+  /// Whether the map may have changed since the cluster began.
+  boolean isInDirectory() {
+    return host.isInUse(Feature.CONFIGURATIONS) || host.isInUse(Feature.CESSIONS);
+  }
+
+  /// Whether servers keep their reports in the directory. All servers must be able to write there.
+  /// Every release with procedures can, since it stores them there.
+  boolean sharesReports() {
+    return isInDirectory() || host.isInUse(Feature.PROCEDURES);
+  }
+
+  /// Reads the map from the directory.
+  void refresh() throws Refused {
+    store();
+    ClusterMap now = directory.look();
+    if (rebuiltHere(now).isPresent()) {
+      change(recovered -> recovered);
+    } else {
+      adopt(now);
+    }
+  }
+
+  /// Changes the map, and returns the result.
+  ///
+  /// @throws Refused if the change is not possible; then nothing has changed
+  public ClusterMap change(Watched.Change<ClusterMap, Refused> change) throws Refused {
+    ClusterMap known = map;
+    return adopt(directory.change(before -> change.apply(recovered(before, known))));
+  }
+
+  /// Changes the map, and records the cession that this plans.
+  public ClusterMap cut(String why, Watched.Change<ClusterMap, Refused> change) throws Refused {
+    Optional<Cessions.Plan> known = plan(map);
+    ClusterMap after = change(before -> checkedAfterRebuild(before, change.apply(before)));
+    plan(after)
+        .filter(plan -> !known.equals(Optional.of(plan)))
+        .ifPresent(plan -> note(why + ": " + MapText.cession(plan)));
+    return after;
+  }
+
+  private static Optional<Cessions.Plan> plan(ClusterMap map) {
+    return map.cuts().cessions().plan();
+  }
+
+  private static ClusterMap checkedAfterRebuild(ClusterMap before, ClusterMap after)
+      throws Refused {
+    List<NodeId> awaited = List.copyOf(Rebuilds.awaited(before));
+    if (!awaited.isEmpty() && !after.cuts().cessions().equals(before.cuts().cessions())) {
+      throw new Refused(
+          "the directory was rebuilt, and may have lost a split that %s knows: start, upgrade or retire each"
+              .formatted(MapText.names(awaited)));
+    }
+    return after;
+  }
+
+  /// The configuration of this server's replica of the directory, if a map lacks its rebuild.
+  private Optional<LocalReplica> rebuiltHere(ClusterMap read) {
+    return host.replicas().stream()
+        .filter(replica -> replica.shard().equals(ShardId.DIRECTORY) && replica.isSettled())
+        .filter(
+            replica ->
+                Rebuilds.generation(replica.configuration().number()) > Rebuilds.generation(read))
+        .findFirst();
+  }
+
+  /// A map from the directory with what a rebuild made it lose (rule N10).
+  ///
+  /// @param known this node's map from before the read
+  private ClusterMap recovered(ClusterMap read, ClusterMap known) throws Refused {
+    ClusterMap begun =
+        rebuiltHere(read)
+            .map(replica -> Rebuilds.begun(read, replica.configuration(), host::isUp))
+            .orElse(read);
+    if (Rebuilds.generation(begun) > Rebuilds.generation(known)) {
+      return Rebuilds.merged(begun, known);
+    }
+    if (read.changes() < known.changes()) {
+      throw new Refused("the directory has an older map than this node: wait for its rebuild");
+    }
+    return begun;
+  }
+
+  /// Takes a map from the directory, which first gets what only this node remembers.
+  private ClusterMap adopt(ClusterMap read) throws Refused {
+    ClusterMap known = map;
+    boolean isNewGeneration = Rebuilds.generation(read) > Rebuilds.generation(known);
+    ClusterMap now = isNewGeneration ? directory.change(before -> recovered(before, known)) : read;
+    take(now);
+    return now;
+  }
+
+  private synchronized void take(ClusterMap now) {
+    if (now.changes() > map.changes()) {
+      map = now;
+      host.follow(now);
+      store();
+    }
+  }
+
+  /// A failed write is repeated at each refresh. The node goes by the new map meanwhile.
+  private synchronized void store() {
+    if (stored.changes() == map.changes()) {
+      return;
+    }
+    try {
+      host.store(map);
+      stored = map;
+      isStoreFailing = false;
+    } catch (StoreUnusable failure) {
+      host.log(isStoreFailing ? Level.DEBUG : Level.WARNING, String.valueOf(failure.getMessage()));
+      isStoreFailing = true;
+    }
+  }
+
+  /// Makes the cluster use a feature, and with it changes of members.
+  ///
+  /// @throws Refused if a server does not support them
+  public void use(Feature feature) throws Refused {
+    // The later one first: if that is refused, nothing has changed.
+    for (Feature each : List.of(feature, Feature.CONFIGURATIONS)) {
+      if (!host.isInUse(each)) {
+        host.begin(each);
+      }
+    }
+  }
+
+  /// Tells a group to change its members; to be repeated until the map shows it.
+  public void order(Planner.Order order) {
+    host.tellAll(new PaxosMessage.ChangeMembers(order.shard(), order.present(), order.members()));
+  }
+
+  /// What this server has measured last.
+  public Reports measured() {
+    return measured;
+  }
+
+  void measured(Reports own) {
+    measured = own;
+  }
+
+  /// What all servers have measured; only this server's part if the directory does not answer.
+  public Reports reports() {
+    try {
+      return sharesReports()
+          ? ReportRows.read(host.directory(), host::isUp).and(measured)
+          : measured;
+    } catch (MeridianException unreachable) {
+      return measured;
+    }
+  }
+
+  /// Writes a line to the log and, if the directory answers, to the cluster's events.
+  public void note(String what) {
+    host.log(Level.INFO, what);
+    try {
+      events.note(host.wallTime(), what);
+    } catch (MeridianException unreachable) {
+      host.log(Level.DEBUG, "the directory does not answer: " + unreachable.getMessage());
+    }
+  }
+
+  /// The cluster's latest events, the newest first.
+  public List<Events.Event> events(int most) {
+    return events.last(most);
+  }
+}

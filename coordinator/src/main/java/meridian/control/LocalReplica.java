@@ -1,0 +1,25 @@
+package meridian.control;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+
+/// What the control plane knows of a replica on its own server.
+///
+/// @param configuration the newest that the replica knows
+/// @param serves whether it leads, and accepts new work
+/// @param isSettled whether it leads that configuration, and no longer needs earlier members
+/// @param logged the shard map of the last cession that it has applied
+/// @param isSpent whether it leads a shard that may be dissolved
+/// @param copies the servers that are to become members, and how many slots each has to go
+public record LocalReplica(
+    ShardId shard,
+    Configuration configuration,
+    boolean serves,
+    boolean isSettled,
+    Optional<ShardMap> logged,
+    boolean isSpent,
+    SortedMap<NodeId, Long> copies) {}

@@ -1,0 +1,155 @@
+package meridian.control;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.directory.ClusterMap;
+import meridian.directory.MapText;
+import meridian.directory.Planner;
+import meridian.directory.Rebuilds;
+import meridian.directory.Refused;
+import meridian.directory.Watch;
+import meridian.log.Configuration;
+import meridian.model.Cessions;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.net.HostPort;
+import meridian.paxos.PaxosMessage;
+
+/// Keeps a node and the directory in step: it reads the map, and records what this server's
+/// replicas have decided on their own.
+public final class MapSync {
+  private final Host host;
+  private final LocalMap local;
+
+  public MapSync(Host host, LocalMap local) {
+    this.host = host;
+    this.local = local;
+  }
+
+  public Chore chore() {
+    return new Chore("map-sync", Watch.INTERVAL, this::sync);
+  }
+
+  private void sync() throws Refused {
+    if (!local.isInDirectory()) {
+      return;
+    }
+    local.refresh();
+    if (host.self().isEmpty()) {
+      return;
+    }
+    NodeId self = host.self().get();
+    recordAddress(self);
+    mergeLogs(self);
+    for (LocalReplica replica : host.replicas()) {
+      finishRebuild(self, replica);
+      if (replica.isSettled()) {
+        recordMembers(replica);
+        cancelCopyToRetired(replica);
+      }
+      if (replica.serves()) {
+        recordCessions(replica);
+      }
+    }
+  }
+
+  /// A server that has joined may listen elsewhere since its last start. Until the map says so,
+  /// others answer on the streams that it has dialled.
+  private void recordAddress(NodeId self) throws Refused {
+    Optional<HostPort> address = host.address();
+    if (address.isPresent() && !at(local.map(), self, address.get()).equals(local.map())) {
+      local.change(before -> at(before, self, address.get()));
+    }
+  }
+
+  private static ClusterMap at(ClusterMap map, NodeId id, HostPort address) {
+    return map.node(id)
+        .filter(node -> node.disk() != 0)
+        .map(
+            node ->
+                map.with(
+                    new ClusterMap.Node(id, node.region(), address, node.disk(), node.state())))
+        .orElse(map);
+  }
+
+  /// Gives a rebuilt directory the cessions in this server's logs (rule N10).
+  private void mergeLogs(NodeId self) throws Refused {
+    List<LocalReplica> replicas = host.replicas();
+    ClusterMap known = local.map();
+    if (Rebuilds.generation(known) > 0 && !withLogs(known, self, replicas).equals(known)) {
+      local.change(before -> withLogs(before, self, replicas));
+    }
+  }
+
+  private static ClusterMap withLogs(ClusterMap map, NodeId self, List<LocalReplica> replicas) {
+    ClusterMap all = map;
+    for (LocalReplica replica : replicas) {
+      if (replica.logged().isPresent()) {
+        all = Rebuilds.merged(all, replica.shard(), replica.logged().get());
+      }
+    }
+    return Rebuilds.heard(all, self);
+  }
+
+  /// The directory records the rebuild of a shard before the survivors hear of it, and that message
+  /// may be lost.
+  private void finishRebuild(NodeId self, LocalReplica replica) {
+    int generation = Rebuilds.generation(replica.configuration().number());
+    local
+        .map()
+        .shard(replica.shard())
+        .filter(shard -> Rebuilds.generation(shard.configuration()) > generation)
+        .filter(shard -> shard.members().contains(self))
+        .ifPresent(shard -> host.tellAll(announcement(shard)));
+  }
+
+  /// The message that tells a replica of the members that a map has for its shard.
+  static PaxosMessage announcement(ClusterMap.Shard rebuilt) {
+    ShardMap.Shard shard = rebuilt.shard();
+    return new PaxosMessage.Members(
+        shard.id(),
+        shard.range(),
+        shard.generation(),
+        new Configuration(rebuilt.configuration(), rebuilt.members(), List.of()),
+        PaxosMessage.Wish.KNOW);
+  }
+
+  private void recordMembers(LocalReplica replica) throws Refused {
+    Configuration settled = replica.configuration();
+    ClusterMap known = local.map();
+    if (!known.with(replica.shard(), settled).equals(known)) {
+      local.change(before -> before.with(replica.shard(), settled));
+      local.note(replica.shard() + " has its replicas on " + MapText.names(settled.members()));
+    }
+  }
+
+  /// An order may have been under way when its target was retired.
+  private void cancelCopyToRetired(LocalReplica replica) {
+    boolean isToRetired =
+        replica.copies().keySet().stream()
+            .flatMap(copy -> local.map().node(copy).stream())
+            .anyMatch(node -> node.state() == ClusterMap.State.RETIRED);
+    if (isToRetired) {
+      Configuration present = replica.configuration();
+      local.order(new Planner.Order(replica.shard(), present.number(), present.members()));
+    }
+  }
+
+  /// An heir reports that it has its keys, and a shard without keys that it is no longer needed.
+  private void recordCessions(LocalReplica replica) throws Refused {
+    ShardId shard = replica.shard();
+    Cessions applied = replica.logged().map(ShardMap::cessions).orElse(Cessions.NONE);
+    ClusterMap known = local.map();
+    if (!known.inherited(shard, applied).equals(known)) {
+      local
+          .change(before -> before.inherited(shard, applied))
+          .shard(shard)
+          .ifPresent(
+              heir -> local.note(shard + " has its keys: " + MapText.keys(heir.shard().range())));
+    } else if (replica.isSpent() && !known.dissolved(shard).equals(known)) {
+      local.change(before -> before.dissolved(shard));
+      local.note(shard + " is dissolved");
+    }
+  }
+}

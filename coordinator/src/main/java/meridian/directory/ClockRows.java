@@ -1,0 +1,66 @@
+package meridian.directory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.client.Database;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+
+/// How the directory stores the clock rule in force, and which servers have it on disk (rule K8).
+public final class ClockRows {
+  /// A setting that operators cannot change: version, bound, how far ahead, and whether the present
+  /// is read by the clock.
+  private static final String RULE = "clocks.rule";
+
+  private ClockRows() {}
+
+  /// @param ofFile the bound in the cluster file, which applies until the first change
+  public static ClockRule rule(ClusterMap map, ClockBound ofFile) {
+    return Optional.ofNullable(map.wishes().settings().get(RULE))
+        .map(text -> text.split(" ", -1))
+        .map(
+            words ->
+                new ClockRule(
+                    Long.parseLong(words[0]),
+                    new ClockBound(Long.parseLong(words[1]), Long.parseLong(words[2])),
+                    Boolean.parseBoolean(words[3])))
+        .orElse(ClockRule.ofFile(ofFile));
+  }
+
+  public static ClusterMap with(ClusterMap map, ClockRule rule) {
+    ClockBound bound = rule.bound();
+    String text =
+        rule.version()
+            + " "
+            + bound.millis()
+            + " "
+            + bound.aheadMillis()
+            + " "
+            + rule.readsByClock();
+    return map.with(map.wishes().with(Map.of(RULE, text)));
+  }
+
+  /// Records that a server has a rule on its disk.
+  public static void confirm(Database directory, NodeId server, ClockRule rule) {
+    directory.put(confirmation(server), Value.number(rule.version()));
+  }
+
+  /// Whether every server of a map has confirmed a rule.
+  public static boolean isKnownToAll(Database directory, ClusterMap map, ClockRule rule) {
+    List<Key> keys =
+        map.nodes().values().stream()
+            .filter(node -> node.state() != ClusterMap.State.RETIRED)
+            .map(node -> confirmation(node.id()))
+            .toList();
+    Value version = Value.number(rule.version());
+    return directory.getAll(keys).values().stream().filter(version::equals).count() == keys.size();
+  }
+
+  private static Key confirmation(NodeId server) {
+    return Key.tuple("clock-rule", server.number());
+  }
+}

@@ -1,0 +1,156 @@
+package meridian.directory;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.directory.ClusterMap.Shard;
+import meridian.directory.ClusterMap.State;
+import meridian.directory.Planner.Order;
+import meridian.directory.Steward.Cause;
+import meridian.directory.Steward.Step;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Carries out the steps of a [Steward], one at a time (rule N11). It keeps to a step while that
+/// makes progress: loads change all the time, and a copy that restarts for each change never ends.
+/// It withdraws a step that stalls, and any other step when a dead server is to be replaced.
+public final class Mover {
+  /// An order to send now.
+  ///
+  /// @param news a line for the event log, if the order is a new one
+  public record Action(Order order, Optional<String> news) {}
+
+  /// A step may go without progress for this long, plus the time to copy the shard's state, which
+  /// shows no progress in slots. The sum doubles with each failure.
+  static final long PATIENCE_MILLIS = 30_000;
+
+  private static final long COPIED_BYTES_PER_MILLI = 1_000;
+  private static final int DOUBLINGS_MAX = 6;
+
+  /// For how long a server that stalled gets no replica of that shard.
+  static final long REST_MILLIS = 30_000;
+
+  /// @param lagMin the fewest slots that its copies have had to go
+  /// @param progressMillis when they reached that
+  private record Attempt(Step step, long lagMin, long progressMillis) {}
+
+  private record Failure(Cause cause, Order order, List<NodeId> targets, long atMillis) {}
+
+  private final Steward steward = new Steward();
+  private final List<Failure> failures = new ArrayList<>();
+  private Optional<Attempt> attempt = Optional.empty();
+
+  /// @param nowMillis of a clock that never goes back
+  public Optional<Action> next(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
+    failures.removeIf(failure -> !isOpen(failure.order(), map));
+    Optional<Step> planned =
+        steward.next(
+            allowingBalance(map, reports),
+            isUp,
+            reports,
+            nowMillis,
+            (cause, shard, target) -> isResting(cause, shard, target, nowMillis));
+    Optional<Attempt> open = attempt.filter(last -> isOpen(last.step().order(), map));
+    if (open.isEmpty()) {
+      attempt = planned.map(step -> new Attempt(step, Long.MAX_VALUE, nowMillis));
+      return planned.map(Mover::begin);
+    }
+    Step step = open.get().step();
+    Shard shard = map.shard(step.order().shard()).orElseThrow();
+    Attempt present = progressed(open.get(), reports.of(shard.shard()), nowMillis);
+    Optional<String> obstacle = obstacle(step, map, isUp, planned);
+    if (obstacle.isEmpty() && nowMillis - present.progressMillis() > patience(shard, reports)) {
+      failures.add(new Failure(step.cause(), step.order(), targets(step, shard), nowMillis));
+      obstacle = Optional.of("the copy makes no progress");
+    }
+    attempt = obstacle.isEmpty() ? Optional.of(present) : Optional.empty();
+    return Optional.of(
+        obstacle
+            .map(why -> withdraw(shard, why))
+            .orElse(new Action(step.order(), Optional.empty())));
+  }
+
+  /// Balance waits for the copies of others, and leaves a cluster alone that is as its file says.
+  private static ClusterMap allowingBalance(ClusterMap map, Reports reports) {
+    boolean isCopying =
+        reports.shards().values().stream().anyMatch(shard -> !shard.copies().isEmpty());
+    return map.changes() > 0 && !isCopying
+        ? map
+        : map.with(new Automation(map.automation().replaceAfter(), false));
+  }
+
+  private static boolean isOpen(Order order, ClusterMap map) {
+    return map.shard(order.shard())
+        .filter(now -> now.configuration() == order.present())
+        .isPresent();
+  }
+
+  private boolean isResting(Cause cause, ShardId shard, NodeId target, long nowMillis) {
+    return failures.stream()
+        .filter(failure -> failure.cause() == cause && failure.order().shard().equals(shard))
+        .anyMatch(
+            failure ->
+                failure.targets().contains(target) && nowMillis - failure.atMillis() < REST_MILLIS);
+  }
+
+  private static Attempt progressed(Attempt last, Optional<Reports.Shard> report, long nowMillis) {
+    long lag =
+        report.stream()
+            .flatMap(one -> one.copies().values().stream())
+            .max(Long::compare)
+            .orElse(Long.MAX_VALUE);
+    return lag < last.lagMin() ? new Attempt(last.step(), lag, nowMillis) : last;
+  }
+
+  private long patience(Shard shard, Reports reports) {
+    long bytes =
+        reports.of(shard.shard()).map(one -> one.bytes().total() + one.uncountedBytes()).orElse(0L);
+    long failed =
+        failures.stream().filter(any -> any.order().shard().equals(shard.shard().id())).count();
+    return (PATIENCE_MILLIS + bytes / COPIED_BYTES_PER_MILLI) << Math.min(failed, DOUBLINGS_MAX);
+  }
+
+  /// Why a step is not to go on, apart from its progress.
+  private static Optional<String> obstacle(
+      Step step, ClusterMap map, Predicate<NodeId> isUp, Optional<Step> planned) {
+    Shard shard = map.shard(step.order().shard()).orElseThrow();
+    for (NodeId target : targets(step, shard)) {
+      if (!isUp.test(target) || !isIn(target, map)) {
+        return Optional.of(target + " cannot take a replica now");
+      }
+    }
+    if (step.cause() == Cause.DRAIN
+        && shard.members().stream()
+            .allMatch(member -> step.order().members().contains(member) || isIn(member, map))) {
+      return Optional.of("the drain was undone");
+    }
+    return planned
+        .filter(next -> next.cause() == Cause.REPLACEMENT && step.cause() != Cause.REPLACEMENT)
+        .map(Step::why);
+  }
+
+  private static boolean isIn(NodeId id, ClusterMap map) {
+    return map.node(id).filter(node -> node.state() == State.IN).isPresent();
+  }
+
+  private static List<NodeId> targets(Step step, Shard shard) {
+    return step.order().members().stream().filter(any -> !shard.members().contains(any)).toList();
+  }
+
+  private static Action begin(Step step) {
+    Order order = step.order();
+    String news =
+        "%s: %s is to have its replicas on %s"
+            .formatted(step.why(), order.shard(), MapText.names(order.members()));
+    return new Action(order, Optional.of(news));
+  }
+
+  private static Action withdraw(Shard shard, String why) {
+    ShardId id = shard.shard().id();
+    return new Action(
+        new Order(id, shard.configuration(), shard.members()),
+        Optional.of("%s: %s stays on %s".formatted(why, id, MapText.names(shard.members()))));
+  }
+}

@@ -1,0 +1,169 @@
+package meridian.directory;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.client.ReadTransaction;
+import meridian.client.Transaction;
+import meridian.directory.ClusterMap.Node;
+import meridian.directory.ClusterMap.Shard;
+import meridian.directory.ClusterMap.State;
+import meridian.log.Configuration;
+import meridian.model.Cessions;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+
+/// How the map recovers when the directory is rebuilt from a replica that lagged (rule N10).
+///
+/// Such a directory has lost changes that other nodes have seen and acted on. Each rebuild begins a
+/// new *generation*:
+///
+/// 1. The transaction that records it raises all counters of changes above any earlier value.
+/// 2. Each node merges what it knows from earlier generations into the directory.
+/// 3. No split or merge is planned until every server has done so: it could reuse a shard number.
+public final class Rebuilds {
+  /// A rebuild raises the number of a configuration by at least this. A lost majority may have gone
+  /// through some configurations that no survivor knows, but not so many.
+  static final int STEP = 1_000;
+
+  /// More than the changes of one generation.
+  private static final long COUNTER_STEP = 1L << 32;
+
+  /// The counters of changes that nodes watch.
+  private static final List<Key> COUNTERS =
+      List.of(MapRows.CHANGES, Key.tuple("users"), Key.tuple("procedures"));
+
+  /// A setting that operators cannot change: the servers that have yet to merge what they know.
+  private static final String AWAITED = "rebuild.awaited";
+
+  private Rebuilds() {}
+
+  /// The generation of a configuration's number.
+  public static int generation(int configuration) {
+    return configuration / STEP;
+  }
+
+  /// The generation of the directory that a map was read from.
+  public static int generation(ClusterMap map) {
+    return generation(map.shard(ShardId.DIRECTORY).orElseThrow().configuration());
+  }
+
+  /// The rows of the map, with counters that rise in each new generation.
+  public static Watched.Rows<ClusterMap> raisingCounters(MapRows rows) {
+    return new Watched.Rows<>() {
+      @Override
+      public ClusterMap read(ReadTransaction tx, long changes) {
+        return rows.read(tx, changes);
+      }
+
+      @Override
+      public void write(Transaction tx, ClusterMap before, ClusterMap after) {
+        rows.write(tx, before, after);
+        int generations = generation(after) - generation(before);
+        if (generations > 0) {
+          COUNTERS.forEach(counter -> tx.add(counter, generations * COUNTER_STEP));
+        }
+      }
+    };
+  }
+
+  /// The map at the start of a generation. It awaits all servers but the directory's lost members.
+  public static ClusterMap begun(ClusterMap map, Configuration directory, Predicate<NodeId> isUp) {
+    List<NodeId> awaited =
+        map.nodes().keySet().stream()
+            .filter(node -> isUp.test(node) || !map.directory().contains(node))
+            .toList();
+    return awaiting(map.with(ShardId.DIRECTORY, directory), awaited);
+  }
+
+  /// The servers that may know something that the directory has lost.
+  public static SortedSet<NodeId> awaited(ClusterMap map) {
+    return Stream.of(map.wishes().settings().getOrDefault(AWAITED, "").split(" ", -1))
+        .filter(number -> !number.isEmpty())
+        .map(number -> new NodeId(Long.parseLong(number)))
+        .filter(id -> map.node(id).filter(node -> node.state() != State.RETIRED).isPresent())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// The map after a server has merged all that it knows.
+  public static ClusterMap heard(ClusterMap map, NodeId server) {
+    SortedSet<NodeId> awaited = awaited(map);
+    return awaited.remove(server) ? awaiting(map, awaited) : map;
+  }
+
+  private static ClusterMap awaiting(ClusterMap map, Collection<NodeId> servers) {
+    SortedMap<String, String> settings = new TreeMap<>(map.wishes().settings());
+    settings.remove(AWAITED);
+    if (!servers.isEmpty()) {
+      settings.put(
+          AWAITED,
+          servers.stream().map(id -> String.valueOf(id.number())).collect(Collectors.joining(" ")));
+    }
+    return map.with(new Wishes(map.automation(), map.wishes().policies(), settings));
+  }
+
+  /// A map with the facts from an earlier generation that must never go back: which servers exist
+  /// and which are retired, cessions, configurations, and the clock rule. Lost drains, policies and
+  /// settings stay lost, since an operator may have changed them again.
+  public static ClusterMap merged(ClusterMap map, ClusterMap earlier) {
+    ClusterMap all = withShards(withNodes(map, earlier), earlier);
+    ClockRule rule = ClockRows.rule(earlier, ClockBound.NONE);
+    return rule.version() > ClockRows.rule(all, ClockBound.NONE).version()
+        ? ClockRows.with(all, rule)
+        : all;
+  }
+
+  private static ClusterMap withNodes(ClusterMap map, ClusterMap earlier) {
+    ClusterMap all = map;
+    SortedSet<NodeId> awaited = awaited(map);
+    for (Node node : earlier.nodes().values()) {
+      if (map.node(node.id()).isEmpty()) {
+        all = all.with(node);
+        awaited.add(node.id());
+      } else if (node.state() == State.RETIRED) {
+        all = all.with(node);
+      }
+    }
+    return all.nodes().size() > map.nodes().size() ? awaiting(all, awaited) : all;
+  }
+
+  private static ClusterMap withShards(ClusterMap map, ClusterMap earlier) {
+    ShardMap known = earlier.shardMap();
+    ClusterMap all = stage(earlier) > stage(map) ? map.with(known).with(earlier.cuts()) : map;
+    for (Map.Entry<ShardId, Shard> each : earlier.shards().entrySet()) {
+      Shard shard = each.getValue();
+      all =
+          all.with(
+              each.getKey(), new Configuration(shard.configuration(), shard.members(), List.of()));
+    }
+    for (ShardId id : map.shards().keySet()) {
+      all = known.isDissolved(id) ? all.dissolved(id) : all;
+    }
+    return all;
+  }
+
+  /// A map with the cessions that a shard has logged, if the directory has lost them. A cession
+  /// that only the ceding shard has completed is left to the heir to report (rule H1).
+  public static ClusterMap merged(ClusterMap map, ShardId shard, ShardMap logged) {
+    Cessions cessions = logged.cessions();
+    boolean hasCeded =
+        cessions.plan().isEmpty()
+            && cessions.last().filter(made -> made.from().equals(shard)).isPresent();
+    return cessions.stage() > stage(map) && !hasCeded ? map.with(logged) : map;
+  }
+
+  private static long stage(ClusterMap map) {
+    return map.cuts().cessions().stage();
+  }
+}

@@ -1,0 +1,107 @@
+package meridian.directory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.model.Key;
+import meridian.model.Value;
+
+/// Follows a value that a cluster keeps as rows of the directory. A counter of changes makes a
+/// check cost one key. Any thread may call.
+///
+/// @param <T> immutable
+public final class Watch<T> {
+  /// How often nodes check for changes.
+  public static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /// @param askedNanos when the check began that confirmed it last
+  /// @param sequence counts the checks that have ended
+  private record Seen<T>(T what, long changes, long askedNanos, long sequence) {}
+
+  private record Read<T>(T what, long changes) {}
+
+  private final Key counter;
+  private final Watched.Rows<T> rows;
+  private final Supplier<Database> directory;
+  private final LongSupplier nanos;
+  private volatile Optional<Seen<T>> seen = Optional.empty();
+
+  /// @param nanos a monotonic clock
+  public Watch(
+      Key counter, Watched.Rows<T> rows, Supplier<Database> directory, LongSupplier nanos) {
+    this.counter = counter;
+    this.rows = rows;
+    this.directory = directory;
+    this.nanos = nanos;
+  }
+
+  /// The last value that was read, if any.
+  public Optional<T> current() {
+    return seen.map(Seen::what);
+  }
+
+  /// How long ago the directory confirmed `current`.
+  public Optional<Duration> sinceHeard() {
+    return seen.map(last -> Duration.ofNanos(nanos.getAsLong() - last.askedNanos()));
+  }
+
+  /// Changes the value in one transaction, and returns the value afterwards.
+  ///
+  /// @throws E if the change is refused; then nothing has changed
+  /// @throws MeridianException if the directory cannot be reached
+  public <E extends Exception> T change(Watched.Change<T, E> change) throws E {
+    directory
+        .get()
+        .<Long, E>transact(
+            tx -> {
+              Read<T> before = read(tx);
+              T after = change.apply(before.what());
+              if (!after.equals(before.what())) {
+                rows.write(tx, before.what(), after);
+                tx.add(counter, 1);
+              }
+              return before.changes();
+            });
+    return look();
+  }
+
+  /// Reads the present value.
+  ///
+  /// @throws MeridianException if the directory cannot be reached
+  public T look() {
+    Database from = directory.get();
+    Optional<Seen<T>> known = seen;
+    long askedNanos = nanos.getAsLong();
+    long changes = changes(from.get(counter));
+    Read<T> now =
+        known
+            .filter(last -> last.changes() == changes)
+            .map(last -> new Read<>(last.what(), changes))
+            .orElseGet(() -> from.read(ReadOptions.STRICT, this::read));
+    return take(now, askedNanos, known.map(Seen::sequence).orElse(0L));
+  }
+
+  private Read<T> read(ReadTransaction tx) {
+    long changes = changes(tx.get(counter));
+    return new Read<>(rows.read(tx, changes), changes);
+  }
+
+  private static long changes(Optional<Value> counted) {
+    return counted.map(value -> value.asNumber().orElseThrow()).orElse(0L);
+  }
+
+  /// Of two checks that overlap, the higher counter is the later one. A check that began after the
+  /// last one ended is later whatever its counter: a rebuilt directory may have lost changes.
+  private synchronized T take(Read<T> now, long askedNanos, long sequenceAtStart) {
+    long sequence = seen.map(Seen::sequence).orElse(0L);
+    if (sequence == sequenceAtStart || now.changes() >= seen.orElseThrow().changes()) {
+      seen = Optional.of(new Seen<>(now.what(), now.changes(), askedNanos, sequence + 1));
+    }
+    return seen.orElseThrow().what();
+  }
+}

@@ -1,0 +1,133 @@
+package meridian.directory;
+
+import static meridian.directory.Maps.S0;
+import static meridian.directory.Maps.S1;
+import static meridian.directory.Maps.S2;
+import static meridian.directory.Maps.configuration;
+import static meridian.directory.Maps.in;
+import static meridian.directory.Maps.n;
+import static meridian.directory.Maps.nodes;
+import static meridian.directory.Mover.PATIENCE_MILLIS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.directory.ClusterMap.State;
+import meridian.directory.Planner.Order;
+import meridian.log.Ballot;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.paxos.Distances;
+import org.junit.jupiter.api.Test;
+
+/// When the steward keeps to an order, and when it withdraws it (rule N11).
+class MoverTest {
+  private static final long REPLACE_AFTER_MILLIS = 5_000;
+  private static final Order DRAIN = new Order(S0, 0, nodes(1, 4, 3));
+  private static final Order WITHDRAWAL = new Order(S0, 0, nodes(1, 2, 3));
+
+  private final Mover mover = new Mover();
+  private final TreeSet<NodeId> down = new TreeSet<>();
+  private Reports reports = Reports.NONE;
+  private ClusterMap map =
+      in(State.DRAINING, 2, Maps.ofServers(5))
+          .with(new Automation(Duration.ofMillis(REPLACE_AFTER_MILLIS), false));
+
+  private Optional<Mover.Action> action(long millis) {
+    return mover.next(map, node -> !down.contains(node), reports, millis);
+  }
+
+  private Order next(long millis) {
+    return action(millis).orElseThrow().order();
+  }
+
+  private void reportCopy(long bytes, long lag) {
+    Reports.Amount size = new Reports.Amount(bytes, Optional.empty());
+    Reports.Amount load = new Reports.Amount(0, Optional.empty());
+    var report =
+        new Reports.Shard(
+            Ballot.ZERO, KeyRange.ALL, size, 0, load, new TreeMap<>(Map.of(n(4), lag)));
+    reports = new Reports(new TreeMap<>(Map.of(S0, report)), Distances.UNKNOWN);
+  }
+
+  @Test
+  void anOrderWithoutProgressIsWithdrawnAndAnotherServerIsTried() {
+    assertEquals(DRAIN, next(0));
+    reportCopy(0, 700);
+    assertEquals(DRAIN, next(1_000));
+    assertEquals(DRAIN, next(1_000 + PATIENCE_MILLIS));
+    assertEquals(WITHDRAWAL, next(1_001 + PATIENCE_MILLIS));
+    assertEquals(new Order(S0, 0, nodes(1, 5, 3)), next(1_002 + PATIENCE_MILLIS));
+  }
+
+  @Test
+  void aShardThatCannotMoveDoesNotHoldUpTheOthers() {
+    down.add(n(5));
+    assertEquals(DRAIN, next(0));
+    assertEquals(WITHDRAWAL, next(PATIENCE_MILLIS + 1));
+    assertEquals(S1, next(PATIENCE_MILLIS + 2).shard());
+    map = map.with(S1, configuration(1, 1, 4, 3)).with(S2, configuration(1, 1, 4, 3));
+    long again = PATIENCE_MILLIS + 1 + Mover.REST_MILLIS;
+    assertEquals(Optional.empty(), action(again - 1));
+    assertEquals(DRAIN, next(again));
+    assertEquals(DRAIN, next(again + 2 * PATIENCE_MILLIS), "the second attempt has more time");
+  }
+
+  @Test
+  void anOrderIsKeptWhileItsCopyGainsOrALargeStateIsUnderWay() {
+    for (long round = 0; round < 10; round++) {
+      reportCopy(0, 1_000 - round);
+      assertEquals(DRAIN, next(round * PATIENCE_MILLIS));
+    }
+    reportCopy(512L << 20, 5_000);
+    assertEquals(DRAIN, next(20 * PATIENCE_MILLIS));
+  }
+
+  @Test
+  void aDeadServerIsReplacedBeforeADrainGoesOn() {
+    assertEquals(DRAIN, next(0));
+    reportCopy(0, 0);
+    down.add(n(3));
+    assertEquals(DRAIN, next(1_000));
+    assertEquals(WITHDRAWAL, next(1_000 + REPLACE_AFTER_MILLIS));
+    Mover.Action replacement = action(1_500 + REPLACE_AFTER_MILLIS).orElseThrow();
+    assertEquals(new Order(S0, 0, nodes(1, 2, 4)), replacement.order());
+    assertTrue(replacement.news().orElseThrow().startsWith("n3 has been silent"));
+  }
+
+  @Test
+  void undoingADrainWithdrawsItsOrder() {
+    assertEquals(DRAIN, next(0));
+    map = in(State.IN, 2, map);
+    assertEquals(WITHDRAWAL, next(500));
+    assertEquals(Optional.empty(), action(1_000));
+  }
+
+  @Test
+  void anOrderIsWithdrawnWhenItsTargetIsDrained() {
+    assertEquals(DRAIN, next(0));
+    map = in(State.DRAINING, 4, map);
+    assertEquals(WITHDRAWAL, next(500));
+  }
+
+  @Test
+  void aRetiredMemberLosesItsReplicas() {
+    map = in(State.RETIRED, 2, map);
+    assertEquals(DRAIN, next(0));
+  }
+
+  @Test
+  void aMemberThatTheMapLacksIsReplacedLikeADeadOne() {
+    map =
+        Maps.ofServers(4)
+            .with(S1, configuration(1, 1, 2, 9))
+            .with(new Automation(Duration.ofMillis(REPLACE_AFTER_MILLIS), true));
+    down.add(n(9));
+    assertEquals(Optional.empty(), action(0));
+    assertEquals(new Order(S1, 1, nodes(1, 2, 4)), next(REPLACE_AFTER_MILLIS));
+  }
+}
