@@ -89,6 +89,7 @@ final class StateCodec {
     out.list(6, chunk.rows(), RecordCodec::row);
     out.list(7, chunk.outcomes(), RecordCodec::txnRecord);
     out.optional(8, chunk.next(), StateCodec::cursor);
+    ModelCodec.ts(out, 9, chunk.horizon());
   }
 
   private static SnapshotChunk snapshotChunk(WireReader in) throws BadMessage {
@@ -100,7 +101,8 @@ final class StateCodec {
         in.natural(5),
         in.list(6, RecordCodec::row),
         in.list(7, RecordCodec::txnRecord),
-        in.optional(8, StateCodec::cursor));
+        in.optional(8, StateCodec::cursor),
+        ModelCodec.ts(in, 9));
   }
 
   private static void cursor(WireWriter out, Cursor cursor) {
@@ -158,6 +160,7 @@ final class StateCodec {
     out.message(2, repair.txn(), ModelCodec::txnId);
     out.optional(3, repair.outcome(), RecordCodec::txnRecord);
     ModelCodec.ts(out, 4, repair.watermark());
+    out.number(5, repair.slot());
   }
 
   private static OutcomeRepair outcomeRepair(WireReader in) throws BadMessage {
@@ -165,6 +168,7 @@ final class StateCodec {
         shard(in, 1),
         in.message(2, ModelCodec::txnId),
         in.optional(3, RecordCodec::txnRecord),
-        ModelCodec.ts(in, 4));
+        ModelCodec.ts(in, 4),
+        in.natural(5));
   }
 }

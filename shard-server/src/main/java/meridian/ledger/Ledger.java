@@ -35,6 +35,7 @@ import meridian.storage.Version;
 public final class Ledger {
   private final ShardId shard;
   private final VersionStore versions;
+  private final Replay replay;
 
   /// The last slot applied and the ballot that put the entry there.
   private long slot;
@@ -74,6 +75,7 @@ public final class Ledger {
   public Ledger(ShardId shard, VersionStore versions, Tables tables) {
     this.shard = shard;
     this.versions = versions;
+    this.replay = new Replay(versions);
     this.slot = tables.slot();
     this.origin = tables.origin();
     this.barrier = tables.barrier();
@@ -166,28 +168,36 @@ public final class Ledger {
 
   /// Reads every stored version that applying an entry depends on before anything is changed.
   private void ensureReadable(LogEntry entry) {
+    boolean isReplayed = entry.slot() <= wholeFromSlot;
     if (entry.command() instanceof Command.Import piece) {
       for (Command.Import.Row row : piece.rows()) {
-        var _ = versions.latestSince(row.key(), row.ts());
+        var _ =
+            isReplayed ? replay.of(row, entry.slot()) : versions.latestSince(row.key(), row.ts());
       }
     }
-    Optional<TxnPart> part = settledBy(entry.command());
-    if (part.isPresent()) {
-      for (Write write : part.get().writes()) {
-        if (entry.slot() <= wholeFromSlot) {
-          var _ = versions.isFlushedSince(write.key(), Timestamp.ZERO);
-        }
-        if (write instanceof Write.Add) {
-          var _ = versions.latest(write.key());
-        }
+    Optional<Timestamp> replayedAt = isReplayed ? commitTs(entry.command()) : Optional.empty();
+    for (Write write : settledBy(entry.command()).map(TxnPart::writes).orElse(List.of())) {
+      if (replayedAt.isPresent()) {
+        replay.ensureReadable(write, replayedAt.get());
+      } else if (!isReplayed && write instanceof Write.Add) {
+        var _ = versions.latest(write.key());
       }
     }
+  }
+
+  private static Optional<Timestamp> commitTs(Command command) {
+    if (command instanceof Command.Decide d && d.decision() instanceof Decision.Commit commit) {
+      return Optional.of(commit.ts());
+    }
+    return command instanceof Command.OnePhase o ? Optional.of(o.ts()) : Optional.empty();
   }
 
   /// A version may come again, from the next leader of the shard that cedes (rule H3).
   private void put(Command.Import.Row row) {
     ctsMax = Timestamp.max(ctsMax, row.ts());
-    if (versions.latestSince(row.key(), row.ts()).isEmpty()) {
+    if (slot <= wholeFromSlot) {
+      replay.of(row, slot).ifPresent(version -> versions.put(row.key(), version));
+    } else if (versions.latestSince(row.key(), row.ts()).isEmpty()) {
       versions.put(row.key(), new Version(row.ts(), slot, row.value()));
     }
   }
@@ -242,30 +252,22 @@ public final class Ledger {
   private void install(TxnPart part, List<Write> writes, Timestamp ts) {
     ctsMax = Timestamp.max(ctsMax, ts);
     for (Write write : writes) {
-      // A snapshot pieced together may show later slots already. What it shows is not redone, nor
-      // what it does not show any more since something later has overwritten it; but an older
-      // version in memory would hide it, so there each one that follows has to come, too.
-      if (slot <= wholeFromSlot
-          && !versions.isInMemory(write.key())
-          && versions.isFlushedSince(write.key(), ts)) {
+      if (slot <= wholeFromSlot) {
+        replay.of(write, ts, slot).ifPresent(version -> versions.put(write.key(), version));
         continue;
       }
       Optional<Value> before = Optional.empty();
       if (write instanceof Write.Add add) {
         before = versions.latest(write.key()).flatMap(Version::value);
-        if (slot > wholeFromSlot) {
-          Invariant.check(
-              sum(before, add.delta()).isPresent(),
-              "%s: %s adds %s to %s",
-              shard,
-              part.txn(),
-              add,
-              before);
-        }
+        Invariant.check(
+            sum(before, add.delta()).isPresent(),
+            "%s: %s adds %s to %s",
+            shard,
+            part.txn(),
+            add,
+            before);
       }
-      if (slot > wholeFromSlot) {
-        checkOrder(write.key(), ts, part.txn());
-      }
+      checkOrder(write.key(), ts, part.txn());
       versions.put(write.key(), new Version(ts, slot, result(write, before)));
     }
     for (Observed read : part.reads()) {

@@ -10,6 +10,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.storage.SnapshotRow;
+import meridian.storage.StatePiece;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 
@@ -68,6 +69,8 @@ public sealed interface StateMessage extends Message {
   /// @param sentAtSlot the slot that these rows show; 0 says that there are none, because the
   ///   snapshot is not to be had any more
   /// @param next where to go on, or nothing when this was the last piece
+  /// @param horizon of the sender's stored state: the rows may lack versions that were overwritten
+  ///   before it. Zero from a release that does not send it
   record SnapshotChunk(
       ShardId shard,
       Ballot ballot,
@@ -76,11 +79,25 @@ public sealed interface StateMessage extends Message {
       long sentAtSlot,
       List<SnapshotRow> rows,
       List<TxnRecord> outcomes,
-      Optional<Cursor> next)
+      Optional<Cursor> next,
+      Timestamp horizon)
       implements StateMessage {
     public SnapshotChunk {
       rows = List.copyOf(rows);
       outcomes = List.copyOf(outcomes);
+    }
+
+    /// A piece that does not raise the receiver's horizon.
+    public SnapshotChunk(
+        ShardId shard,
+        Ballot ballot,
+        long slot,
+        Cursor after,
+        long sentAtSlot,
+        List<SnapshotRow> rows,
+        List<TxnRecord> outcomes,
+        Optional<Cursor> next) {
+      this(shard, ballot, slot, after, sentAtSlot, rows, outcomes, next, Timestamp.ZERO);
     }
   }
 
@@ -92,6 +109,17 @@ public sealed interface StateMessage extends Message {
       /// Keys from this one on.
       public Keys(Key from) {
         this(from, Timestamp.MAX);
+      }
+
+      /// The position just after the last version of a piece that has rows.
+      public static Keys after(StatePiece piece) {
+        SnapshotRow last = piece.rows().getLast();
+        return new Keys(last.key(), new Timestamp(last.versions().getLast().ts().packed() - 1));
+      }
+
+      /// Whether a version comes before this position: keys ascend, and timestamps descend.
+      public boolean isPast(Key key, Timestamp ts) {
+        return key.equals(from) ? ts.isAfter(atMost) : key.compareTo(from) < 0;
       }
     }
 
@@ -118,6 +146,9 @@ public sealed interface StateMessage extends Message {
   ///
   /// @param outcome nothing where it is not known, or no longer
   /// @param watermark whatever began at or before this, and is not known, is to be forgotten
-  record OutcomeRepair(ShardId shard, TxnId txn, Optional<TxnRecord> outcome, Timestamp watermark)
+  /// @param slot the last slot that the peer has applied; 0 if its state is not whole, and from a
+  ///   release that does not send it
+  record OutcomeRepair(
+      ShardId shard, TxnId txn, Optional<TxnRecord> outcome, Timestamp watermark, long slot)
       implements StateMessage {}
 }

@@ -236,12 +236,11 @@ public final class VersionStore {
     }
   }
 
-  /// Whether a version of a key from this timestamp or later has been flushed.
-  public boolean isFlushedSince(Key key, Timestamp ts) {
-    return flushed
-        .version(shard, key, Timestamp.MAX)
-        .filter(version -> !version.ts().isBefore(ts))
-        .isPresent();
+  /// The flushed version of a key that has exactly this timestamp.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it, or the one before it, is stored damaged
+  Optional<Version> flushedAt(Key key, Timestamp ts) {
+    return flushed.version(shard, key, ts).filter(version -> version.ts().equals(ts));
   }
 
   /// Visits the newest version of each key of a range in order, or in reverse, deletions included,

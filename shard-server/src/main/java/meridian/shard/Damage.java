@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import meridian.ledger.Ledger;
 import meridian.ledger.StateMessage;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -42,8 +43,8 @@ public final class Damage {
 
   private static final StateMessage.Cursor SCRUB_START = new StateMessage.Cursor.Keys(Key.EMPTY);
 
-  /// Most of a key's versions that a peer is sent; of a key with more it gets the newest.
-  private static final long REPAIR_BYTES_MAX = 4 * 1024 * 1024;
+  /// A peer is sent so many pieces' worth of a key's versions; of a key with more, the newest.
+  private static final int REPAIR_PIECES_MAX = 4;
 
   /// More answers do not wait for a flush. What is still damaged is asked for again.
   private static final int ANSWERS_MAX = 8;
@@ -61,6 +62,7 @@ public final class Damage {
   private final Supplier<List<NodeId>> others;
 
   private final StateReader state;
+  private final long repairBytesMax;
 
   /// What was asked for lately, and when.
   private final SortedMap<Key, Long> keysAsked = new TreeMap<>();
@@ -82,10 +84,11 @@ public final class Damage {
 
   private Timestamp passBegun = Timestamp.ZERO;
 
-  Damage(ShardId shard, Supplier<List<NodeId>> others, StateReader state) {
+  Damage(ShardId shard, Supplier<List<NodeId>> others, StateReader state, long pieceBytes) {
     this.shard = shard;
     this.others = others;
     this.state = state;
+    this.repairBytesMax = REPAIR_PIECES_MAX * pieceBytes;
   }
 
   /// How often something stored was found damaged, by a reader or by scrubbing; the same for as
@@ -208,23 +211,42 @@ public final class Damage {
   }
 
   /// Sends a peer what this replica has of a key.
-  void onRepairFetch(
-      StateMessage.RepairFetch m, NodeId from, Tables flushed, Timestamp horizon, Effects out) {
+  void onRepairFetch(StateMessage.RepairFetch m, NodeId from, Effects out) {
+    out.send(from, stored(m.key()));
+  }
+
+  private StateMessage.RepairRow stored(Key key) {
     try {
-      StatePiece piece =
-          state.piece(shard, KeyRange.point(m.key()), Timestamp.MAX, REPAIR_BYTES_MAX);
+      KeyRange point = KeyRange.point(key);
+      FlushedRead<StatePiece> read =
+          FlushedRead.of(
+              state, shard, () -> state.piece(shard, point, Timestamp.MAX, repairBytesMax));
+      StatePiece piece = read.result();
+      Tables flushed = read.tables();
       SnapshotRow row =
-          piece.rows().isEmpty() ? new SnapshotRow(m.key(), List.of()) : piece.rows().getFirst();
-      Timestamp whole =
-          piece.isLast() ? horizon : Timestamp.max(horizon, row.versions().getLast().ts());
-      long slot = flushed.slot() >= flushed.wholeFromSlot() ? flushed.slot() : 0;
-      out.send(from, new StateMessage.RepairRow(shard, slot, row, whole));
+          piece.rows().isEmpty() ? new SnapshotRow(key, List.of()) : piece.rows().getFirst();
+      Timestamp cutOff = piece.isLast() ? Timestamp.ZERO : row.versions().getLast().ts();
+      long slot = flushed.isWhole() ? flushed.slot() : 0;
+      return new StateMessage.RepairRow(shard, slot, row, Timestamp.max(flushed.horizon(), cutOff));
     } catch (CorruptRecord damagedHereToo) {
       // What is newer than the damage here may be what is damaged there; what is missing means
       // nothing.
-      SnapshotRow row = state.legible(shard, m.key(), REPAIR_BYTES_MAX);
-      out.send(from, new StateMessage.RepairRow(shard, 0, row, horizon));
+      FlushedRead<SnapshotRow> read =
+          FlushedRead.of(state, shard, () -> state.legible(shard, key, repairBytesMax));
+      return new StateMessage.RepairRow(shard, 0, read.result(), read.tables().horizon());
     }
+  }
+
+  /// Sends a peer what this replica knows of a transaction.
+  ///
+  /// @throws CorruptRecord if the outcome is stored damaged here too
+  void onOutcomeFetch(StateMessage.OutcomeFetch m, NodeId from, Ledger ledger, Effects out) {
+    Optional<TxnRecord> outcome = ledger.versions().outcome(m.txn());
+    long slot = ledger.isWhole() ? ledger.slot() : 0;
+    // Not the watermark itself: an earlier release goes by this timestamp alone, and the watermark
+    // passes transactions that are still undecided here.
+    Timestamp settled = ledger.resolvedThrough();
+    out.send(from, new StateMessage.OutcomeRepair(shard, m.txn(), outcome, settled, slot));
   }
 
   /// What must be written to replace damaged versions by what a peer has sent of their key, if that
@@ -232,30 +254,31 @@ public final class Damage {
   ///
   /// @param flushed the tables on disk
   Optional<StateFlush> repair(StateMessage.RepairRow m, Tables flushed) {
-    // A version from after what this replica has flushed would show too early.
-    long shown = Math.max(flushed.slot(), flushed.wholeFromSlot());
     List<Version> versions = m.row().versions();
-    List<Version> known = versions.stream().filter(v -> v.slot() <= shown).toList();
-    boolean hasFlushedAsMuch = m.slot() >= shown;
-    // The peer may have collected what is not collected here yet.
-    Tables tables = flushed.withHorizon(m.horizon());
-    if (known.isEmpty() && !versions.isEmpty() && hasFlushedAsMuch) {
-      // All from before was overwritten. What takes its place shows early, as in a snapshot: an
-      // entry that adds to it, and that is not applied here yet, would find nothing to add to.
-      known = versions;
-      tables = tables.withWholeFrom(m.slot());
-    }
-    if (known.isEmpty() && !hasFlushedAsMuch) {
+    List<SnapshotRow> rows = versions.isEmpty() ? List.of() : List.of(m.row());
+    boolean hasFlushedAsMuch = m.slot() >= slotShown(flushed);
+    if (rows.isEmpty() && !hasFlushedAsMuch) {
       return Optional.empty();
     }
-    List<SnapshotRow> rows =
-        known.isEmpty() ? List.of() : List.of(new SnapshotRow(m.row().key(), known));
+    // The peer may have collected what is not collected here yet.
+    Tables tables = flushed.withHorizon(m.horizon());
+    if (hasFlushedAsMuch) {
+      // The key is about to show the peer's slot, like a piece of a snapshot. An earlier release
+      // may name the slot of the flush before the one that it has read.
+      long newest = versions.stream().mapToLong(Version::slot).max().orElse(0);
+      tables = tables.withWholeFrom(Math.max(m.slot(), newest));
+    }
     // Whoever has flushed as much and does not have a version has collected it. Whoever has not may
     // have some that were collected here, and with them what a deletion hid.
     return Optional.of(
         hasFlushedAsMuch
             ? repair(tables, rows, List.of(m.row().key()), List.of())
             : repair(tables, List.of(), List.of(), rows));
+  }
+
+  /// Nothing that is stored is of a later slot.
+  private static long slotShown(Tables flushed) {
+    return Math.max(flushed.slot(), flushed.wholeFromSlot());
   }
 
   private StateFlush repair(
@@ -268,7 +291,11 @@ public final class Damage {
   /// @param flushed the tables on disk
   Optional<StateFlush> repair(StateMessage.OutcomeRepair m, Tables flushed) {
     List<TxnRecord> known = m.outcome().stream().toList();
-    boolean isForgotten = known.isEmpty() && !m.txn().begin().isAfter(m.watermark());
+    // A peer that has applied less may not have come to the outcome yet.
+    boolean isForgotten =
+        known.isEmpty()
+            && m.slot() >= slotShown(flushed)
+            && !m.txn().begin().isAfter(m.watermark());
     List<TxnId> forgotten = isForgotten ? List.of(m.txn()) : List.of();
     return known.isEmpty() && !isForgotten
         ? Optional.empty()

@@ -11,7 +11,7 @@ import meridian.log.Configuration;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Log;
@@ -26,7 +26,7 @@ import meridian.storage.TxnRecord;
 /// Only a piece tells where the next begins. So that a round trip carries more than one, the sender
 /// goes on unasked, as far ahead of the last request as the receiver has room for.
 final class PieceSender {
-  static final long CHUNK_BYTES_MAX = 1024 * 1024;
+  private static final long PIECE_BYTES_MAX = 1024 * 1024;
 
   /// Instead of the slot that rows show. It must not look like a piece, for an empty piece would
   /// say that there are no keys.
@@ -51,11 +51,18 @@ final class PieceSender {
 
   private final ShardId shard;
   private final StateReader state;
+  private final long pieceBytes;
   private final SortedMap<NodeId, Outgoing> outgoing = new TreeMap<>();
 
-  PieceSender(ShardId shard, StateReader state) {
+  PieceSender(ShardId shard, StateReader state, long pieceBytes) {
     this.shard = shard;
     this.state = state;
+    this.pieceBytes = pieceBytes;
+  }
+
+  /// The size of a piece. The receiver stores each piece in one flush, so it is no larger than one.
+  static long pieceBytes(Tuning tuning) {
+    return Math.clamp(tuning.flushBytes(), 1, PIECE_BYTES_MAX);
   }
 
   /// The last slot that may be cut from the log without spoiling a transfer.
@@ -81,22 +88,13 @@ final class PieceSender {
   /// @throws meridian.storage.CorruptRecord if a version in it is stored damaged
   void onFetch(StateMessage.SnapshotFetch m, NodeId from, Log log, Now now, Effects out) {
     Optional<Tables> tables = state.tables(shard);
-    if (tables.isEmpty()) {
+    if (tables.filter(Tables::isWhole).isEmpty()) {
+      // The receiver would take what is not stored here yet for deleted. It asks another replica.
       return;
     }
     if (m.slot() > tables.get().slot() || log.slotFirst() > m.slot() + 1) {
       // That snapshot is not to be had here any more.
-      out.send(
-          from,
-          new StateMessage.SnapshotChunk(
-              shard,
-              m.ballot(),
-              m.slot(),
-              m.after(),
-              NOT_TO_BE_HAD,
-              List.of(),
-              List.of(),
-              Optional.empty()));
+      out.send(from, refusal(m, m.after()));
       return;
     }
     Optional<Outgoing> before =
@@ -136,45 +134,48 @@ final class PieceSender {
 
   private StateMessage.SnapshotChunk keysChunk(
       StateMessage.SnapshotFetch m, StateMessage.Cursor.Keys keys) {
-    StatePiece piece =
-        state.piece(shard, KeyRange.from(keys.from()), keys.atMost(), CHUNK_BYTES_MAX);
-    return new StateMessage.SnapshotChunk(
-        shard,
-        m.ballot(),
-        m.slot(),
-        keys,
-        flushedSlot(),
-        piece.rows(),
-        List.of(),
-        Optional.of(piece.isLast() ? StateMessage.Cursor.Outcomes.ALL : after(piece)));
-  }
-
-  /// Where a piece ends.
-  private static StateMessage.Cursor after(StatePiece piece) {
-    SnapshotRow last = piece.rows().getLast();
-    long oldest = last.versions().getLast().ts().packed();
-    return new StateMessage.Cursor.Keys(last.key(), new Timestamp(oldest - 1));
+    KeyRange rest = KeyRange.from(keys.from());
+    FlushedRead<StatePiece> read =
+        FlushedRead.of(state, shard, () -> state.piece(shard, rest, keys.atMost(), pieceBytes));
+    StatePiece piece = read.result();
+    StateMessage.Cursor next =
+        piece.isLast() ? StateMessage.Cursor.Outcomes.ALL : StateMessage.Cursor.Keys.after(piece);
+    return chunk(m, keys, read.tables(), piece.rows(), List.of(), Optional.of(next));
   }
 
   private StateMessage.SnapshotChunk outcomesChunk(
       StateMessage.SnapshotFetch m, StateMessage.Cursor.Outcomes outcomes) {
-    List<TxnRecord> records =
-        state.outcomesAfter(
-            shard, Optional.of(outcomes.after()), OUTCOMES_PER_CHUNK, CHUNK_BYTES_MAX);
+    Optional<TxnId> after = Optional.of(outcomes.after());
+    FlushedRead<List<TxnRecord>> read =
+        FlushedRead.of(
+            state, shard, () -> state.outcomesAfter(shard, after, OUTCOMES_PER_CHUNK, pieceBytes));
+    List<TxnRecord> records = read.result();
     Optional<StateMessage.Cursor> next =
         records.isEmpty()
             ? Optional.empty()
             : Optional.of(new StateMessage.Cursor.Outcomes(records.getLast().txn()));
-    return new StateMessage.SnapshotChunk(
-        shard, m.ballot(), m.slot(), outcomes, flushedSlot(), List.of(), records, next);
+    return chunk(m, outcomes, read.tables(), List.of(), records, next);
   }
 
-  /// The slot that rows read before this call show at the latest: where this state came in pieces
-  /// itself, that may be later than its tables.
-  private long flushedSlot() {
-    return state
-        .tables(shard)
-        .map(tables -> Math.max(tables.slot(), tables.wholeFromSlot()))
-        .orElse(0L);
+  /// @param tables of the flush that was read. A repair may have raised their horizon above that of
+  ///   the log, or have ended since the request came and left a state that is not whole
+  private StateMessage.SnapshotChunk chunk(
+      StateMessage.SnapshotFetch m,
+      StateMessage.Cursor begin,
+      Tables tables,
+      List<SnapshotRow> rows,
+      List<TxnRecord> outcomes,
+      Optional<StateMessage.Cursor> next) {
+    if (!tables.isWhole()) {
+      return refusal(m, begin);
+    }
+    return new StateMessage.SnapshotChunk(
+        shard, m.ballot(), m.slot(), begin, tables.slot(), rows, outcomes, next, tables.horizon());
+  }
+
+  private StateMessage.SnapshotChunk refusal(
+      StateMessage.SnapshotFetch m, StateMessage.Cursor begin) {
+    return new StateMessage.SnapshotChunk(
+        shard, m.ballot(), m.slot(), begin, NOT_TO_BE_HAD, List.of(), List.of(), Optional.empty());
   }
 }

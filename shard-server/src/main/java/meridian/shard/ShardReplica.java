@@ -116,9 +116,10 @@ public final class ShardReplica implements StateMachine {
     this.state = state;
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer);
-    this.transfer = new Transfer(owned.id(), state, this::nearest);
-    this.sender = new PieceSender(owned.id(), state);
-    this.damage = new Damage(owned.id(), this::others, state);
+    long pieceBytes = PieceSender.pieceBytes(tuning);
+    this.transfer = new Transfer(owned.id(), state, pieceBytes, this::nearest);
+    this.sender = new PieceSender(owned.id(), state, pieceBytes);
+    this.damage = new Damage(owned.id(), this::others, state, pieceBytes);
     this.flushedTables = state.tables(owned.id()).orElse(Tables.empty());
     this.versions = new VersionStore(owned.id(), state);
     this.tentatives = new Tentatives(owned.id(), recovered.tentatives());
@@ -203,17 +204,15 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.SnapshotOffer m when replica.isNewcomer() -> {}
       case StateMessage.SnapshotOffer m -> {
         m.configuration().ifPresent(newest -> replica.learn(newest, out));
-        transfer.onOffer(m, from, replica.applied(), ledger().wholeFromSlot(), now, out);
+        transfer.onOffer(m, from, replica.applied(), now, out);
       }
-      // What has not come here yet would look deleted to the next one: another replica is asked.
-      case StateMessage.SnapshotFetch m when !ledger().isWhole() -> {}
       case StateMessage.SnapshotFetch m ->
           orRepair(() -> sender.onFetch(m, from, group.log(), now, out), now, out);
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
-      case StateMessage.RepairFetch m ->
-          damage.onRepairFetch(m, from, flushedTables, ledger().horizon(), out);
+      case StateMessage.RepairFetch m -> damage.onRepairFetch(m, from, out);
       case StateMessage.RepairRow m -> answered(tables -> damage.repair(m, tables), out);
-      case StateMessage.OutcomeFetch m -> orRepair(() -> tellOutcome(m, from, out), now, out);
+      case StateMessage.OutcomeFetch m ->
+          orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
       case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
     }
   }
@@ -299,6 +298,8 @@ public final class ShardReplica implements StateMachine {
     boolean due =
         versions.unflushedBytes() >= tuning.flushBytes()
             || behind >= tuning.flushEntries()
+            // Until then the stored state is of no use to peers, and a restart would wait again.
+            || (ledger().isWhole() && !flushedTables.isWhole())
             || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
     if (due && mayFlush()) {
       flush(now, out);
@@ -347,7 +348,9 @@ public final class ShardReplica implements StateMachine {
       }
       case PIECE -> {
         flushedTables = durable;
-        transfer.stored().ifPresent(tables -> restore(tables, out));
+        if (transfer.stored()) {
+          restore(durable, out);
+        }
         transfer.takeAhead().ifPresent(m -> orRepair(() -> onChunk(m, now, out), now, out));
       }
       case REPAIR -> damage.repaired();
@@ -409,13 +412,6 @@ public final class ShardReplica implements StateMachine {
     } catch (CorruptRecord damaged) {
       damage.met(damaged, now, out);
     }
-  }
-
-  private void tellOutcome(StateMessage.OutcomeFetch m, NodeId to, Effects out) {
-    out.send(
-        to,
-        new StateMessage.OutcomeRepair(
-            owned.id(), m.txn(), ledger().versions().outcome(m.txn()), ledger().watermark()));
   }
 
   /// An answer waits for the flush that is under way, since on a slow disk there always is one. It

@@ -5,24 +5,18 @@ import static meridian.shard.PieceSender.NOT_TO_BE_HAD;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import meridian.ledger.Ledger;
 import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
-import meridian.storage.StatePiece;
 import meridian.storage.StateReader;
 import meridian.storage.Tables;
-import meridian.storage.Version;
 
 /// Brings a replica up to date whose log is too far behind: the state is copied piece by piece
 /// while both sides go on.
@@ -38,9 +32,9 @@ final class Transfer {
   /// second.
   private static final int PIECES_AHEAD = 3;
 
-  /// How much of this replica's own state is looked at for a piece, so that a place where much was
-  /// deleted is got over in several steps.
-  private static final long LOOK_BYTES_MAX = 4 * PieceSender.CHUNK_BYTES_MAX;
+  /// So many pieces' worth of this replica's own state is read for one piece, so that a range in
+  /// which much was deleted takes several steps.
+  private static final int OWN_PIECES_MAX = 4;
 
   private static final long RETRY_MICROS = 1_000_000;
 
@@ -64,9 +58,6 @@ final class Transfer {
     Ballot ballot;
     StateMessage.Cursor cursor = new StateMessage.Cursor.Keys(Key.EMPTY);
 
-    /// The newest slot that any row showed.
-    long wholeFrom;
-
     /// A piece is on its way to disk; set to the cursor after it, or to nothing after the last.
     boolean storing;
 
@@ -77,25 +68,24 @@ final class Transfer {
 
     long askedMicros;
 
-    Incoming(Tables tables, long wholeFrom, NodeId source, Ballot ballot) {
+    Incoming(Tables tables, NodeId source, Ballot ballot) {
       this.tables = tables;
       this.offeredBy = source;
       this.source = source;
       this.ballot = ballot;
-      this.wholeFrom = Math.max(wholeFrom, Math.max(tables.slot(), tables.wholeFromSlot()));
     }
   }
 
   private final ShardId shard;
-  private final StateReader state;
+  private final PieceMerge merge;
   private final Supplier<Optional<NodeId>> nearest;
 
   private Optional<Incoming> incoming = Optional.empty();
 
   /// @param nearest the nearest other replica, as far as that is known
-  Transfer(ShardId shard, StateReader state, Supplier<Optional<NodeId>> nearest) {
+  Transfer(ShardId shard, StateReader state, long pieceBytes, Supplier<Optional<NodeId>> nearest) {
     this.shard = shard;
-    this.state = state;
+    this.merge = new PieceMerge(shard, state, OWN_PIECES_MAX * pieceBytes);
     this.nearest = nearest;
   }
 
@@ -104,15 +94,7 @@ final class Transfer {
   }
 
   /// A snapshot is to be had: starts on it, or goes on with the one under way from another source.
-  ///
-  /// @param wholeFrom the newest slot that pieces of earlier transfers showed here
-  void onOffer(
-      StateMessage.SnapshotOffer m,
-      NodeId from,
-      long applied,
-      long wholeFrom,
-      Now now,
-      Effects out) {
+  void onOffer(StateMessage.SnapshotOffer m, NodeId from, long applied, Now now, Effects out) {
     if (incoming.isPresent() && !incoming.get().storing) {
       Incoming running = incoming.get();
       boolean stuck = now.monotonicMicros() - running.askedMicros > RETRY_MICROS;
@@ -126,7 +108,7 @@ final class Transfer {
       }
     }
     if (incoming.isEmpty() && m.tables().slot() > applied) {
-      incoming = Optional.of(new Incoming(m.tables(), wholeFrom, from, m.ballot()));
+      incoming = Optional.of(new Incoming(m.tables(), from, m.ballot()));
       ask(incoming.get(), incoming.get().cursor, now, out);
     }
   }
@@ -170,85 +152,36 @@ final class Transfer {
       }
       return Optional.empty();
     }
-    Optional<StateMessage.Cursor> next = m.next();
-    List<SnapshotRow> rows = new ArrayList<>(m.rows());
-    if (m.after() instanceof StateMessage.Cursor.Keys from) {
-      rows.removeIf(row -> row.key().equals(from.from()) && isCollected(row, from.atMost()));
-      KeyRange covered = covered(from, next);
-      StatePiece own = state.piece(shard, covered, Timestamp.MAX, LOOK_BYTES_MAX);
-      if (!own.isLast()) {
-        Key rest = own.rows().getLast().key().next();
-        covered = KeyRange.of(covered.start(), rest);
-        next = Optional.of(new StateMessage.Cursor.Keys(rest));
-        rows.removeIf(row -> row.key().compareTo(rest) >= 0);
-      }
-      rows.addAll(deletions(own.rows(), m, running));
-    }
+    PieceMerge.Merged merged =
+        switch (m.after()) {
+          case StateMessage.Cursor.Keys from -> merge.merge(m, from, running.tables.horizonSlot());
+          case StateMessage.Cursor.Outcomes outcomes -> new PieceMerge.Merged(List.of(), m.next());
+        };
     running.storing = true;
-    running.next = next;
-    running.wholeFrom = Math.max(running.wholeFrom, m.sentAtSlot());
-    ledger.pieceTogether(running.wholeFrom);
-    next.ifPresent(from -> ask(running, from, now, out));
-    Tables tables = next.isPresent() ? flushedTables : running.tables;
-    return Optional.of(
-        new StateFlush(
-            shard, rows, m.outcomes(), List.of(), tables.withWholeFrom(running.wholeFrom)));
-  }
-
-  /// Whether what a row goes on with is gone already: a deletion that nobody will ask about any
-  /// more does not wait for the versions below it, which must not come back without it.
-  private boolean isCollected(SnapshotRow row, Timestamp atMost) {
-    return !atMost.equals(Timestamp.MAX)
-        && state
-            .version(shard, row.key(), Timestamp.MAX)
-            .filter(newest -> newest.ts().isAfter(row.versions().getFirst().ts()))
-            .isEmpty();
-  }
-
-  /// The keys that a piece tells all of, or at least their newest version. The key in whose middle
-  /// it begins is the business of the piece before.
-  private static KeyRange covered(
-      StateMessage.Cursor.Keys from, Optional<StateMessage.Cursor> next) {
-    Key start = from.atMost().equals(Timestamp.MAX) ? from.from() : from.from().next();
-    return next.isPresent() && next.get() instanceof StateMessage.Cursor.Keys rest
-        ? KeyRange.of(start, rest.from().next())
-        : KeyRange.from(start);
-  }
-
-  /// Keys that have a value here and are not in the piece, which covers their place: they were
-  /// deleted, and even the deletion has been forgotten where the piece comes from, so it was made
-  /// before that one's horizon. The slot that is given to it must not be later, or transactions
-  /// that read the key as absent would look outdated. A key that an earlier transfer has brought
-  /// from a later state is none of these: the log will get there.
-  private static List<SnapshotRow> deletions(
-      List<SnapshotRow> own, StateMessage.SnapshotChunk m, Incoming running) {
-    TreeSet<Key> sent = new TreeSet<>();
-    m.rows().forEach(row -> sent.add(row.key()));
-    List<SnapshotRow> gone = new ArrayList<>();
-    for (SnapshotRow row : own) {
-      Version newest = row.versions().getFirst();
-      boolean isGone = newest.value().isPresent() && !sent.contains(row.key());
-      if (isGone && newest.slot() <= m.sentAtSlot()) {
-        long slot = Math.max(newest.slot(), running.tables.horizonSlot());
-        var deletion = new Version(newest.ts().next(), slot, Optional.empty());
-        gone.add(new SnapshotRow(row.key(), List.of(deletion)));
-      }
-    }
-    return gone;
+    running.next = merged.next();
+    // The ledger gathers both over all pieces, earlier transfers and repairs in between.
+    ledger.pieceTogether(Math.max(running.tables.slot(), m.sentAtSlot()));
+    ledger.lose(m.horizon());
+    running.next.ifPresent(from -> ask(running, from, now, out));
+    Tables tables =
+        (running.next.isPresent() ? flushedTables : running.tables)
+            .withWholeFrom(ledger.wholeFromSlot())
+            .withHorizon(ledger.horizon());
+    return Optional.of(new StateFlush(shard, merged.rows(), m.outcomes(), List.of(), tables));
   }
 
   /// What `onChunk` returned is durable.
   ///
-  /// @return the tables that the state now has, if this was the last piece
-  Optional<Tables> stored() {
+  /// @return whether this was the last piece
+  boolean stored() {
     Incoming running = incoming.orElseThrow();
     running.storing = false;
     if (running.next.isPresent()) {
       running.cursor = running.next.get();
-      return Optional.empty();
+      return false;
     }
     incoming = Optional.empty();
-    return Optional.of(running.tables.withWholeFrom(running.wholeFrom));
+    return true;
   }
 
   /// The next piece, if it has come while the last one was stored.

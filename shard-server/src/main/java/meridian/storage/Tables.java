@@ -49,6 +49,11 @@ public record Tables(
     resolved = java.util.Collections.unmodifiableSortedMap(new java.util.TreeMap<>(resolved));
   }
 
+  /// Whether the stored rows show this slot and no later one.
+  public boolean isWhole() {
+    return slot >= wholeFromSlot;
+  }
+
   /// The same, of a state that is whole only from a slot on.
   public Tables withWholeFrom(long wholeFrom) {
     return new Tables(

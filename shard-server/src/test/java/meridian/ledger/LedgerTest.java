@@ -367,6 +367,39 @@ class LedgerTest {
     }
   }
 
+  /// A transfer has stopped, or changed its source, after the newest version of each key.
+  @Test
+  void versionsBelowARowOfALaterSlotAreRedoneIfTheyDidNotComeWithIt() {
+    List<Command> log =
+        List.of(
+            at(1, 1_000, put(A, "1"), new Write.Add(B, 1)),
+            at(2, 1_001, new Write.Delete(A), new Write.Add(B, 2)),
+            imported(1_002, "2"),
+            imported(1_003, "3"),
+            imported(1_002, "2"),
+            at(6, 1_004, put(A, "4"), new Write.Add(B, 4)));
+    Replica whole = new Replica();
+    log.forEach(whole::apply);
+    for (int flushedAt = 0; flushedAt < log.size(); flushedAt++) {
+      Replica copy = new Replica();
+      List<SnapshotRow> rows = new ArrayList<>();
+      whole.versions.scan(
+          KeyRange.ALL, false, (key, newest) -> rows.add(new SnapshotRow(key, List.of(newest))));
+      Tables tables = Tables.empty().withWholeFrom(log.size());
+      copy.store.flush(new StateFlush(SHARD, rows, List.of(), List.of(), tables));
+      copy.restart();
+      log.subList(0, flushedAt).forEach(copy::apply);
+      copy.flush();
+      log.subList(flushedAt, log.size()).forEach(copy::apply);
+      assertEquals(whole.ledger.digest(), copy.ledger.digest(), "flushed at " + flushedAt);
+    }
+  }
+
+  private static Command imported(long ts, String value) {
+    var row = new Command.Import.Row(A, ts(ts), Optional.of(Value.utf8(value)));
+    return new Command.Import(List.of(row), Timestamp.ZERO);
+  }
+
   /// The copy took so long that a version between tables and rows has been collected at its source.
   @Test
   void anOldVersionThatTheRowsNoLongerHoldDoesNotHideTheNewerOneThatTheyDo() {

@@ -19,6 +19,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.node.Input;
 import meridian.storage.CorruptRecord;
@@ -164,7 +165,7 @@ class RepairTest {
     var row =
         new StateMessage.RepairRow(
             SHARD, here.slot() + 30, new SnapshotRow(key, List.of(later)), Timestamp.ZERO);
-    Damage damage = new Damage(SHARD, List::of, bench.machines.get(A).state);
+    Damage damage = new Damage(SHARD, List::of, bench.machines.get(A).state, 1 << 20);
     StateFlush repair = damage.repair(row, here).orElseThrow();
     assertEquals(List.of(key), repair.repaired());
     assertEquals(List.of(new SnapshotRow(key, List.of(later))), repair.rows());
@@ -201,5 +202,53 @@ class RepairTest {
     bench.step(B, new Input.Deliver(C, Timestamp.ZERO, answer));
     bench.run(100_000, A, B);
     assertEquals(List.of(), state.rows(SHARD, KeyRange.point(key), false, 1));
+  }
+
+  /// Damages the version of a key that is the newest at a timestamp.
+  static void damageVersionAt(TransferBench bench, NodeId node, Key key, Timestamp at) {
+    MemoryDisk disk = bench.machines.get(node).disk;
+    for (long seed = 1; seed < 100; seed++) {
+      MemoryDisk tried = disk.copy();
+      tried.corruptVersion(SHARD, key, new SplittableRandom(seed));
+      try {
+        var _ = tried.openState().version(SHARD, key, at);
+      } catch (CorruptRecord hit) {
+        disk.corruptVersion(SHARD, key, new SplittableRandom(seed));
+        return;
+      }
+    }
+    throw new AssertionError("there is no version of " + key + " at " + at);
+  }
+
+  /// The peer's watermark has passed the transaction, which it still holds as prepared. Another
+  /// participant that then heard *forgotten* from this replica would abort a commit.
+  @Test
+  void anOutcomeIsNotForgottenOnTheWordOfAPeerThatHasAppliedLess() {
+    bench.leaveBehind();
+    var state = bench.machines.get(A).state;
+    Tables here = state.tables(SHARD).orElseThrow();
+    TxnId txn = state.newestOutcome(SHARD).orElseThrow();
+    Damage damage = new Damage(SHARD, List::of, state, 1 << 20);
+    for (long behind = 0; behind <= 1; behind++) {
+      var answer =
+          new StateMessage.OutcomeRepair(
+              SHARD, txn, Optional.empty(), Timestamp.MAX, here.slot() - behind);
+      assertEquals(
+          behind == 0 ? Optional.of(List.of(txn)) : Optional.empty(),
+          damage.repair(answer, here).map(StateFlush::forgotten));
+    }
+  }
+
+  /// The key still has its value at the slot that this replica has applied.
+  @Test
+  void aReplicaThatDropsWhatAPeerAheadOfItHasCollectedIsNotWholeUntilItIsAsFar() {
+    bench.leaveBehind();
+    var state = bench.machines.get(A).state;
+    Tables here = state.tables(SHARD).orElseThrow();
+    var nothing = new SnapshotRow(Key.utf8("k007"), List.of());
+    var answer = new StateMessage.RepairRow(SHARD, here.slot() + 30, nothing, Timestamp.ZERO);
+    StateFlush repair =
+        new Damage(SHARD, List::of, state, 1 << 20).repair(answer, here).orElseThrow();
+    assertEquals(answer.slot(), repair.tables().wholeFromSlot());
   }
 }

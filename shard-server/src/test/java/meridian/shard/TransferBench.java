@@ -56,6 +56,18 @@ final class TransferBench {
   private static final Tuning EAGER =
       new Tuning(Timing.WIDE_AREA, Settings.DEFAULT, 1 << 20, 1, 1, 0, 500, FastPath.OFF);
 
+  /// The same with pieces of a few versions, and a horizon that is a second behind.
+  static final Tuning FORGETFUL =
+      new Tuning(
+          Timing.WIDE_AREA,
+          new Settings(1_000_000, 600_000, 200_000, 300, 300_000, 500, 2_000, 100, 1_000, 500),
+          64,
+          1,
+          1,
+          0,
+          500,
+          FastPath.OFF);
+
   record Letter(NodeId from, NodeId to, Message message) {}
 
   private final Tuning tuning;
@@ -186,7 +198,7 @@ final class TransferBench {
     write(leader, new Write.Put(Key.utf8(key), Value.wrap(new byte[bytes])), alive);
   }
 
-  void write(NodeId leader, Write write, NodeId... alive) {
+  TxnId write(NodeId leader, Write write, NodeId... alive) {
     TxnId txn = new TxnId(Timestamp.ofMicros(now().wallMicros()), 1, ++txns, 0);
     Timestamp ts = Timestamp.ofMicros(now().wallMicros());
     TxnPart part =
@@ -201,6 +213,7 @@ final class TransferBench {
             List.of(write));
     step(leader, new Input.Deliver(COORDINATOR, ts, new ParticipantMessage.PrepareTxn(part)));
     deliver(among(alive));
+    return txn;
   }
 
   void delete(NodeId leader, String key, NodeId... alive) {

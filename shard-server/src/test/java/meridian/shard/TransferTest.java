@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Test;
 
 /// A follower whose log no longer joins on to anybody's gets the state instead, piece by piece.
 class TransferTest {
+  private static final long PIECE_BYTES = 1 << 20;
+
   /// A megabyte, and a value that goes beyond.
   private static final int PIECE_BYTES_MAX = 2_200_000;
 
@@ -80,7 +82,7 @@ class TransferTest {
   @Test
   void piecesComeUnaskedOnlyForWhoeverHasRoom() {
     bench.leaveBehind();
-    var sending = new PieceSender(SHARD, bench.machines.get(A).state);
+    var sending = new PieceSender(SHARD, bench.machines.get(A).state, PIECE_BYTES);
     var replica = bench.machines.get(A).replica();
     long slot = bench.machines.get(A).state.tables(SHARD).orElseThrow().slot();
     var first =
@@ -266,10 +268,10 @@ class TransferTest {
     TransferBench.Machine source = bench.machines.get(A);
     var tables = source.state.tables(SHARD).orElseThrow();
     var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
-    var sending = new PieceSender(SHARD, source.state);
-    var receiving = new Transfer(SHARD, bench.machines.get(C).state, Optional::empty);
+    var sending = new PieceSender(SHARD, source.state, PIECE_BYTES);
+    var receiving = new Transfer(SHARD, bench.machines.get(C).state, PIECE_BYTES, Optional::empty);
     Effects asked = new Effects();
-    receiving.onOffer(offer, A, 0, 0, bench.now(), asked);
+    receiving.onOffer(offer, A, 0, bench.now(), asked);
     var fetch = (StateMessage.SnapshotFetch) asked.sendsAhead().getFirst().message();
     Effects sent = new Effects();
     sending.onFetch(fetch, C, source.replica().group().log(), bench.now(), sent);
@@ -285,8 +287,8 @@ class TransferTest {
             .isPresent());
 
     long applied = tables.slot() + 1;
-    receiving.onOffer(offer, B, applied, 0, bench.now(), new Effects());
-    assertTrue(receiving.stored().isEmpty());
+    receiving.onOffer(offer, B, applied, bench.now(), new Effects());
+    assertFalse(receiving.stored());
     receiving.tick(applied, bench.now(), new Effects());
     assertFalse(receiving.isReceiving());
   }
@@ -438,12 +440,13 @@ class TransferTest {
     }
     bench.delete(A, "k000", A, B);
     bench.run(1_000_000, A, B);
-    var sending = new PieceSender(SHARD, bench.machines.get(A).state);
-    Transfer receiving = new Transfer(SHARD, bench.machines.get(C).state, Optional::empty);
+    var sending = new PieceSender(SHARD, bench.machines.get(A).state, PIECE_BYTES);
+    Transfer receiving =
+        new Transfer(SHARD, bench.machines.get(C).state, PIECE_BYTES, Optional::empty);
     Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
     Effects asked = new Effects();
     var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
-    receiving.onOffer(offer, A, 0, 0, bench.now(), asked);
+    receiving.onOffer(offer, A, 0, bench.now(), asked);
 
     Effects askedAgain = new Effects();
     List<SnapshotRow> first = nextPiece(sending, receiving, asked, askedAgain);
@@ -511,7 +514,7 @@ class TransferTest {
   @Test
   void theLogIsKeptForTheSlowestOfSeveralTransfers() {
     bench.leaveBehind();
-    var sending = new PieceSender(SHARD, bench.machines.get(A).state);
+    var sending = new PieceSender(SHARD, bench.machines.get(A).state, PIECE_BYTES);
     long older = fetchFirstPiece(sending, B);
     bench.write(A, "k000", 10, A, B);
     bench.run(1_000_000, A, B);

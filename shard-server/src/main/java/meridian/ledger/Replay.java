@@ -1,0 +1,78 @@
+package meridian.ledger;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Write;
+import meridian.storage.Version;
+
+/// Applies writes to a state that is not whole: a transfer or a repair has stored versions of later
+/// slots (rule M5).
+///
+/// A later version of a key does not show that the earlier ones have arrived. A transfer may have
+/// stopped, or changed its source, between two versions of the key, and the source may have
+/// collected a deletion whose value is still stored here. So only a version that is stored itself
+/// is not redone.
+final class Replay {
+  private final VersionStore versions;
+
+  Replay(VersionStore versions) {
+    this.versions = versions;
+  }
+
+  /// Reads all that `of` will read for a write. The write may be one that a program has yet to
+  /// compute.
+  ///
+  /// @throws meridian.storage.CorruptRecord if some of it is stored damaged
+  void ensureReadable(Write write, Timestamp ts) {
+    // Where nothing is stored at the timestamp, this reads the version that an addition adds to.
+    var _ = versions.flushedAt(write.key(), ts);
+  }
+
+  /// The version that a write of a slot adds, if any.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged
+  Optional<Version> of(Write write, Timestamp ts, long slot) {
+    Optional<Version> stored = versions.flushedAt(write.key(), ts);
+    if (stored.isPresent()) {
+      return stored.filter(version -> isHidden(write.key()));
+    }
+    // If the source has collected what is added to, the sum is wrong, and before the horizon too.
+    Optional<Version> before =
+        write instanceof Write.Add
+            ? versions.asOf(write.key(), new Timestamp(ts.packed() - 1))
+            : Optional.empty();
+    return Optional.of(new Version(ts, slot, Ledger.result(write, before.flatMap(Version::value))));
+  }
+
+  /// The version that an imported row adds, if any. Other replicas take the row unless they had a
+  /// version as new by this slot (rule H3).
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged
+  Optional<Version> of(Command.Import.Row row, long slot) {
+    if (versions.flushedAt(row.key(), row.ts()).isPresent() && !isHidden(row.key())) {
+      return Optional.empty();
+    }
+    List<Version> asNew = new ArrayList<>();
+    versions.history(
+        row.key(),
+        (key, version) -> {
+          boolean isOlder = version.ts().isBefore(row.ts());
+          if (!isOlder && version.slot() <= slot) {
+            asNew.add(version);
+          }
+          return !isOlder && asNew.isEmpty();
+        });
+    return asNew.isEmpty()
+        ? Optional.of(new Version(row.ts(), slot, row.value()))
+        : Optional.empty();
+  }
+
+  /// A version in memory hides all that are stored, so each later one has to go there too.
+  private boolean isHidden(Key key) {
+    return versions.isInMemory(key);
+  }
+}

@@ -1,0 +1,243 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import meridian.ledger.Ledger;
+import meridian.ledger.StateMessage;
+import meridian.log.Decision;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.node.Input;
+import meridian.storage.CorruptRecord;
+import meridian.storage.TxnRecord;
+import meridian.storage.Version;
+import org.junit.jupiter.api.Test;
+
+/// Whatever transfers and repairs a replica goes through, it shows the committed writes at every
+/// timestamp that it lets clients read (rules M3, M5).
+class ConvergenceTest {
+  private static final List<NodeId> ALL = List.of(A, B, C);
+  private static final List<Key> KEYS = List.of(Key.utf8("a"), Key.utf8("b"), Key.utf8("c"));
+  private static final Key K = KEYS.getFirst();
+
+  private TransferBench bench = new TransferBench(TransferBench.FORGETFUL);
+  private final Map<TxnId, Write> sent = new LinkedHashMap<>();
+  private final NavigableMap<Timestamp, Write> committed = new TreeMap<>();
+
+  @Test
+  void aKeyThatWasDeletedAndWrittenAgainDuringAnAbsenceIsAbsentInBetween() {
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, new Write.Put(K, Value.utf8("old")), A, B, C);
+    bench.run(500_000, A, B, C);
+    bench.write(A, new Write.Delete(K), A, B);
+    bench.run(4_000_000, A, B);
+    assertEquals(Optional.empty(), ledger(A).latest(K), "the deletion is not collected");
+    Timestamp between = Timestamp.ofMicros(bench.now().wallMicros());
+    bench.run(50_000, A, B);
+    bench.write(A, new Write.Put(K, Value.utf8("new")), A, B);
+    bench.run(50_000, A, B);
+    bench.run(300_000, A, B, C);
+
+    assertTrue(ledger(C).isWhole() && !bench.fetches().isEmpty());
+    assertFalse(ledger(C).horizon().isAfter(between));
+    assertEquals(Optional.empty(), valueAt(C, K, between));
+    assertEquals(Optional.of(Value.utf8("new")), valueAt(C, K, Timestamp.MAX));
+  }
+
+  /// B takes only the newest versions from a peer, and raises its horizon. C has its tables from A,
+  /// whose horizon is that of the log, and its pieces from B.
+  @Test
+  void aHorizonThatARepairHasRaisedComesWithThePieces() {
+    Tuning usual = Tuning.DEFAULT;
+    bench =
+        new TransferBench(
+            new Tuning(usual.timing(), usual.settings(), 1 << 20, 1, 1, 5, 500, usual.fastPath()));
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, "a", 10, A, B);
+    bench.run(500_000, A, B);
+    Timestamp early = Timestamp.ofMicros(bench.now().wallMicros());
+    bench.run(500_000, A, B);
+    for (int i = 0; i < 6; i++) {
+      bench.write(A, "a", 1_000_000, A, B);
+    }
+    bench.run(500_000, A, B);
+    RepairTest.damageVersionAt(bench, B, K, early);
+    bench.run(5_000_000, A, B);
+    assertTrue(ledger(B).horizon().isAfter(early) && !ledger(A).horizon().isAfter(early));
+
+    bench.machines.get(A).isStuck = true; // So that B has flushed what A offers.
+    bench.run(100_000, A, B);
+    bench.step(C, new Input.Measured(A, 100_000));
+    bench.step(C, new Input.Measured(B, 500));
+    bench.run(3_000_000, A, B, C);
+    assertTrue(ledger(C).isWhole());
+    assertEquals(Optional.empty(), valueAt(C, K, early), "the pieces did not come from B");
+    assertTrue(ledger(C).horizon().isAfter(early));
+    bench.restart(C);
+    assertTrue(ledger(C).horizon().isAfter(early));
+  }
+
+  @Test
+  void replicasShowTheCommittedWritesThroughAbsencesRestartsAndDamage() {
+    long pieces = 0;
+    long repairs = 0;
+    for (long seed = 1; seed <= 25; seed++) {
+      run(seed);
+      pieces +=
+          bench.delivered.stream()
+              .filter(letter -> letter.message() instanceof StateMessage.SnapshotChunk)
+              .count();
+      repairs +=
+          bench.machines.values().stream()
+              .mapToLong(m -> m.replica().damage().repairsStored())
+              .sum();
+    }
+    assertTrue(pieces > 100 && repairs > 10, pieces + " pieces, " + repairs + " repairs");
+  }
+
+  private void run(long seed) {
+    RandomGenerator random = new SplittableRandom(seed);
+    bench = new TransferBench(TransferBench.FORGETFUL);
+    sent.clear();
+    committed.clear();
+    bench.run(1_000_000, A, B, C);
+    NodeId rotting = ALL.get(random.nextInt(3));
+    for (int phase = 0; phase < 10; phase++) {
+      NodeId absent = random.nextBoolean() ? ALL.get(random.nextInt(3)) : NodeId.NONE;
+      NodeId[] present = ALL.stream().filter(id -> !id.equals(absent)).toArray(NodeId[]::new);
+      int writePercent = random.nextBoolean() ? 5 : 70;
+      for (int turn = random.nextInt(3, 70); turn > 0; turn--) {
+        if (random.nextInt(100) < writePercent) {
+          write(random, present);
+        }
+        disturb(random, rotting);
+        turn(random, present);
+        check(seed);
+      }
+    }
+    bench.machines.values().forEach(machine -> machine.isSlow = false);
+    bench.run(8_000_000, A, B, C);
+    assertEquals(3, check(seed), () -> "seed " + seed + ": not recovered: " + positions());
+  }
+
+  private void write(RandomGenerator random, NodeId... present) {
+    Key key = KEYS.get(random.nextInt(KEYS.size()));
+    Write write =
+        switch (random.nextInt(4)) {
+          case 0 -> new Write.Delete(key);
+          case 1 -> new Write.Put(key, Value.number(random.nextInt(1_000_000)));
+          default -> new Write.Add(key, random.nextInt(1, 100));
+        };
+    // It is delivered with the next turn.
+    List.of(present).stream()
+        .filter(bench::leads)
+        .findFirst()
+        .ifPresent(leader -> sent.put(bench.write(leader, write), write));
+  }
+
+  private void disturb(RandomGenerator random, NodeId rotting) {
+    NodeId node = ALL.get(random.nextInt(3));
+    switch (random.nextInt(80)) {
+      case 0 -> {
+        bench.machines.get(node).flushes.clear();
+        bench.restart(node);
+      }
+      case 1, 2 -> bench.machines.get(rotting).disk.corruptVersion(random);
+      case 3, 4, 5 -> bench.machines.get(node).isSlow = random.nextBoolean();
+      case 6, 7, 8, 9, 10, 11 ->
+          bench.step(node, new Input.Measured(ALL.get(random.nextInt(3)), random.nextInt(1_000)));
+      default -> {}
+    }
+  }
+
+  /// Most pieces wait for a later turn, so that the source goes on between them.
+  private void turn(RandomGenerator random, NodeId... present) {
+    bench.micros += 50_000;
+    List.of(present).forEach(node -> bench.step(node, new Input.Tick()));
+    bench.letters.removeIf(TransferBench.among(present).negate());
+    bench.deliver(
+        TransferBench.among(present)
+            .and(l -> !(l.message() instanceof StateMessage) || random.nextInt(4) == 0));
+  }
+
+  /// @return how many replicas could be read
+  private int check(long seed) {
+    ALL.forEach(node -> sent.entrySet().removeIf(txn -> isSettled(node, txn)));
+    int readable = 0;
+    for (NodeId node : ALL) {
+      try {
+        readable += check(node, "seed " + seed + ", " + node) ? 1 : 0;
+      } catch (CorruptRecord damaged) {
+        // It refuses such reads.
+      }
+    }
+    return readable;
+  }
+
+  private boolean isSettled(NodeId node, Map.Entry<TxnId, Write> txn) {
+    Optional<Decision> known =
+        ledger(node).versions().outcome(txn.getKey()).map(TxnRecord::decision);
+    if (known.isPresent() && known.get() instanceof Decision.Commit commit) {
+      assertEquals(null, committed.put(commit.ts(), txn.getValue()));
+    }
+    return known.isPresent();
+  }
+
+  private boolean check(NodeId node, String where) {
+    Ledger ledger = ledger(node);
+    if (!ledger.isWhole() || ledger.horizon().isAfter(ledger.tsLimit())) {
+      return false;
+    }
+    Map<Key, Optional<Value>> expected = new TreeMap<>();
+    KEYS.forEach(key -> expected.put(key, Optional.empty()));
+    Timestamp at = ledger.horizon();
+    for (var write : committed.headMap(ledger.tsLimit(), true).entrySet()) {
+      if (write.getKey().isAfter(at)) {
+        check(node, at, expected, where);
+        at = write.getKey();
+      }
+      expected.compute(write.getValue().key(), (_, old) -> Ledger.result(write.getValue(), old));
+    }
+    check(node, at, expected, where);
+    return true;
+  }
+
+  private void check(NodeId node, Timestamp at, Map<Key, Optional<Value>> expected, String where) {
+    expected.forEach(
+        (key, value) ->
+            assertEquals(value, valueAt(node, key, at), () -> where + ", " + key + " at " + at));
+  }
+
+  private Optional<Value> valueAt(NodeId node, Key key, Timestamp at) {
+    return ledger(node).versions().asOf(key, at).flatMap(Version::value);
+  }
+
+  private Ledger ledger(NodeId node) {
+    return bench.machines.get(node).node.replica(SHARD).orElseThrow().ledger();
+  }
+
+  private List<String> positions() {
+    return ALL.stream()
+        .map(this::ledger)
+        .map(ledger -> "slot " + ledger.slot() + ", whole from " + ledger.wholeFromSlot())
+        .toList();
+  }
+}
