@@ -13,11 +13,15 @@ import meridian.client.Options;
 import meridian.jdbc.MeridianDriver;
 import meridian.simulate.History.End;
 import meridian.simulate.History.Op;
+import meridian.sql.SqlSession;
 import meridian.txn.Session;
 
 /// A JDBC connection over a simulated client's session. The history gets what JDBC has returned,
 /// and nothing of the keys below it.
 final class SqlClient {
+  /// So low that schema changes on the workload's tables take several steps.
+  private static final int STEP_ROWS = 3;
+
   private final ApplicationThread thread;
   private Optional<Connection> connection = Optional.empty();
 
@@ -63,6 +67,7 @@ final class SqlClient {
     try {
       if (connection.isEmpty()) {
         connection = Optional.of(MeridianDriver.connect(Meridian.over(thread, Options.defaults())));
+        connection.get().unwrap(SqlSession.class).upkeep().steps().setRows(STEP_ROWS);
       }
       script.run(this);
       return End.COMMITTED;

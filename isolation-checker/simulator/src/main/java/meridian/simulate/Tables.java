@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -28,6 +29,14 @@ final class Tables implements Workload {
   /// A duplicate and a missing parent are right answers.
   private static final Set<String> REFUSALS = Set.of("23505", "23506");
 
+  /// A schema change may also meet a duplicate, lose its guard or index to another session, or fail
+  /// to remove its guard.
+  private static final Set<String> DEFINITION_REFUSALS = Set.of("23505", "55006", "55000");
+
+  /// What CHECK TABLE says of a healthy table, in which a dead client may have left a guard.
+  private static final Pattern HEALTHY =
+      Pattern.compile(".*all well|is not (filled|validated): .*");
+
   private static final List<String> SCHEMA =
       List.of(
           "create table if not exists parent(id int primary key, tag int unique)",
@@ -46,13 +55,24 @@ final class Tables implements Workload {
           "insert into parent values (%d, %d) on conflict (id) do update set tag = excluded.tag",
           "delete from parent where id = %d and tag < %d",
           "insert into child(parent, n) values (%d, %d)",
-          "update child set n = n + 1, parent = %d where parent = %d");
+          "update child set n = n + 1, parent = %d where parent = %d",
+          "delete from child where parent = %d and n <= %d");
 
   private static final List<String> DEFINITIONS =
       List.of(
           "create index if not exists by_v on register(v)",
           "drop index if exists by_v",
           "create index if not exists by_n on child(n)",
+          "create unique index if not exists one_n on child(parent, n)",
+          "drop index if exists one_n",
+          "create unique index if not exists one_v on register(v)",
+          "drop index if exists one_v",
+          "alter table register add constraint if not exists pair unique(v, k)",
+          "alter table register drop constraint if exists pair",
+          "alter table register add constraint if not exists self foreign key(k) references register",
+          "alter table register drop constraint if exists self",
+          "alter table register alter column v set not null",
+          "alter table register alter column v drop not null",
           "alter table register add column if not exists extra int default 7 not null",
           "alter table register drop column if exists extra");
 
@@ -87,11 +107,12 @@ final class Tables implements Workload {
   @Override
   public Script next(Chance chance) {
     // A new definition aborts every open transaction on its table, so they are rare.
-    if (chance.percent(3)) {
-      return statement(chance.pick(DEFINITIONS));
+    if (chance.percent(5)) {
+      return allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS));
     }
     if (chance.percent(30)) {
-      return change(
+      return allowing(
+          REFUSALS,
           chance.pick(CHANGES).formatted(chance.between(1, PARENTS), chance.between(1, PARENTS)));
     }
     return chance.flip()
@@ -145,12 +166,12 @@ final class Tables implements Workload {
     return sql -> sql.transact(steps);
   }
 
-  private static Sql change(String text) {
+  private static Sql allowing(Set<String> refusals, String text) {
     return sql -> {
       try {
         sql.execute(text);
       } catch (SQLException error) {
-        if (!REFUSALS.contains(error.getSQLState())) {
+        if (!refusals.contains(error.getSQLState())) {
           throw error;
         }
       }
@@ -165,8 +186,7 @@ final class Tables implements Workload {
   private Sql check(String table) {
     return sql -> {
       List<String> verdicts = sql.execute("check table " + table);
-      if (verdicts.isEmpty()
-          || !verdicts.stream().allMatch(verdict -> verdict.endsWith("all well"))) {
+      if (verdicts.isEmpty() || !verdicts.stream().allMatch(HEALTHY.asMatchPredicate())) {
         faults.add("CHECK TABLE " + table + " says " + verdicts);
       }
     };

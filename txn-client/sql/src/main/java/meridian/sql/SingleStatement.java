@@ -3,10 +3,8 @@ package meridian.sql;
 import java.sql.SQLException;
 import java.util.Optional;
 import meridian.client.Database;
-import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Result;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.Plan;
@@ -18,6 +16,7 @@ final class SingleStatement {
   private final Engine engine;
   private final KnownDefinitions known;
   private final StatementRunner runner;
+  private final SchemaChanges schemaChanges;
   private ReadsSetting reads = ReadsSetting.STRICT;
 
   SingleStatement(Database kv, Engine engine, KnownDefinitions known, StatementRunner runner) {
@@ -25,6 +24,7 @@ final class SingleStatement {
     this.engine = engine;
     this.known = known;
     this.runner = runner;
+    this.schemaChanges = new SchemaChanges(kv, engine, known, runner);
   }
 
   ReadsSetting reads() {
@@ -38,9 +38,11 @@ final class SingleStatement {
   <T> T run(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
     return switch (plan.kind()) {
       case QUERY -> query(plan, work, cost);
-      case DEFINITION ->
-          plan.createsIndex() ? createIndex(plan, work, cost) : define(plan, work, cost);
-      default -> transact(plan, work, cost);
+      case DEFINITION -> schemaChanges.define(plan, work, cost);
+      default ->
+          SchemaChanges.isTruncate(plan)
+              ? schemaChanges.truncate(plan, work, cost)
+              : transact(plan, work, cost);
     };
   }
 
@@ -86,46 +88,5 @@ final class SingleStatement {
         known.refresh(Optional.empty()); // what there was then is of no use to the next statement
       }
     }
-  }
-
-  /// Changes definitions by a transaction of their own.
-  private <T> T define(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
-    try {
-      Result<T> result =
-          kv.<T, SQLException>execute(
-              tx -> {
-                known.forgetUncommitted();
-                T made = runner.run(tx, Optional.of(tx), plan, work, cost);
-                known.finish(tx);
-                return made;
-              });
-      known.areCommitted(result.txn());
-      engine.accept(engine.catalog().without(new Sweeper(kv).sweep(engine.catalog())));
-      return result.value();
-    } finally {
-      known.forgetUncommitted();
-    }
-  }
-
-  /// Makes an index in one transaction, or in steps where that is too much: everybody writes it,
-  /// then it is filled, then everybody reads it.
-  private <T> T createIndex(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
-    try {
-      return define(plan, work, cost);
-    } catch (PermanentException tooLarge) {
-      if (tooLarge.reason().isPresent()) {
-        throw tooLarge; // it was not about its size
-      }
-    }
-    Catalog before = engine.catalog();
-    engine.fillLater(true);
-    T result;
-    try {
-      result = define(plan, work, cost);
-    } finally {
-      engine.fillLater(false);
-    }
-    new IndexMaker(kv, engine).fillWhatIsNew(before);
-    return result;
   }
 }

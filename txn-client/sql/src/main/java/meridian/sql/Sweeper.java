@@ -1,53 +1,85 @@
 package meridian.sql;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.model.KeyRange;
+import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.Steps;
 import meridian.txn.Entry;
 
-/// Takes away the keys that dropped tables and indexes have left. Whoever changes definitions does
-/// some of it, so that no statement takes long and nothing stays for ever.
+/// Deletes the keys that dropped tables and indexes have left. The statement that drops one deletes
+/// all its keys. If that is interrupted, each later schema change deletes some of the rest.
 final class Sweeper {
-  private static final int BATCHES_MAX = 20;
-  private static final int ROWS_A_BATCH = 1_000;
+  /// How many steps a statement spends on what earlier statements have left.
+  private static final int INHERITED_STEPS_MAX = 4;
 
   private final Database kv;
+  private final Engine engine;
+  private int inheritedSteps;
 
-  Sweeper(Database kv) {
+  Sweeper(Database kv, Engine engine) {
     this.kv = kv;
+    this.engine = engine;
   }
 
-  /// Does some of it. If that does not work, somebody else will.
+  /// Never fails: the statement has committed, and the remaining work stays recorded.
   ///
-  /// @return the notes that are done with
-  Set<Long> sweep(Catalog catalog) {
+  /// @param before the definitions before the statement
+  void sweep(Catalog before) {
     var done = new TreeSet<Long>();
-    int left = BATCHES_MAX;
     try {
-      for (Definition.Dropped dropped : catalog.all(Definition.Dropped.class)) {
-        KeyRange range = dropped.range();
-        List<Entry> rows = kv.scan(range).limit(ROWS_A_BATCH).list();
-        for (; !rows.isEmpty() && left > 0; left--) {
-          var batch = new Batch();
-          rows.forEach(row -> batch.delete(row.key()));
-          kv.batch(batch);
-          rows = kv.scan(range).limit(ROWS_A_BATCH).list();
+      for (Definition.Dropped dropped : engine.catalog().all(Definition.Dropped.class)) {
+        if (sweep(dropped, !dropped.equals(before.definitions().get(dropped.number())))) {
+          Catalog.forget(kv, dropped);
+          done.add(dropped.number());
         }
-        if (!rows.isEmpty()) {
-          return done;
-        }
-        Catalog.forget(kv, dropped);
-        done.add(dropped.number());
       }
     } catch (MeridianException later) {
-      // The note of the table stays, and with it the work.
+      // The record of the dropped table or index stays, and with it the work.
     }
-    return done;
+    engine.accept(engine.catalog().without(done));
+  }
+
+  /// @return whether no keys are left
+  private boolean sweep(Definition.Dropped dropped, boolean isOwn) {
+    if (!isOwn && inheritedSteps == INHERITED_STEPS_MAX) {
+      return false;
+    }
+    long deleted = 0;
+    long bytes = 0;
+    var keys = new ArrayList<Key>();
+    for (List<Entry> page : kv.scan(dropped.range()).pages()) {
+      for (Entry entry : page) {
+        keys.add(entry.key());
+        bytes += entry.key().size();
+        if (keys.size() == engine.steps().rows() || bytes >= Steps.BYTES) {
+          deleted += delete(keys);
+          bytes = 0;
+          engine.steps().report("deleting old keys", deleted);
+          if (!isOwn && ++inheritedSteps == INHERITED_STEPS_MAX) {
+            return false;
+          }
+        }
+      }
+    }
+    if (!keys.isEmpty()) {
+      delete(keys);
+    }
+    return true;
+  }
+
+  private int delete(List<Key> keys) {
+    var batch = new Batch();
+    keys.forEach(batch::delete);
+    kv.batch(batch);
+    int count = keys.size();
+    keys.clear();
+    return count;
   }
 }

@@ -19,6 +19,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.Restart;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.Plan;
+import meridian.sql.h2.Steps;
 import meridian.sql.h2.TableCheck;
 
 /// What is done to tables as a whole, of any size and outside of transactions.
@@ -51,6 +52,26 @@ public final class Upkeep {
           }
         });
     return "SELECT * FROM (VALUES " + String.join(", ", problems) + ") AS checked(place, finding)";
+  }
+
+  /// The step size and the progress listener of this connection.
+  public Steps steps() {
+    return engine.steps();
+  }
+
+  /// Runs a REINDEX statement.
+  ///
+  /// @param isInTransaction whether the user has a transaction open
+  public void reindex(String sql, boolean isInTransaction) throws SQLException {
+    if (isInTransaction) {
+      throw new SQLException(
+          "REINDEX makes its own transactions: COMMIT or ROLLBACK first", "25001");
+    }
+    try {
+      new Reindex(kv, engine).run(sql);
+    } catch (MeridianException failed) {
+      throw Errors.translated(failed, engine.catalog());
+    }
   }
 
   static String literal(String text) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
@@ -50,6 +51,32 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   public Definition get(long number) {
     return Optional.ofNullable(definitions.get(number))
         .orElseThrow(() -> new IllegalArgumentException("there is no definition " + number));
+  }
+
+  /// The table of a number, unless it was dropped.
+  public Optional<TableDefinition> table(long number) {
+    return definitions.get(number) instanceof TableDefinition table
+        ? Optional.of(table)
+        : Optional.empty();
+  }
+
+  /// The table that has an index of a name, in any case of letters.
+  public Optional<TableDefinition> tableWithIndex(String name) {
+    return all(TableDefinition.class).stream()
+        .filter(table -> table.indexNamed(name).isPresent())
+        .findFirst();
+  }
+
+  /// The same with another definition of a table, under the same version.
+  public Catalog with(TableDefinition table) {
+    var changed = new TreeMap<>(definitions);
+    changed.put(table.number(), table);
+    return new Catalog(version, numberLast, changed);
+  }
+
+  /// The next version, in which one table has another definition.
+  public Catalog followedBy(TableDefinition table) {
+    return followedBy(with(table).all(Definition.Named.class), numberLast);
   }
 
   /// What the store has.
@@ -157,7 +184,16 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   /// Takes away the note of a dropped table that has no rows any more. The version stays: nobody
   /// has to learn of it.
   public static void forget(Database kv, Definition.Dropped dropped) {
-    kv.delete(Keys.definition(dropped.number()));
+    kv.transact(
+        tx -> {
+          if (dropped.index() == 0) {
+            KeyRange notes = KeyRange.prefix(Keys.notesOf(dropped.table()));
+            tx.scan(notes).list().forEach(note -> tx.delete(note.key()));
+          } else {
+            tx.delete(Keys.fillPosition(dropped.table(), dropped.index()));
+          }
+          tx.delete(Keys.definition(dropped.number()));
+        });
   }
 
   /// Has the store know this in place of what it had.

@@ -40,6 +40,12 @@ public sealed interface ConstraintDefinition {
       places = List.copyOf(places);
       parentPlaces = List.copyOf(parentPlaces);
     }
+
+    /// The same with other numbers for its index and its parent.
+    ForeignKey linking(int otherIndex, long otherParent) {
+      return new ForeignKey(
+          name, places, otherIndex, otherParent, parentPlaces, key, onDelete, onUpdate);
+    }
   }
 
   /// What becomes of the children when their parent goes.

@@ -44,7 +44,12 @@ public record IndexDefinition(
 
   /// The same, with an entry for every row.
   public IndexDefinition filled() {
-    return new IndexDefinition(number, name, kind, places, isOfConstraint, true);
+    return filledAs(number);
+  }
+
+  /// The same, with the entries that are stored under another number.
+  public IndexDefinition filledAs(int entries) {
+    return new IndexDefinition(entries, name, kind, places, isOfConstraint, true);
   }
 
   public IndexDefinition {

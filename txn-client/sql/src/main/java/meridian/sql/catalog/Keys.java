@@ -57,6 +57,11 @@ public final class Keys {
     return Key.wrap(of(-2).text(name).toBytes());
   }
 
+  /// The key of the row at which the build of an index continues.
+  public static Key fillPosition(long table, int index) {
+    return note(table + " index " + index);
+  }
+
   /// The notes about a table begin with this: their names begin with its number and a blank.
   public static Key notesOf(long table) {
     byte[] whole = note(table + " ").unsafeBytes();

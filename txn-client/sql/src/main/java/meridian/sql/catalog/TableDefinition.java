@@ -1,6 +1,9 @@
 package meridian.sql.catalog;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A table.
 ///
@@ -40,8 +43,78 @@ public record TableDefinition(
 
   /// The same with other indexes.
   public TableDefinition with(List<IndexDefinition> others) {
+    int used = others.stream().mapToInt(IndexDefinition::number).reduce(indexesUsed, Math::max);
     return new TableDefinition(
-        number, name, stamp, columns, placesUsed, others, indexesUsed, constraints, comment);
+        number, name, stamp, columns, placesUsed, others, used, constraints, comment);
+  }
+
+  public Optional<IndexDefinition> index(int indexNumber) {
+    return indexes.stream().filter(index -> index.number() == indexNumber).findFirst();
+  }
+
+  public Optional<IndexDefinition> indexNamed(String indexName) {
+    return indexes.stream().filter(index -> index.name().equalsIgnoreCase(indexName)).findFirst();
+  }
+
+  public Optional<ConstraintDefinition> constraint(String constraintName) {
+    return constraints.stream().filter(one -> one.name().equals(constraintName)).findFirst();
+  }
+
+  /// The names of its unfilled indexes and of its [Guards].
+  public List<String> unfinished() {
+    return Stream.concat(
+            indexes.stream().filter(index -> !index.isFilled()).map(IndexDefinition::name),
+            constraints.stream().map(ConstraintDefinition::name).filter(Guards::isGuard))
+        .toList();
+  }
+
+  boolean isUsedByConstraint(IndexDefinition index) {
+    return constraints.stream()
+        .anyMatch(
+            constraint ->
+                switch (constraint) {
+                  case ConstraintDefinition.Unique unique -> unique.index() == index.number();
+                  case ConstraintDefinition.ForeignKey key -> key.index() == index.number();
+                  case ConstraintDefinition.Check check -> false;
+                });
+  }
+
+  TableDefinition constrained(List<ConstraintDefinition> others) {
+    return new TableDefinition(
+        number, name, stamp, columns, placesUsed, indexes, indexesUsed, others, comment);
+  }
+
+  TableDefinition plus(ConstraintDefinition constraint) {
+    return constrained(Stream.concat(constraints.stream(), Stream.of(constraint)).toList());
+  }
+
+  TableDefinition plusUnfilled(String indexName, IndexDefinition.Kind kind, List<Integer> places) {
+    var index = new IndexDefinition(indexesUsed + 1, indexName, kind, places, false, false);
+    return with(Stream.concat(indexes.stream(), Stream.of(index)).toList());
+  }
+
+  /// The same with another index in the place of one, also in the constraints that use it.
+  public TableDefinition replacing(IndexDefinition old, IndexDefinition next) {
+    return with(indexes.stream()
+            .map(index -> index.number() == old.number() ? next : index)
+            .sorted(Comparator.comparingInt(IndexDefinition::number))
+            .toList())
+        .constrained(
+            constraints.stream().map(one -> reindexed(one, old.number(), next.number())).toList());
+  }
+
+  private static ConstraintDefinition reindexed(ConstraintDefinition constraint, int from, int to) {
+    return switch (constraint) {
+      case ConstraintDefinition.Unique(
+              String name,
+              List<Integer> places,
+              int index,
+              boolean isPrimary) ->
+          new ConstraintDefinition.Unique(name, places, index == from ? to : index, isPrimary);
+      case ConstraintDefinition.ForeignKey key ->
+          key.linking(key.index() == from ? to : key.index(), key.parent());
+      case ConstraintDefinition.Check check -> check;
+    };
   }
 
   /// The same as of another version.

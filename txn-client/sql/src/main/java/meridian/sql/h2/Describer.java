@@ -51,6 +51,9 @@ final class Describer {
 
   List<Definition.Named> describe() {
     nameSequencesOfColumns();
+    if (engine.isAltering()) {
+      nameUnfilledIndexes();
+    }
     var all = new ArrayList<Definition.Named>();
     for (Sequence sequence : schema.getAllSequences()) {
       refuseComment(sequence);
@@ -82,6 +85,23 @@ final class Describer {
           engine.database().renameSchemaObject(engine.session(), sequence, free);
         }
       }
+    }
+  }
+
+  /// ALTER TABLE gives the indexes of its copy temporary names, and restores those that are read.
+  private void nameUnfilledIndexes() {
+    for (TableDefinition old : before.all(TableDefinition.class)) {
+      engine.table(old.name()).stream()
+          .flatMap(table -> table.namedIndexes().stream())
+          .filter(index -> !index.isFilled())
+          .forEach(
+              index ->
+                  old.index(index.number())
+                      .map(IndexDefinition::name)
+                      .filter(name -> index.getName().endsWith("_" + name))
+                      .ifPresent(
+                          name ->
+                              engine.database().renameSchemaObject(engine.session(), index, name)));
     }
   }
 
@@ -140,12 +160,16 @@ final class Describer {
     return new ColumnDefinition(
         column.getName(),
         table.place(column),
-        column.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS),
+        type(column),
         column.isNullable(),
         filling(column),
         Optional.ofNullable(column.getOnUpdateSQL()),
         orEmpty(column.getComment()),
         added.equals(ValueNull.INSTANCE) ? Optional.empty() : Optional.of(element(column, added)));
+  }
+
+  static String type(Column column) {
+    return column.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS);
   }
 
   private static Value element(Column column, org.h2.value.Value value) {

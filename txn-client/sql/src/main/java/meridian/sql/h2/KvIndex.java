@@ -118,7 +118,17 @@ final class KvIndex extends Index {
 
   @Override
   public void remove(SessionLocal session, Row row) {
-    kv.run().delete(entry(row, kv.format().suffix(row)));
+    byte[] suffix = kv.format().suffix(row);
+    Key key = entry(row, suffix);
+    // Until a unique index is filled, rows may be duplicates, and the entry may be the other's.
+    if (isFilled || !needsUniqueCheck(row) || isEntryOf(key, suffix)) {
+      kv.run().delete(key);
+    }
+  }
+
+  private boolean isEntryOf(Key key, byte[] rowSuffix) {
+    return kv.run().getAll(List.of(key), false).stream()
+        .anyMatch(entry -> Arrays.equals(entry.value().unsafeBytes(), rowSuffix));
   }
 
   /// The key of the entry that a row has here.
@@ -153,7 +163,7 @@ final class KvIndex extends Index {
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow from, @Nullable SearchRow to, boolean reverse) {
-    if (kv.isHidden()) {
+    if (isHidden()) {
       return new SingleRowCursor(null);
     }
     var low = new TupleWriter().raw(prefix);
@@ -185,7 +195,14 @@ final class KvIndex extends Index {
 
   /// All rows, read at once wherever in a statement that is.
   Cursor all() {
-    return kv.isHidden() ? new SingleRowCursor(null) : new Rows(Keys.under(prefix), false, true);
+    if (kv.indexes().existingRows().isHidden()) {
+      kv.indexes().existingRows().scanned(kv.layout().number());
+    }
+    return isHidden() ? new SingleRowCursor(null) : new Rows(Keys.under(prefix), false, true);
+  }
+
+  private boolean isHidden() {
+    return kv.isHidden() || kv.indexes().existingRows().isHidden();
   }
 
   /// Appends the columns that a search names, up to the first that it leaves open.
@@ -243,6 +260,7 @@ final class KvIndex extends Index {
       Known known = kv.isNew() ? kv.run().own(wanted) : kv.run().rows(wanted, waits);
       List<Entry> entries = known.rows();
       seen += entries.size();
+      kv.indexes().existingRows().charge(entries);
       if (known.isWhole() && (limit == 0 || entries.size() < limit || kv.isNew())) {
         left = NOTHING;
         if (isOfAll) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Conversion;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
@@ -92,6 +93,7 @@ final class KvSchema extends Schema {
     }
     Optional<KvTable> source = source(data);
     if (source.isPresent() && canTakeOver(source.get(), data.columns)) {
+      source.get().indexes().dropUnfilledBeyond(data.columns);
       source.get().hide();
       return taking(source.get(), data.columns);
     }
@@ -159,20 +161,13 @@ final class KvSchema extends Schema {
   }
 
   private boolean hasSameBytes(Column old, Column column) {
-    TypeInfo before = old.getType();
-    TypeInfo after = column.getType();
-    boolean isWider =
-        isWhole(before) && isWhole(after) && after.getPrecision() >= before.getPrecision();
-    return !engine.isConverting()
-        && (isWider || before.getSQL(0).equals(after.getSQL(0)))
-        && old.isGenerated() == column.isGenerated();
-  }
-
-  private static boolean isWhole(TypeInfo type) {
-    return switch (type.getValueType()) {
-      case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> true;
-      default -> false;
-    };
+    boolean fits =
+        switch (Conversion.of(Describer.type(old), Describer.type(column))) {
+          case Conversion.Widening() -> true;
+          case Conversion.Narrowing narrowing -> engine.existingRows().isHidden(); // proven later
+          case Conversion.Rewrite() -> false;
+        };
+    return fits && !engine.isConverting() && old.isGenerated() == column.isGenerated();
   }
 
   private boolean isSameForAll(Column column) {

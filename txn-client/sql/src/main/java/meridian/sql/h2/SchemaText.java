@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -38,6 +40,7 @@ public final class SchemaText {
         all.add(createTable(table, true));
         all.addAll(createIndexes(table));
         all.addAll(comments(table));
+        all.addAll(unfinished(table));
         yield all;
       }
       case ViewDefinition view -> {
@@ -65,7 +68,7 @@ public final class SchemaText {
   public String createTable(TableDefinition table, boolean isWhole) {
     var parts = new ArrayList<String>();
     table.columns().forEach(column -> parts.add(column(column)));
-    for (ConstraintDefinition constraint : table.constraints()) {
+    for (ConstraintDefinition constraint : validated(table)) {
       if (isWhole || !(constraint instanceof ConstraintDefinition.ForeignKey)) {
         parts.add(constraint(table, constraint));
       }
@@ -92,7 +95,7 @@ public final class SchemaText {
 
   /// Adds what `createTable` has left out.
   public List<String> addForeignKeys(TableDefinition table) {
-    return table.constraints().stream()
+    return validated(table).stream()
         .filter(ConstraintDefinition.ForeignKey.class::isInstance)
         .map(key -> "ALTER TABLE %s ADD %s".formatted(name(table.name()), constraint(table, key)))
         .toList();
@@ -101,16 +104,34 @@ public final class SchemaText {
   /// Makes the indexes that belong to no constraint.
   public List<String> createIndexes(TableDefinition table) {
     return table.indexes().stream()
-        .filter(index -> !index.isOfConstraint())
-        .map(
-            index ->
-                "CREATE %sINDEX %s ON %s(%s)"
-                    .formatted(
-                        kind(index),
-                        name(index.name()),
-                        name(table.name()),
-                        columns(table, index.places())))
+        .filter(index -> !index.isOfConstraint() && index.isFilled())
+        .map(index -> createIndex(table, index))
         .toList();
+  }
+
+  private static String createIndex(TableDefinition table, IndexDefinition index) {
+    return "CREATE %sINDEX %s ON %s(%s)"
+        .formatted(
+            kind(index), name(index.name()), name(table.name()), columns(table, index.places()));
+  }
+
+  /// Describes what unfinished statements have added, as comments: the rows may violate it.
+  public List<String> unfinished(TableDefinition table) {
+    Stream<String> indexes =
+        table.indexes().stream()
+            .filter(index -> !index.isFilled())
+            .map(index -> createIndex(table, index));
+    Stream<String> guards =
+        table.constraints().stream()
+            .filter(constraint -> Guards.isGuard(constraint.name()))
+            .map(constraint -> constraint(table, constraint));
+    return Stream.concat(indexes, guards)
+        .map(text -> "-- unfinished: " + text.replaceAll("\\R", " "))
+        .toList();
+  }
+
+  private static List<ConstraintDefinition> validated(TableDefinition table) {
+    return table.constraints().stream().filter(one -> !Guards.isGuard(one.name())).toList();
   }
 
   private static String kind(IndexDefinition index) {
@@ -168,7 +189,7 @@ public final class SchemaText {
     String what =
         switch (constraint) {
           case ConstraintDefinition.Unique unique ->
-              (unique.isPrimary() ? "PRIMARY KEY(" : "UNIQUE(")
+              (unique.isPrimary() ? "PRIMARY KEY(" : unique(table, unique) + "(")
                   + columns(table, unique.places())
                   + ")";
           case ConstraintDefinition.Check check -> "CHECK (" + check.expression() + ")";
@@ -186,6 +207,10 @@ public final class SchemaText {
     return constraint.name().startsWith(NAMED_BY_H2)
         ? what
         : "CONSTRAINT " + name(constraint.name()) + " " + what;
+  }
+
+  private static String unique(TableDefinition table, ConstraintDefinition.Unique constraint) {
+    return kind(table.index(constraint.index()).orElseThrow()).strip();
   }
 
   private static String action(String when, ConstraintDefinition.Action action) {

@@ -6,9 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Keys;
 import meridian.sql.codec.TupleWriter;
@@ -20,6 +22,7 @@ import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
+import org.h2.value.DataType;
 import org.h2.value.ValueNull;
 
 /// Looks whether each row fits its constraints and has its index entries and its parents, and each
@@ -66,17 +69,54 @@ public final class TableCheck {
     }
     for (KvIndex index : table.namedIndexes()) {
       if (!index.isFilled()) {
+        String remedy =
+            Guards.isGuard(index.getName())
+                ? "run its ALTER TABLE or REINDEX again"
+                : "finish it with REINDEX INDEX";
         problems.add(
             new Problem(
                 index.getName(),
-                "is not filled, and nobody reads it: drop it, unless somebody makes it right now"));
+                "is not filled: unless a session is building it, " + remedy + ", or drop it"));
       } else if (!index.isRows()) {
         for (List<Entry> page : then.scan(Keys.under(index.prefix())).pages()) {
           checkEntries(index, page);
         }
       }
     }
+    for (Constraint constraint : table.getConstraints()) {
+      if (Guards.isGuard(constraint.getName()) && constraint.getTable().equals(table)) {
+        problems.add(
+            new Problem(
+                constraint.getName(),
+                "is not validated: unless its ALTER TABLE is running, run that again, or drop it"));
+      }
+    }
     return problems.subList(0, Math.min(problems.size(), PROBLEMS_MAX));
+  }
+
+  /// Names the first row that violates a CHECK or a foreign key.
+  ///
+  /// @param progress takes the number of rows checked so far
+  public Optional<String> firstViolation(String constraintName, LongConsumer progress) {
+    Constraint constraint = table.getSchema().getConstraint(constraintName);
+    for (List<Entry> page : then.scan(Keys.under(table.scan().prefix())).pages()) {
+      var expected = new ArrayList<Expected>();
+      for (Entry entry : page) {
+        Row row = table.format().decode(entry.value());
+        check(constraint, row, new Problem(constraintName, name(row)), expected);
+      }
+      lookUp(expected);
+      if (!problems.isEmpty()) {
+        return Optional.of(problems.getFirst().what());
+      }
+      rows += page.size();
+      progress.accept(rows);
+    }
+    return Optional.empty();
+  }
+
+  private static String name(Row row) {
+    return "row " + row.getValue(0).getTraceSQL();
   }
 
   /// A key that has to be there.
@@ -96,7 +136,7 @@ public final class TableCheck {
         continue;
       }
       byte[] suffix = table.format().suffix(row);
-      String name = "row " + row.getValue(0).getTraceSQL();
+      String name = name(row);
       if (!table.format().key(suffix).equals(entry.key())) {
         problems.add(new Problem(table.getName(), name + " lies under the key of another"));
       }
@@ -115,21 +155,33 @@ public final class TableCheck {
         }
       }
       for (Constraint constraint : table.getConstraints()) {
-        if (constraint instanceof ConstraintCheck check && !fits(check, row)) {
-          problems.add(new Problem(check.getName(), name + " does not fit CHECK"));
-        }
-        if (constraint instanceof ConstraintReferential key && key.getTable().equals(table)) {
-          parent(key, row)
-              .ifPresent(
-                  parent ->
-                      expected.add(
-                          new Expected(
-                              parent,
-                              Optional.empty(),
-                              new Problem(key.getName(), name + " has no parent"))));
+        if (!Guards.isGuard(constraint.getName())) {
+          String what =
+              constraint instanceof ConstraintCheck ? " does not fit CHECK" : " has no parent";
+          check(constraint, row, new Problem(constraint.getName(), name + what), expected);
         }
       }
     }
+    lookUp(expected);
+  }
+
+  /// Checks a row against a constraint at once, or adds the key that decides to `expected`.
+  private void check(Constraint constraint, Row row, Problem otherwise, List<Expected> expected) {
+    if (constraint instanceof ConstraintCheck check && !fits(check, row)) {
+      problems.add(otherwise);
+    }
+    if (constraint instanceof ConstraintReferential key
+        && key.getTable().equals(table)
+        && Arrays.stream(key.getColumns())
+            .noneMatch(one -> row.getValue(one.column.getColumnId()).equals(ValueNull.INSTANCE))) {
+      parent(key, row)
+          .ifPresentOrElse(
+              parent -> expected.add(new Expected(parent, Optional.empty(), otherwise)),
+              () -> problems.add(otherwise));
+    }
+  }
+
+  private void lookUp(List<Expected> expected) {
     Map<Key, Value> found = then.getAll(expected.stream().map(Expected::key).distinct().toList());
     for (Expected one : expected) {
       Optional<Value> held = Optional.ofNullable(found.get(one.key()));
@@ -148,7 +200,8 @@ public final class TableCheck {
     }
   }
 
-  /// The key that a row's parent has in the index that makes it unique; nothing if it wants none.
+  /// The key that a row's parent has in the index that makes it unique; nothing if the parent's
+  /// columns cannot hold the row's values.
   private static Optional<Key> parent(ConstraintReferential constraint, Row row) {
     var index = (KvIndex) constraint.getReferencedConstraint().getIndex();
     IndexColumn[] own = constraint.getColumns();
@@ -157,12 +210,21 @@ public final class TableCheck {
     var out = new TupleWriter().raw(index.prefix());
     for (Column column : index.getColumns()) {
       org.h2.value.Value value = row.getValue(own[referenced.indexOf(column)].column.getColumnId());
-      if (value.equals(ValueNull.INSTANCE)) {
+      if (isRounded(value, column)
+          || !RowCodec.writeKey(out, value, column.getType(), index.session())) {
         return Optional.empty();
       }
-      RowCodec.writeKey(out, value, column.getType(), index.session());
     }
     return Optional.of(Key.wrap(out.toBytes()));
+  }
+
+  /// Whether a key of a column would make 2 of 1.6.
+  private static boolean isRounded(org.h2.value.Value value, Column column) {
+    int type = column.getType().getValueType();
+    return DataType.isNumericType(type)
+        && type != org.h2.value.Value.REAL
+        && type != org.h2.value.Value.DOUBLE
+        && value.getBigDecimal().stripTrailingZeros().scale() > column.getType().getScale();
   }
 
   private void checkEntries(KvIndex index, List<Entry> page) {

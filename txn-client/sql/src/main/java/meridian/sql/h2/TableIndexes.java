@@ -15,6 +15,7 @@ import org.h2.index.IndexType;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
+import org.h2.value.ValueNull;
 import org.jspecify.annotations.Nullable;
 
 /// The indexes of a table: those that are read, those that are only written until they are filled,
@@ -68,6 +69,10 @@ final class TableIndexes {
     return primary;
   }
 
+  ExistingRows existingRows() {
+    return engine.existingRows();
+  }
+
   int numberLast() {
     return numberLast;
   }
@@ -85,10 +90,13 @@ final class TableIndexes {
 
   /// All that the planner may choose from.
   List<Index> readable() {
-    if (offered.isEmpty()) {
+    if (offered.isEmpty() && !table.isHidden()) {
       return read;
     }
     var all = new ArrayList<Index>(read);
+    if (table.isHidden()) {
+      all.addAll(unfilled); // ALTER TABLE gives the copy of the table the indexes in this list
+    }
     all.addAll(offered);
     return all;
   }
@@ -107,11 +115,12 @@ final class TableIndexes {
       prepare(column, type);
     }
     int[] places = Arrays.stream(columns).mapToInt(c -> table.place(c.column)).toArray();
-    Optional<Integer> same =
-        layout.source().flatMap(source -> source.indexes().like(this, type, places));
+    Optional<KvIndex> same =
+        layout.source().flatMap(source -> source.indexes().like(this, name, type, places));
     boolean isRows = type.isPrimaryKey() && primary.isEmpty() && same.isEmpty() && isWithoutRows();
-    int number = same.orElseGet(() -> isRows ? IndexDefinition.ROWS : ++numberLast);
-    boolean isFilled = !engine.fillsLater();
+    int number =
+        same.map(KvIndex::number).orElseGet(() -> isRows ? IndexDefinition.ROWS : ++numberLast);
+    boolean isFilled = same.map(KvIndex::isFilled).orElse(!existingRows().isHidden());
     var index = new KvIndex(table, number, id, name, columns, uniqueColumns, type, isFilled);
     if (!index.isRows() && same.isEmpty() && isFilled) {
       for (Cursor rows = scan.all(); rows.next(); ) {
@@ -122,30 +131,42 @@ final class TableIndexes {
     return index;
   }
 
-  private static void prepare(IndexColumn one, IndexType type) {
+  private void prepare(IndexColumn one, IndexType type) {
     if (!RowCodec.isOrdered(one.column.getType())) {
       throw DbException.getUnsupportedException(
           "an index on " + one.column.getName() + ", whose type has no order in keys");
     }
     if (type.isPrimaryKey()) {
-      if (one.column.isNullable()) {
-        throw DbException.get(ErrorCode.COLUMN_MUST_NOT_BE_NULLABLE_1, one.column.getName());
+      if (one.column.isNullable()) { // as in PostgreSQL, the key makes its columns NOT NULL
+        for (Cursor rows = scan.all(); rows.next(); ) {
+          if (rows.get().getValue(one.column.getColumnId()).equals(ValueNull.INSTANCE)) {
+            throw DbException.get(ErrorCode.NULL_NOT_ALLOWED, one.column.getName());
+          }
+        }
+        one.column.setNullable(false);
       }
       one.column.setPrimaryKey(true);
     }
   }
 
   private boolean isWithoutRows() {
-    return !scan.all().next();
+    return !existingRows().isHidden() && !scan.all().next();
   }
 
-  /// The number of an index that has the same entries as one of a copy of this table.
-  private Optional<Integer> like(TableIndexes copy, IndexType type, int[] places) {
-    return named().stream()
-        .filter(index -> index.isLike(type, places))
-        .map(KvIndex::number)
-        .filter(number -> copy.named().stream().noneMatch(taken -> taken.number() == number))
-        .findFirst();
+  /// The index whose entries an index of a copy of this table takes over.
+  ///
+  /// @param name of the index in the copy: that of the copy and that of the original, unless H2
+  ///   makes the index for a constraint
+  private Optional<KvIndex> like(TableIndexes copy, String name, IndexType type, int[] places) {
+    List<KvIndex> alike =
+        named().stream()
+            .filter(index -> index.isLike(type, places))
+            .filter(index -> copy.named().stream().noneMatch(one -> one.number() == index.number()))
+            .toList();
+    return alike.stream()
+        .filter(index -> name.equals(copy.table.getName() + "_" + index.getName()))
+        .findFirst()
+        .or(() -> alike.stream().filter(KvIndex::isFilled).findFirst());
   }
 
   /// Takes in one that is made.
@@ -164,6 +185,16 @@ final class TableIndexes {
   void remove(Index index) {
     read.remove(index);
     unfilled.remove(index);
+  }
+
+  /// Drops the unfilled indexes that have a column other than these. H2 does that for the others.
+  void dropUnfilledBeyond(List<Column> kept) {
+    List<String> names = kept.stream().map(Column::getName).toList();
+    for (KvIndex index : List.copyOf(unfilled)) {
+      if (!Arrays.stream(index.getColumns()).map(Column::getName).allMatch(names::contains)) {
+        engine.database().removeSchemaObject(engine.session(), index);
+      }
+    }
   }
 
   void clear() {

@@ -1,0 +1,272 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.client.Snapshot;
+import meridian.client.Transaction;
+import meridian.client.UnknownOutcomeException;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Guards;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Requirement;
+import meridian.sql.catalog.Stage;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.IndexFiller;
+import meridian.sql.h2.TableCheck;
+
+/// Carries out one schema change on a large table in many transactions, beside writers.
+///
+/// For each [Requirement] it adds a guard and proves that the stored rows satisfy it. A last
+/// transaction replaces the guards by what the user asked for. If the change fails, its guards are
+/// removed. If the client dies, they stay, and the same statement continues with them.
+final class OnlineChange {
+  private final Database kv;
+  private final Engine engine;
+
+  /// The guards and unfilled indexes to remove if the change fails.
+  private final Set<String> temporary = new TreeSet<>();
+
+  private final Set<String> proven = new TreeSet<>();
+
+  /// The identities of the requirements that had a guard.
+  private final Set<String> guarded = new TreeSet<>();
+
+  /// Whether the last commit that was attempted completes the change.
+  private boolean isCompleting;
+
+  /// What a statement asks for.
+  interface Target {
+    /// Returns the definitions as if all tables were empty, and writes nothing.
+    Catalog wanted(Transaction tx, Catalog stored) throws SQLException;
+  }
+
+  OnlineChange(Database kv, Engine engine) {
+    this.kv = kv;
+    this.engine = engine;
+  }
+
+  /// @return false if the change cannot be divided into steps; nothing has changed then
+  boolean run(Target target) throws SQLException {
+    return undoingOnFailure(
+        () -> {
+          while (true) {
+            switch (advance(target)) {
+              case Stage.Prove stage -> prove(stage);
+              case Stage.Build(Catalog catalog, long table, IndexDefinition index) -> {
+                build(table, index);
+                return true;
+              }
+              case Stage.Complete complete -> {
+                return true;
+              }
+              case Stage.Indivisible() -> {
+                return false;
+              }
+            }
+          }
+        });
+  }
+
+  /// Completes an index that CREATE INDEX has left unfilled. It stays so if this fails.
+  void finish(long table, IndexDefinition index) throws SQLException {
+    undoingOnFailure(
+        () -> {
+          build(table, index);
+          return true;
+        });
+  }
+
+  private Stage advance(Target target) throws SQLException {
+    var added = new ArrayList<String>(1);
+    Stage stage;
+    try {
+      stage = kv.<Stage, SQLException>transact(tx -> advance(tx, target, added));
+    } catch (UnknownOutcomeException unknown) {
+      temporary.addAll(added);
+      throw unknown;
+    }
+    temporary.addAll(added);
+    Optional<Catalog> written = catalogOf(stage);
+    if (written.isPresent()) {
+      engine.install(written.get());
+    }
+    return stage;
+  }
+
+  private Stage advance(Transaction tx, Target target, List<String> added) throws SQLException {
+    Catalog stored = Catalog.read(tx);
+    Stage stage = Stage.next(stored, target.wanted(tx, stored), proven);
+    if (stage instanceof Stage.Prove prove
+        && prove.isNew()
+        && guarded.contains(prove.requirement().identity())) {
+      throw dropped("the guard of this change");
+    }
+    added.clear(); // of an attempt that did not commit
+    if (stage instanceof Stage.Prove prove) {
+      added.add(prove.guard());
+    } else if (stage instanceof Stage.Build build) {
+      added.add(build.index().name());
+    }
+    isCompleting = stage instanceof Stage.Complete;
+    catalogOf(stage).filter(next -> !next.equals(stored)).ifPresent(next -> next.write(tx, stored));
+    return stage;
+  }
+
+  private static Optional<Catalog> catalogOf(Stage stage) {
+    return switch (stage) {
+      case Stage.Prove prove -> Optional.of(prove.catalog());
+      case Stage.Build build -> Optional.of(build.catalog());
+      case Stage.Complete complete -> Optional.of(complete.catalog());
+      case Stage.Indivisible indivisible -> Optional.empty();
+    };
+  }
+
+  /// Leaves a guard unproven if it was dropped meanwhile. The next stage finds out why.
+  private void prove(Stage.Prove stage) throws SQLException {
+    guarded.add(stage.requirement().identity());
+    var table = (TableDefinition) stage.catalog().get(stage.requirement().table());
+    boolean holds =
+        switch (stage.requirement()) {
+          case Requirement.Entries entries ->
+              fill(table, table.indexNamed(stage.guard()).orElseThrow());
+          case Requirement.Condition condition ->
+              validate(table, stage.guard(), condition.subject(), condition.state());
+          case Requirement.Parents parents ->
+              validate(table, stage.guard(), "foreign key " + parents.key().name(), "23506");
+        };
+    if (holds) {
+      proven.add(stage.guard());
+    }
+  }
+
+  private boolean fill(TableDefinition table, IndexDefinition index) throws SQLException {
+    String columns =
+        index.places().stream()
+            .map(place -> table.columnAt(place).name())
+            .collect(Collectors.joining(", "));
+    String activity = "indexing %s(%s)".formatted(table.name(), columns);
+    return new IndexFiller(kv, engine, table.number(), index.number(), activity).fill();
+  }
+
+  /// Checks all rows in a snapshot that has the guard, which keeps later rows valid.
+  private boolean validate(TableDefinition table, String guard, String subject, String state)
+      throws SQLException {
+    try (Snapshot then = kv.snapshot(Duration.ZERO);
+        var definitions = new Engine()) {
+      definitions.install(kv.read(then.reads(), Catalog::read));
+      Optional<TableDefinition> found =
+          definitions.catalog().table(table.number()).filter(t -> t.constraint(guard).isPresent());
+      if (found.isEmpty()) {
+        return false;
+      }
+      String activity = "validating " + subject;
+      Optional<String> row =
+          new TableCheck(definitions, found.get().name(), then)
+              .firstViolation(guard, rows -> engine.steps().report(activity, rows));
+      if (row.isPresent()) {
+        throw new SQLException(
+            "%s of table %s violates %s".formatted(row.get(), table.name(), subject), state);
+      }
+      return true;
+    }
+  }
+
+  private void build(long table, IndexDefinition index) throws SQLException {
+    if (!fill((TableDefinition) engine.catalog().get(table), index)) {
+      throw dropped("index " + index.name());
+    }
+    isCompleting = true;
+    redefine(
+        stored -> {
+          Optional<TableDefinition> now = stored.table(table);
+          IndexDefinition built =
+              now.flatMap(one -> one.index(index.number()))
+                  .orElseThrow(() -> dropped("index " + index.name()));
+          return built.isFilled()
+              ? stored
+              : stored.followedBy(now.orElseThrow().replacing(built, built.filled()));
+        });
+  }
+
+  private static SQLException dropped(String what) {
+    return new SQLException(
+        "another session has dropped %s, or truncated its table: run the statement again"
+            .formatted(what),
+        "55006");
+  }
+
+  private interface Redefinition {
+    Catalog apply(Catalog stored) throws SQLException;
+  }
+
+  private void redefine(Redefinition change) throws SQLException {
+    engine.install(
+        kv.<Catalog, SQLException>transact(
+            tx -> {
+              Catalog stored = Catalog.read(tx);
+              Catalog next = change.apply(stored);
+              if (!next.equals(stored)) {
+                next.write(tx, stored);
+              }
+              return next;
+            }));
+  }
+
+  private boolean undoingOnFailure(SqlSession.Work<Boolean> work) throws SQLException {
+    try {
+      return work.run();
+    } catch (UnknownOutcomeException unknown) {
+      if (isCompleting) {
+        throw unknown;
+      }
+      // Its token is that of one step. The statement is known not to have taken effect.
+      undo(unknown);
+      throw Errors.unanswered("the store did not answer during a step: run the statement again");
+    } catch (SQLException | MeridianException failed) {
+      undo(failed);
+      throw failed;
+    }
+  }
+
+  private void undo(Exception cause) throws SQLException {
+    if (temporary.isEmpty()) {
+      return;
+    }
+    boolean wasCancelled = Thread.interrupted(); // or the client would refuse to wait
+    try {
+      redefine(this::withoutTemporary);
+    } catch (MeridianException unreachable) {
+      throw new SQLException(
+          "the change is unfinished (%s): run the statement again to resume it, or drop %s"
+              .formatted(cause.getMessage(), String.join(" and ", temporary)),
+          "55000",
+          unreachable);
+    } finally {
+      if (wasCancelled) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private Catalog withoutTemporary(Catalog stored) {
+    Catalog left = stored;
+    for (TableDefinition table : stored.all(TableDefinition.class)) {
+      // Another session may have finished an index, which is then no longer ours to remove.
+      List<String> names = table.unfinished().stream().filter(temporary::contains).toList();
+      left = left.with(Guards.without(table, names));
+    }
+    return left.equals(stored)
+        ? stored
+        : stored.followedBy(left.all(Definition.Named.class), stored.numberLast());
+  }
+}

@@ -1,0 +1,78 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.client.Database;
+import meridian.client.ReadOptions;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Guards;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.h2.Engine;
+
+/// `REINDEX INDEX name` and `REINDEX TABLE name`: builds indexes again from the rows, beside
+/// writers. Queries use the old index until the new one is complete.
+final class Reindex {
+  private static final Pattern SYNTAX =
+      Pattern.compile(
+          "(?is)\\s*REINDEX\\s+(INDEX|TABLE)\\s+(?:CONCURRENTLY\\s+)?(?:\"?main\"?\\s*\\.\\s*)?"
+              + "(?:\"((?:[^\"]|\"\")+)\"|([^\\s\";]+))[\\s;]*");
+
+  private final Database kv;
+  private final Engine engine;
+
+  Reindex(Database kv, Engine engine) {
+    this.kv = kv;
+    this.engine = engine;
+  }
+
+  void run(String sql) throws SQLException {
+    Matcher said = SYNTAX.matcher(sql);
+    if (!said.matches()) {
+      throw new SQLException("write REINDEX INDEX name, or REINDEX TABLE name", "42601");
+    }
+    String name = said.group(2) == null ? said.group(3) : said.group(2).replace("\"\"", "\"");
+    Catalog before = kv.read(ReadOptions.STRICT, Catalog::read);
+    engine.install(before);
+    if (said.group(1).equalsIgnoreCase("INDEX")) {
+      rebuild(name);
+    } else if (before.named(name).orElse(null) instanceof TableDefinition table) {
+      for (IndexDefinition index : table.indexes()) {
+        if (!Guards.isGuard(index.name())) {
+          rebuild(index.name());
+        }
+      }
+    } else {
+      throw new SQLException("there is no table " + name, "42S02");
+    }
+    new Sweeper(kv, engine).sweep(before);
+  }
+
+  private void rebuild(String name) throws SQLException {
+    TableDefinition table = owner(engine.catalog(), name);
+    IndexDefinition index = table.indexNamed(name).orElseThrow();
+    if (Guards.isGuard(index.name())) {
+      throw new SQLException(
+          name + " belongs to an unfinished statement: run that statement again", "55000");
+    }
+    if (!index.isFilled()) {
+      new OnlineChange(kv, engine).finish(table.number(), index);
+    } else if (index.number() != IndexDefinition.ROWS) { // the rows cannot differ from themselves
+      new OnlineChange(kv, engine).run((tx, stored) -> renumbered(stored, name));
+    }
+  }
+
+  /// The definitions in which an index has a new number, and therefore no entries.
+  private static Catalog renumbered(Catalog stored, String name) throws SQLException {
+    TableDefinition table = owner(stored, name);
+    IndexDefinition index = table.indexNamed(name).orElseThrow();
+    return stored.with(table.replacing(index, index.filledAs(table.indexesUsed() + 1)));
+  }
+
+  private static TableDefinition owner(Catalog catalog, String index) throws SQLException {
+    return catalog
+        .tableWithIndex(index)
+        .orElseThrow(() -> new SQLException("there is no index " + index, "42S12"));
+  }
+}

@@ -1,0 +1,209 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.client.Database;
+import meridian.client.PermanentException;
+import meridian.client.Result;
+import meridian.client.RetriableException;
+import meridian.client.Transaction;
+import meridian.client.Work;
+import meridian.model.Limits;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Truncation;
+import meridian.sql.dialect.Dialect;
+import meridian.sql.h2.Cost;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.ExistingRows;
+import meridian.sql.h2.Plan;
+import meridian.sql.h2.Steps;
+
+/// Runs schema changes and TRUNCATE outside of a user's transaction: in one transaction if the
+/// table is small, and otherwise in steps.
+final class SchemaChanges {
+  /// TRUNCATE deletes the rows of this many steps one by one. Beyond that it replaces the table,
+  /// which needs the right to change definitions.
+  private static final int TRUNCATE_STEPS = 20;
+
+  private static final Pattern TRUNCATE = Pattern.compile("(?is)\\s*TRUNCATE\\b.*");
+  private static final Pattern IF_NOT_EXISTS =
+      Pattern.compile(
+          "(?is).*?\\bINDEX\\s+IF\\s+NOT\\s+EXISTS\\s+(?:\"?main\"?\\s*\\.\\s*)?"
+              + "(?:\"((?:[^\"]|\"\")+)\"|([^\\s\"]+)).*");
+
+  private final Database kv;
+  private final Engine engine;
+  private final KnownDefinitions known;
+  private final StatementRunner runner;
+
+  SchemaChanges(Database kv, Engine engine, KnownDefinitions known, StatementRunner runner) {
+    this.kv = kv;
+    this.engine = engine;
+    this.known = known;
+    this.runner = runner;
+  }
+
+  static boolean isTruncate(Plan plan) {
+    return TRUNCATE.matcher(Dialect.withoutComments(plan.sql())).matches();
+  }
+
+  <T> T define(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
+    Catalog before = engine.catalog();
+    Optional<T> small = Optional.empty();
+    try {
+      small = withinBudget(engine.steps().rows(), Steps.BYTES, plan, work, cost);
+    } catch (PermanentException failed) {
+      if (!isAboutSize(failed)) {
+        throw failed;
+      }
+    }
+    T result = small.isPresent() ? small.get() : inSteps(plan, work, cost);
+    if (plan.createsIndex()) {
+      finishExisting(plan);
+    }
+    new Sweeper(kv, engine).sweep(before);
+    return result;
+  }
+
+  <T> T truncate(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
+    Catalog before = engine.catalog();
+    try {
+      long rows = (long) TRUNCATE_STEPS * engine.steps().rows();
+      Optional<T> small = withinBudget(rows, Limits.TXN_READ_BYTES_MAX, plan, work, cost);
+      if (small.isPresent()) {
+        return small.get();
+      }
+    } catch (PermanentException failed) {
+      if (!isAboutSize(failed)) {
+        throw failed;
+      }
+    } catch (RetriableException failed) {
+      if (!engine.existingRows().exceeded(engine.steps().rows(), Steps.BYTES)) {
+        throw failed; // a large table can run out of time, or always conflict with its writers
+      }
+    }
+    var result = new AtomicReference<T>();
+    engine.install(
+        kv.<Catalog, SQLException>transact(
+            tx -> {
+              Catalog stored = Catalog.read(tx);
+              var ignored = withoutRows(tx, plan, work, cost, result);
+              Catalog emptied = Truncation.of(stored, engine.existingRows().tablesScanned());
+              emptied.write(tx, stored);
+              return emptied;
+            }));
+    new Sweeper(kv, engine).sweep(before);
+    return Objects.requireNonNull(result.get());
+  }
+
+  /// Runs a statement in one transaction, unless it scans more than a budget.
+  private <T> Optional<T> withinBudget(
+      long rows, long bytes, Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
+    ExistingRows existing = engine.existingRows();
+    var isTooLarge = new AtomicBoolean();
+    return transact(
+        cost,
+        tx -> {
+          // The commit validates even the reads of an attempt that gave up. On a busy table that
+          // fails, and the next attempt must not read them again.
+          if (isTooLarge.get()) {
+            return Optional.empty();
+          }
+          try {
+            return Optional.of(
+                existing.limited(
+                    rows, bytes, () -> runner.run(tx, Optional.of(tx), plan, work, cost)));
+          } catch (SQLException failed) {
+            isTooLarge.set(existing.exceeded(rows, bytes));
+            if (!isTooLarge.get()) {
+              throw failed;
+            }
+            return Optional.empty();
+          }
+        });
+  }
+
+  private <T> T inSteps(Plan plan, SqlSession.Work<T> work, Cost cost) throws SQLException {
+    var result = new AtomicReference<T>();
+    if (new OnlineChange(kv, engine)
+        .run((tx, stored) -> withoutRows(tx, plan, work, cost, result))) {
+      return Objects.requireNonNull(result.get());
+    }
+    try {
+      return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+    } catch (PermanentException tooLarge) {
+      if (!isAboutSize(tooLarge)) {
+        throw tooLarge;
+      }
+      throw new SQLException(
+          "this statement processes all rows in one transaction, and they exceed its limit of "
+              + Limits.TXN_KEYS_MAX
+              + " keys or 10 MiB: add a nullable column or an empty table, fill it in batches, and"
+              + " add its constraints afterwards",
+          "54000",
+          tooLarge);
+    }
+  }
+
+  /// Whether a transaction exceeded a limit on its reads or writes. Only the text tells.
+  private static boolean isAboutSize(PermanentException failed) {
+    return failed.reason().isEmpty()
+        && String.valueOf(failed.getMessage()).startsWith("the transaction ");
+  }
+
+  /// The definitions that a statement would produce if all tables were empty. Leaves nothing.
+  private <T> Catalog withoutRows(
+      Transaction tx, Plan plan, SqlSession.Work<T> work, Cost cost, AtomicReference<T> result)
+      throws SQLException {
+    Transaction.Mark mark = tx.mark();
+    try {
+      known.refresh(tx);
+      result.set(
+          engine.existingRows().hidden(() -> runner.run(tx, Optional.of(tx), plan, work, cost)));
+      return engine.catalog();
+    } finally {
+      tx.undoTo(mark);
+      known.forgetUncommitted();
+    }
+  }
+
+  private <T> T transact(Cost cost, Work<T, SQLException> work) throws SQLException {
+    try {
+      Result<T> result =
+          kv.<T, SQLException>execute(
+              tx -> {
+                known.forgetUncommitted();
+                T made = work.run(tx);
+                known.finish(tx);
+                return made;
+              });
+      known.areCommitted(result.txn());
+      cost.ended(result);
+      return result.value();
+    } finally {
+      known.forgetUncommitted();
+    }
+  }
+
+  /// CREATE INDEX IF NOT EXISTS promises a usable index, so it finishes an unfilled one.
+  private void finishExisting(Plan plan) throws SQLException {
+    Matcher named = IF_NOT_EXISTS.matcher(Dialect.withoutComments(plan.h2Sql()));
+    if (!named.matches()) {
+      return;
+    }
+    String name = named.group(1) == null ? named.group(2) : named.group(1).replace("\"\"", "\"");
+    for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
+      Optional<IndexDefinition> index = table.indexNamed(name).filter(one -> !one.isFilled());
+      if (index.isPresent()) {
+        new OnlineChange(kv, engine).finish(table.number(), index.get());
+      }
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package meridian.sql.catalog;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What a change of a column's type means for the stored rows.
+public sealed interface Conversion {
+  /// Every value keeps its bytes and fits the new type.
+  record Widening() implements Conversion {}
+
+  /// Every value that fits the new type keeps its bytes.
+  ///
+  /// @param condition in SQL, with `%s` for the column: whether a value fits
+  /// @param state the SQLSTATE for a value that does not
+  record Narrowing(String condition, String state) implements Conversion {}
+
+  /// Values get other bytes.
+  record Rewrite() implements Conversion {}
+
+  /// Classifies a change between two types, as [ColumnDefinition#type] has them.
+  static Conversion of(String from, String to) {
+    if (from.equals(to)) {
+      return new Widening();
+    }
+    Type old = Type.parse(from);
+    Type next = Type.parse(to);
+    if (old.range().isPresent() && next.range().isPresent()) {
+      return old.scale() == next.scale()
+          ? ofNumbers(old.range().get(), next.range().get(), next.scale())
+          : new Rewrite();
+    }
+    if (!old.name().equals(next.name())) {
+      return new Rewrite();
+    }
+    return switch (old.name()) {
+      case "CHARACTER VARYING" -> ofLengths(old, next, "CHAR_LENGTH");
+      case "BINARY VARYING" -> ofLengths(old, next, "OCTET_LENGTH");
+      case "TIME" -> ofFractions(old, next, 0);
+      case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE" -> ofFractions(old, next, 6);
+      default -> new Rewrite();
+    };
+  }
+
+  private static Conversion ofNumbers(Range old, Range next, int scale) {
+    return next.least().compareTo(old.least()) <= 0 && next.most().compareTo(old.most()) >= 0
+        ? new Widening()
+        : new Narrowing(
+            "%s BETWEEN "
+                + new BigDecimal(next.least(), scale).toPlainString()
+                + " AND "
+                + new BigDecimal(next.most(), scale).toPlainString(),
+            "22003");
+  }
+
+  private static Conversion ofLengths(Type old, Type next, String function) {
+    int length = next.precision().orElse(Integer.MAX_VALUE);
+    return length >= old.precision().orElse(Integer.MAX_VALUE)
+        ? new Widening()
+        : new Narrowing(function + "(%s) <= " + length, "22001");
+  }
+
+  private static Conversion ofFractions(Type old, Type next, int defaultDigits) {
+    return next.precision().orElse(defaultDigits) >= old.precision().orElse(defaultDigits)
+        ? new Widening()
+        : new Rewrite();
+  }
+
+  /// The values of an exact numeric type, without the decimal point.
+  record Range(BigInteger least, BigInteger most) {
+    static Range ofBits(int bits) {
+      BigInteger bound = BigInteger.TWO.pow(bits - 1);
+      return new Range(bound.negate(), bound.subtract(BigInteger.ONE));
+    }
+
+    static Range ofDigits(int digits) {
+      BigInteger most = BigInteger.TEN.pow(digits).subtract(BigInteger.ONE);
+      return new Range(most.negate(), most);
+    }
+  }
+
+  /// A type, split into its name and its parameters.
+  record Type(String name, Optional<Integer> precision, int scale) {
+    private static final Pattern PARAMETERS = Pattern.compile("\\((\\d+)(?:, ?(\\d+))?\\)");
+
+    static Type parse(String sql) {
+      Matcher given = PARAMETERS.matcher(sql);
+      if (!given.find()) {
+        return new Type(sql, Optional.empty(), 0);
+      }
+      var precision = Optional.of(Integer.parseInt(given.group(1)));
+      int scale = given.group(2) == null ? 0 : Integer.parseInt(given.group(2));
+      return new Type(given.replaceFirst(""), precision, scale);
+    }
+
+    /// All types that have a range are stored as the same kind of integer.
+    Optional<Range> range() {
+      return switch (name) {
+        case "SMALLINT" -> Optional.of(Range.ofBits(Short.SIZE));
+        case "INTEGER" -> Optional.of(Range.ofBits(Integer.SIZE));
+        case "BIGINT" -> Optional.of(Range.ofBits(Long.SIZE));
+        case "NUMERIC", "DECIMAL" -> precision.map(Range::ofDigits);
+        default -> Optional.empty();
+      };
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package meridian.sql.catalog;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/// Temporary constraints and indexes that keep writers from breaking a [Requirement] while it is
+/// established for the stored rows.
+///
+/// A guard is an ordinary CHECK, foreign key or unfilled index, so clients of every release obey
+/// it. Only its name marks it: `pending_`, a hash of the requirement, and the version of the
+/// definitions that added it. The hash lets a repeated statement find the guard again. The version
+/// distinguishes it from one that was dropped and added again, which proves nothing.
+public final class Guards {
+  private static final Pattern NAME = Pattern.compile("pending_\\p{XDigit}{8}_\\d+");
+
+  private Guards() {}
+
+  /// Whether a constraint or an index of this name is a guard.
+  public static boolean isGuard(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /// The name of a table's guard for a requirement.
+  static Optional<String> find(TableDefinition table, Requirement requirement) {
+    return Stream.concat(
+            table.constraints().stream().map(ConstraintDefinition::name),
+            table.indexes().stream().map(IndexDefinition::name))
+        .filter(name -> name.startsWith(prefix(requirement)) && isGuard(name))
+        .findFirst();
+  }
+
+  static String name(Requirement requirement, long version) {
+    return prefix(requirement) + version;
+  }
+
+  private static String prefix(Requirement requirement) {
+    var hash = new CRC32C();
+    hash.update(requirement.identity().getBytes(StandardCharsets.UTF_8));
+    return "pending_%08x_".formatted(hash.getValue());
+  }
+
+  /// A table without the named constraints and indexes, and without the indexes that only those
+  /// constraints used.
+  public static TableDefinition without(TableDefinition table, Collection<String> names) {
+    List<ConstraintDefinition> kept =
+        table.constraints().stream().filter(one -> !names.contains(one.name())).toList();
+    TableDefinition left = table.constrained(kept);
+    return left.with(
+        table.indexes().stream()
+            .filter(index -> !names.contains(index.name()))
+            .filter(
+                index ->
+                    !index.isOfConstraint()
+                        || left.isUsedByConstraint(index)
+                        || !table.isUsedByConstraint(index))
+            .toList());
+  }
+}

@@ -1,0 +1,57 @@
+package meridian.sql.catalog;
+
+import java.util.ArrayList;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
+
+/// Empties tables of any size in one transaction: each gets a new number, under which the store has
+/// no keys, and the keys under its old number are swept like those of a dropped table.
+public final class Truncation {
+  private Truncation() {}
+
+  /// The definitions that follow when the tables with these numbers are emptied.
+  public static Catalog of(Catalog stored, Set<Long> tables) {
+    var renumbered = new TreeMap<Long, Long>();
+    tables.forEach(table -> renumbered.put(table, stored.numberLast() + renumbered.size() + 1));
+    LongUnaryOperator number = old -> renumbered.getOrDefault(old, old);
+    var named = new ArrayList<Definition.Named>();
+    for (Definition.Named one : stored.all(Definition.Named.class)) {
+      named.add(
+          switch (one) {
+            case TableDefinition table -> renumbered(table, number);
+            case ViewDefinition view ->
+                new ViewDefinition(
+                    view.number(),
+                    view.name(),
+                    view.columns(),
+                    view.query(),
+                    view.tables().stream().map(number::applyAsLong).sorted().toList(),
+                    view.comment());
+            case Definition.Sequence sequence -> sequence;
+            case Definition.Unknown unknown -> unknown;
+          });
+    }
+    return stored.followedBy(named, stored.numberLast() + renumbered.size());
+  }
+
+  private static TableDefinition renumbered(TableDefinition table, LongUnaryOperator number) {
+    return new TableDefinition(
+        number.applyAsLong(table.number()),
+        table.name(),
+        table.stamp(),
+        table.columns(),
+        table.placesUsed(),
+        table.indexes(),
+        table.indexesUsed(),
+        table.constraints().stream().map(one -> renumbered(one, number)).toList(),
+        table.comment());
+  }
+
+  private static ConstraintDefinition renumbered(
+      ConstraintDefinition constraint, LongUnaryOperator number) {
+    return constraint instanceof ConstraintDefinition.ForeignKey key
+        ? key.linking(key.index(), number.applyAsLong(key.parent()))
+        : constraint;
+  }
+}

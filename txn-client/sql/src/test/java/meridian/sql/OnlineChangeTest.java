@@ -1,0 +1,460 @@
+package meridian.sql;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import meridian.client.ReadOptions;
+import meridian.model.Key;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Keys;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.SchemaText;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Schema changes in steps. A step has 4 rows here, so a table of 20 rows is large.
+class OnlineChangeTest {
+  private static final String ROWS =
+      "insert into t select x, 100 + x, mod(x, 3), 'text ' || x from system_range(1, 20)";
+
+  private final Local local = new Local(3);
+  private Connection c;
+  private Connection other;
+
+  /// Stands for the death of the client: nothing catches it, so nothing is undone.
+  private static final class Death extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  private interface Action {
+    void run() throws SQLException;
+  }
+
+  @BeforeEach
+  void create() throws SQLException {
+    c = connect();
+    other = connect();
+    each(
+        c,
+        "create table p(id int primary key)",
+        "insert into p values (0), (1), (2), (3)",
+        "create table t(id int primary key, u int, p int, s text)",
+        ROWS);
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    c.close();
+    other.close();
+    local.close();
+  }
+
+  private Connection connect() throws SQLException {
+    Connection connection = local.connect();
+    upkeep(connection).steps().setRows(4);
+    return connection;
+  }
+
+  private static Upkeep upkeep(Connection connection) throws SQLException {
+    return connection.unwrap(SqlSession.class).upkeep();
+  }
+
+  /// Runs an action at the nth progress report of `c`.
+  private AtomicBoolean atReport(int nth, Action action) throws SQLException {
+    var reports = new AtomicInteger();
+    var hasRun = new AtomicBoolean();
+    upkeep(c)
+        .steps()
+        .onProgress(
+            progress -> {
+              if (reports.incrementAndGet() == nth) {
+                hasRun.set(true);
+                try {
+                  action.run();
+                } catch (SQLException e) {
+                  throw new AssertionError(e);
+                }
+              }
+            });
+    return hasRun;
+  }
+
+  /// @return false if the statement ended before that report
+  private boolean dieAt(int report, String sql) throws SQLException {
+    atReport(
+        report,
+        () -> {
+          throw new Death();
+        });
+    try {
+      each(c, sql);
+      return false;
+    } catch (Death death) {
+      return true;
+    } finally {
+      c.close();
+      c = connect();
+    }
+  }
+
+  private Catalog stored() {
+    return local.database().read(ReadOptions.STRICT, Catalog::read);
+  }
+
+  private TableDefinition table() {
+    return (TableDefinition) stored().named("t").orElseThrow();
+  }
+
+  private String schema() {
+    return String.join(";\n", new SchemaText(stored()).create(table()));
+  }
+
+  private void assertHealthy() throws SQLException {
+    String found = rows(other, "check table t");
+    assertTrue(found.matches("t \\d+ rows, all well"), found);
+  }
+
+  /// A change, a write that it forbids, and the SQLSTATE of that write and of the change after it.
+  private record Case(String change, String forbidden, String state) {}
+
+  private static final List<Case> CASES =
+      List.of(
+          new Case("create unique index i on t(u)", "update t set u = 101 where id = 19", "23505"),
+          new Case("alter table t add unique(u)", "update t set u = 101 where id = 19", "23505"),
+          new Case(
+              "alter table t add constraint fk foreign key(p) references p on delete cascade",
+              "update t set p = 9 where id = 19",
+              "23506"),
+          new Case("alter table t add check (u > 0)", "update t set u = 0 where id = 19", "23513"),
+          new Case(
+              "alter table t alter column s set not null",
+              "update t set s = null where id = 19",
+              "23502"),
+          new Case(
+              "alter table t alter column s type varchar(7)",
+              "update t set s = 'too long' where id = 19",
+              "22001"),
+          new Case(
+              "alter table t alter column u type smallint",
+              "update t set u = 32768 where id = 19",
+              "22003"));
+
+  private void reset() throws SQLException {
+    each(other, "drop table t", "create table t(id int primary key, u int, p int, s text)", ROWS);
+  }
+
+  @Test
+  void stepsGiveTheDefinitionThatOneTransactionGives() throws SQLException {
+    for (Case one : CASES) {
+      try (Connection whole = local.connect()) {
+        each(whole, one.change());
+      }
+      String expected = schema();
+      int indexes = table().indexes().size();
+      reset();
+      AtomicBoolean wasInSteps = atReport(2, () -> {});
+      each(c, one.change());
+      assertTrue(wasInSteps.get(), one.change());
+      assertEquals(expected, schema());
+      assertEquals(indexes, table().indexes().size());
+      assertNotEquals("ok", state(other, one.forbidden()), one.change());
+      assertNotEquals("ok", state(c, one.forbidden()), one.change());
+      assertHealthy();
+      reset();
+    }
+  }
+
+  @Test
+  void aViolatingRowFailsTheChangeAndNothingIsLeft() throws SQLException {
+    for (Case one : CASES) {
+      each(c, one.forbidden());
+      String before = schema();
+      assertEquals(one.state(), state(c, one.change()), one.change());
+      assertEquals(before, schema());
+      assertEquals(1, table().indexes().size(), one.change());
+      assertHealthy();
+      reset();
+    }
+  }
+
+  /// At every point of the change, either the write or the change fails.
+  @Test
+  void aWriterCannotSlipAViolatingRowPastTheChange() throws SQLException {
+    for (Case one : CASES) {
+      for (int report = 1; ; report += 2) {
+        var write = new AtomicReference<String>();
+        AtomicBoolean wrote = atReport(report, () -> write.set(state(other, one.forbidden())));
+        String change = state(c, one.change());
+        assertHealthy();
+        reset();
+        if (!wrote.get()) {
+          break;
+        }
+        assertEquals("ok".equals(write.get()) ? one.state() : "ok", change, one + " " + report);
+      }
+    }
+  }
+
+  @Test
+  void theSameStatementResumesAfterTheClientDied() throws SQLException {
+    for (Case one : CASES.subList(1, CASES.size())) {
+      each(c, one.change());
+      String expected = schema();
+      int indexes = table().indexes().size();
+      reset();
+      for (int report = 2; dieAt(report, one.change()); report += 5) {
+        assertFalse(table().unfinished().isEmpty());
+        assertTrue(schema().matches("(?s).*-- unfinished: [A-Z ]+ pending_.*"), schema());
+        assertTrue(rows(other, "check table t").contains("pending_"));
+        each(other, "update t set u = u + 1000 where id = 2", "delete from t where id = 18");
+        each(c, one.change());
+        assertEquals(expected, schema());
+        assertEquals(indexes, table().indexes().size());
+        assertHealthy();
+        reset();
+      }
+      reset();
+    }
+  }
+
+  @Test
+  void droppingItsGuardRollsAChangeBack() throws SQLException {
+    String before = schema();
+    assertTrue(dieAt(8, CASES.get(2).change()));
+    each(c, "alter table t drop constraint " + table().unfinished().getFirst());
+    assertEquals(before, schema());
+    assertEquals(1, table().indexes().size());
+
+    atReport(1, () -> each(other, "drop index " + table().unfinished().getFirst()));
+    assertEquals("55006", state(c, "alter table t add unique(u)"));
+    atReport(
+        1, () -> each(other, "alter table t drop constraint " + table().unfinished().getFirst()));
+    assertEquals("55006", state(c, "alter table t alter column s set not null"));
+    assertEquals(before, schema());
+  }
+
+  @Test
+  void aCancelledChangeIsRolledBack() throws SQLException {
+    String before = schema();
+    try (Statement statement = c.createStatement()) {
+      atReport(1, statement::cancel);
+      var error =
+          assertThrows(SQLException.class, () -> statement.execute("create index i on t(u)"));
+      assertEquals("57014", error.getSQLState());
+    }
+    assertEquals(before, schema());
+  }
+
+  @Test
+  void aForeignKeyThatFailsHasCascadedNothing() throws SQLException {
+    each(c, "update t set p = 9 where id = 20");
+    atReport(8, () -> assertEquals("23503", state(other, "delete from p where id = 1")));
+    assertEquals("23506", state(c, CASES.get(2).change()));
+    assertEquals("20", rows(c, "select count(*) from t"));
+  }
+
+  @Test
+  void aForeignKeyDoesNotRoundToFindAParent() throws SQLException {
+    each(c, "alter table t add column d decimal(3, 1)", "update t set d = 1.6 where id = 20");
+    assertEquals("23506", state(c, "alter table t add foreign key(d) references p"));
+  }
+
+  @Test
+  void aPrimaryKeyIsAddedAndMakesItsColumnsNotNull() throws SQLException {
+    each(c, "create table heap as select * from t", "update heap set id = null where id = 20");
+    assertEquals("23502", state(c, "alter table heap add primary key(id)"));
+    each(c, "update heap set id = 1 where id is null");
+    assertEquals("23505", state(c, "alter table heap add primary key(id)"));
+    each(c, "delete from heap where u = 120", "alter table heap add primary key(id)");
+    assertEquals("23505", state(other, "insert into heap(id) values (7)"));
+    assertEquals("23502", state(other, "insert into heap(u) values (7)"));
+    assertEquals("heap 19 rows, all well", rows(other, "check table heap"));
+    each(other, "create table child(id int references heap)", "insert into child values (7)");
+  }
+
+  @Test
+  void wideningATypeTouchesNoRow() throws SQLException {
+    each(c, "alter table t add column v varchar(3) default 'abc'", "create index i on t(u, v)");
+    long number = table().number();
+    AtomicBoolean reported = atReport(1, () -> {});
+    each(
+        c,
+        "alter table t alter column v type varchar(9)",
+        "alter table t alter column v type text",
+        "alter table t alter column u type numeric(12)",
+        "alter table t alter column u type numeric(30)",
+        "insert into t(id, u) values (21, 1e25)");
+    assertFalse(reported.get());
+    assertEquals(number, table().number());
+    assertEquals("7 abc", rows(other, "select id, v from t where u = 107"));
+    assertHealthy();
+  }
+
+  // --- indexes ---
+
+  @Test
+  void deletingADuplicateDuringTheBuildKeepsTheEntryOfTheOtherRow() throws SQLException {
+    each(c, "update t set u = 101 where id = 20");
+    atReport(1, () -> each(other, "delete from t where id = 20"));
+    each(c, "create unique index i on t(u)");
+    assertEquals("1", rows(other, "select id from t where u = 101"));
+    assertHealthy();
+  }
+
+  /// A builder of release 0.1.0 does not verify its index, so writers must not damage it.
+  @Test
+  void aWriterRemovesOnlyItsOwnEntryOfAnUnfilledIndex() throws SQLException {
+    each(c, "update t set u = 101 where id = 20");
+    assertTrue(dieAt(1, "create unique index i on t(u)"));
+    each(other, "delete from t where id = 20");
+    assertTrue(local.database().get(entry(101)).isPresent());
+    each(other, "delete from t where id = 1");
+    assertFalse(local.database().get(entry(101)).isPresent());
+  }
+
+  /// A writer of release 0.1.0 deletes that entry.
+  @Test
+  void anEntryThatIsLostDuringTheBuildIsWrittenAgain() throws SQLException {
+    atReport(2, () -> local.database().delete(entry(101)));
+    each(c, "create unique index i on t(u)");
+    assertHealthy();
+  }
+
+  private Key entry(int u) {
+    int index = table().indexes().getLast().number();
+    return Key.wrap(
+        new TupleWriter().raw(Keys.table(table().number())).integer(index).integer(u).toBytes());
+  }
+
+  @Test
+  void twoBuildsRunBesideEachOtherAndBesideOtherChanges() throws SQLException {
+    atReport(
+        2,
+        () ->
+            each(
+                other,
+                "create unique index j on t(s)",
+                "create index if not exists k on t(u)",
+                "alter table t add column extra int default 7",
+                "alter table t rename to renamed",
+                "alter table renamed rename to t"));
+    each(c, "create index i on t(u)");
+    assertEquals(4, table().indexes().size());
+    assertHealthy();
+  }
+
+  @Test
+  void aStatementBuildsItsOwnIndexAndNoOther() throws SQLException {
+    each(c, "create table a as select * from t");
+    assertTrue(dieAt(1, "create unique index first on t(u)"));
+    assertEquals("23505", state(other, "create unique index second on a(p)"));
+    assertEquals(List.of("first"), table().unfinished());
+  }
+
+  @Test
+  void aHalfBuiltIndexIsVisibleAndIfNotExistsContinuesIt() throws SQLException {
+    assertTrue(dieAt(3, "create index i on t(u)"));
+    each(other, "alter table t add column extra int", "insert into t(id, u) values (0, 120)");
+    assertEquals("2", rows(other, "select count(*) from t where u = 120"));
+    assertTrue(schema().contains("-- unfinished: CREATE INDEX i ON t(u)"), schema());
+    assertTrue(rows(other, "check table t").startsWith("i is not filled"));
+    var rows = new AtomicLong();
+    upkeep(c).steps().onProgress(progress -> rows.set(progress.rows()));
+    each(c, "create index if not exists I on t(u)");
+    assertEquals(8, rows.get());
+    assertTrue(schema().contains("\nCREATE INDEX i ON t(u)"), schema());
+    assertHealthy();
+  }
+
+  @Test
+  void aHalfBuiltIndexIsDroppedWithItsColumn() throws SQLException {
+    assertTrue(dieAt(1, "create index i on t(u)"));
+    each(other, "alter table t drop column u");
+    assertHealthy();
+  }
+
+  @Test
+  void reindexRepairsWhatCheckTableReports() throws SQLException {
+    each(c, "alter table t add constraint one unique(u)", "create table c(u int references t(u))");
+    local.database().put(entry(999), local.database().get(entry(101)).orElseThrow());
+    local.database().delete(entry(101));
+    String found = rows(c, "check table t");
+    assertTrue(found.contains("row 1 has no entry"), found);
+    assertTrue(found.contains("leads to no row"), found);
+    String before = schema();
+    atReport(1, () -> each(other, "insert into t(id, u) values (0, 5)"));
+    upkeep(c).reindex("reindex table t", false);
+    assertEquals(before, schema());
+    assertHealthy();
+    each(other, "insert into c values (101), (5)");
+
+    local.database().delete(entry(101));
+    each(c, "insert into t(id, u) values (21, 101)");
+    String reindex = "reindex index \"" + table().indexes().getLast().name() + "\";";
+    var error = assertThrows(SQLException.class, () -> upkeep(c).reindex(reindex, false));
+    assertEquals("23505", error.getSQLState());
+    assertEquals(before, schema());
+  }
+
+  // --- TRUNCATE and DROP ---
+
+  private int keysOf(long table) {
+    return local.database().scan(Keys.under(Keys.table(table))).list().size();
+  }
+
+  @Test
+  void truncateEmptiesALargeTableAtOnce() throws SQLException {
+    each(
+        c,
+        "insert into t(id) select x from system_range(21, 100)",
+        "alter table t add foreign key(id) references t",
+        "create index i on t(u)",
+        "create view v as select count(*) n from t");
+    assertEquals("100", rows(other, "select n from v"));
+    long number = table().number();
+    String before = schema();
+    AtomicBoolean wrote =
+        atReport(
+            1,
+            () -> {
+              assertEquals("0", rows(other, "select n from v"));
+              each(other, "insert into t(id, u) values (50, 1)");
+            });
+    each(c, "truncate table t");
+    assertTrue(wrote.get());
+    assertEquals("50", rows(c, "select id from t where u = 1"));
+    assertEquals(before, schema());
+    assertEquals(0, keysOf(number));
+    assertHealthy();
+  }
+
+  @Test
+  void dropDeletesAllKeysAndLaterChangesFinishAnInterruptedOne() throws SQLException {
+    long number = table().number();
+    reset();
+    assertEquals(0, keysOf(number));
+    number = table().number();
+    assertTrue(dieAt(1, "drop table t"));
+    assertEquals(16, keysOf(number));
+    each(c, "create table a(id int)", "create table b(id int)");
+    assertEquals(0, keysOf(number));
+    assertEquals(List.of(), stored().all(Definition.Dropped.class));
+  }
+}
