@@ -17,6 +17,11 @@ public record Caller(User user, Optional<Token> token, long endMillis) {
     return new Caller(user, Optional.empty(), Long.MAX_VALUE);
   }
 
+  /// Whether the user showed the password: tokens and certificates expire.
+  public boolean isByPassword() {
+    return token.isEmpty() && endMillis == Long.MAX_VALUE;
+  }
+
   /// The user with today's rights. That is nobody once the account is removed, its password is
   /// changed, or the token is revoked.
   User among(Users users) {

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
+import meridian.cert.Rotation;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
+import meridian.tls.Identity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -25,8 +29,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes the certificates that a cluster and its clients need for TLS.",
       "",
-      "The cluster's authority signs them. Keep its key, ca.key, away from servers: whoever has it can"
-          + " make himself a node. Only renew overwrites files."
+      "The cluster's authority signs them. Keep its key, ca.key, away from servers: it can sign"
+          + " a certificate for any node or user. Only renew, revoke and rotate overwrite files."
     },
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = ExitCode.USAGE,
@@ -37,7 +41,9 @@ import picocli.CommandLine.Spec;
       "  meridian cert node --region oregon --host 10.0.0.9 edge",
       "  meridian cert client ana",
       "  meridian cert user ada --days 30",
-      "  meridian cert renew node1"
+      "  meridian cert renew node1",
+      "  meridian cert revoke ada",
+      "  meridian cert rotate begin"
     })
 public final class CertCommand implements Runnable {
   private static final String AUTHORITY_DAYS = "3650";
@@ -56,7 +62,7 @@ public final class CertCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: ca, node, client, user or renew");
+        spec.commandLine(), "say what to do: ca, node, client, user, renew, revoke or rotate");
   }
 
   /// `meridian cert ca`.
@@ -240,9 +246,8 @@ public final class CertCommand implements Runnable {
       @Option(
               names = "--days",
               paramLabel = "N",
-              description = "How long they are good (${DEFAULT-VALUE}).",
-              defaultValue = DAYS)
-          int days,
+              description = "How long they are valid (default: as long as before).")
+          Optional<Integer> days,
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME",
@@ -251,10 +256,121 @@ public final class CertCommand implements Runnable {
     return make(
         () -> {
           Authority authority = Authority.open(folder);
+          names.forEach(authority::certificate); // a mistyped name changes nothing
           for (String name : names) {
-            say(name, "again for " + authority.renew(name, Validity.ofDays(days)));
+            Identity holder =
+                days.isPresent()
+                    ? authority.renew(name, Validity.ofDays(days.get()))
+                    : authority.renew(name);
+            say(
+                name,
+                "again for %s, valid until %s, signed by %s"
+                    .formatted(
+                        holder,
+                        authority.certificate(name).getNotAfter().toInstant(),
+                        authority.name()));
           }
+          warnAbout(authority, names);
         });
+  }
+
+  private void warnAbout(Authority signer, List<String> renewed) {
+    PrintWriter err = spec.commandLine().getErr();
+    Instant end = signer.certificate().getNotAfter().toInstant();
+    if (renewed.stream()
+        .anyMatch(name -> signer.certificate(name).getNotAfter().toInstant().isAfter(end))) {
+      err.printf(
+          "meridian: the authority expires first, at %s: replace it by then with `meridian cert rotate`%n",
+          end);
+    }
+    signer
+        .successor()
+        .ifPresent(
+            newer ->
+                err.printf(
+                    "meridian: ca.crt also has the newer %s, but ca.key is the old key: see `meridian cert rotate --help`%n",
+                    newer.getSubjectX500Principal().getName()));
+    err.flush();
+  }
+
+  /// `meridian cert revoke`.
+  @Command(
+      name = "revoke",
+      description = {
+        "Adds certificates to the revocation list, ca.crl.",
+        "Copy that file beside ca.crt on every node. Within seconds a node then closes the"
+            + " connections of these certificates, and refuses new ones. To give the holder a new"
+            + " certificate, renew it afterwards."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int revoke(
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "NAME",
+              description =
+                  "What the files are called, which includes the certificates before a renewal; or the path of a file with certificates.")
+          List<String> names) {
+    return make(
+        () -> {
+          Authority authority = Authority.open(folder);
+          for (String name : names) {
+            for (X509Certificate revoked : authority.revoke(name)) {
+              print(
+                  "revoked %s, serial number %x"
+                      .formatted(
+                          revoked.getSubjectX500Principal().getName(), revoked.getSerialNumber()));
+            }
+          }
+          print("Copy %s beside ca.crt on every node.".formatted(folder.resolve("ca.crl")));
+        });
+  }
+
+  /// The steps of a [Rotation], as they are typed.
+  enum Step {
+    begin,
+    renew,
+    finish
+  }
+
+  /// `meridian cert rotate`.
+  @Command(
+      name = "rotate",
+      description = {
+        "Replaces the authority while the cluster runs, in three steps.",
+        "",
+        "  begin   creates the new authority, and adds it to ca.crt",
+        "  renew   renews every certificate in the folder with the new authority",
+        "  finish  removes the old authority from ca.crt",
+        "",
+        "After each step, copy the changed files to every node and client."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int rotate(
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "For begin: how long the new authority is valid (${DEFAULT-VALUE}).",
+              defaultValue = AUTHORITY_DAYS)
+          int days,
+      @Parameters(paramLabel = "STEP", description = "${COMPLETION-CANDIDATES}.") Step step) {
+    Rotation rotation = new Rotation(folder);
+    Path trusted = folder.resolve("ca.crt");
+    return make(
+        () ->
+            print(
+                switch (step) {
+                  case begin ->
+                      "%s now also trusts %s.%nCopy it to every node and client, then run `meridian cert rotate renew`."
+                          .formatted(trusted, rotation.begin(Validity.ofDays(days)).name());
+                  case renew ->
+                      "%s now signs.%nCopy each certificate and key to its holder, then run `meridian cert rotate finish`."
+                          .formatted(rotation.renew(name -> say(name, "renewed")).name());
+                  case finish ->
+                      "%s now trusts %s, and no longer the old authority.%nCopy it to every node and client."
+                          .formatted(trusted, rotation.finish().name());
+                }));
   }
 
   /// What a command does.
@@ -279,9 +395,13 @@ public final class CertCommand implements Runnable {
   }
 
   private void say(String name, String whose) {
-    PrintWriter out = spec.commandLine().getOut();
     Path files = folder.resolve(name);
-    out.printf("%s.crt, %s.key: %s%n", files, files, whose);
+    print("%s.crt, %s.key: %s".formatted(files, files, whose));
+  }
+
+  private void print(String line) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(line);
     out.flush();
   }
 }

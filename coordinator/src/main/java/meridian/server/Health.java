@@ -1,5 +1,6 @@
 package meridian.server;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpMethod;
@@ -9,28 +10,36 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.directory.ClusterMap;
+import meridian.login.Caller;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.node.Room;
+import meridian.rights.Right;
+import meridian.rights.User;
 import meridian.runtime.DiskStatus;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.grpc.PortGuard;
 import meridian.runtime.grpc.TlsPort;
 import meridian.tls.Certificates;
+import meridian.tls.Credentials;
 
 /// Tells load balancers and people how a node is: `GET /healthz` answers 200 if clients can be sent
 /// to it, 503 if they had better be sent elsewhere, and says why in JSON. `GET /metrics` answers
 /// what the node has counted since its start, as Prometheus reads it; `GET /shards` which keys its
-/// shards have, and how much lies there. Anybody may look, unless there is a [HealthToken].
-/// [Operations] are asked for at the same address.
+/// shards have, and how much lies there. Anybody may look, unless there is a [HealthToken], but
+/// keys are shown only to those who may read them. [Operations] are asked for at the same address.
 ///
 /// A node is fit if for every group it holds it leads, or has a stream to who leads and is not far
 /// behind; a coordinator of its own, if it has streams to a majority of every group. None is fit
@@ -122,8 +131,11 @@ final class Health {
   /// whether the node is fit.
   private static void admit(
       HttpServerRequest request, Vertx vertx, HostedNode node, Operations operations) {
-    if (node.config().rights().healthToken().map(token -> token.isShownBy(request)).orElse(true)) {
-      answer(request, vertx, node, operations);
+    Optional<HealthToken> token = node.config().rights().healthToken();
+    if (token.isEmpty()) {
+      answer(request, vertx, node, operations, () -> userOf(request, node));
+    } else if (token.get().isShownBy(request)) {
+      answer(request, vertx, node, operations, () -> Future.succeededFuture(User.ANYBODY));
     } else if (request.path().equals("/healthz")) {
       answerFitness(request, JsonObject.of("fit", describe(node).getBoolean("fit")));
     } else if (!node.people().store().areThereUsers()) {
@@ -135,18 +147,48 @@ final class Health {
     } else if (operations.concerns(request)) {
       operations.answer(request);
     } else {
-      operations.whenLoggedIn(request, user -> answer(request, vertx, node, operations));
+      operations.whenLoggedIn(
+          request,
+          caller ->
+              answer(
+                  request, vertx, node, operations, () -> Future.succeededFuture(caller.user())));
     }
   }
 
+  /// Who has sent a request that needs no login. Without one, that is a user with no rights.
+  private static Future<User> userOf(HttpServerRequest request, HostedNode node) {
+    Optional<Certificates> ours = node.config().tls().certificates();
+    Optional<X509Certificate> member =
+        TlsPort.shownOn(request.connection())
+            .filter(
+                shown -> ours.flatMap(c -> c.membership().complaintAboutClient(shown)).isEmpty());
+    Optional<String> authorization = Optional.ofNullable(request.getHeader("authorization"));
+    boolean isAnonymous = authorization.isEmpty() && member.isEmpty();
+    if ((request.isSSL() && member.isEmpty())
+        || (isAnonymous && node.people().store().areThereUsers())) {
+      return Future.succeededFuture(User.NOBODY);
+    }
+    return node.people()
+        .logins()
+        .caller(authorization, member, request.remoteAddress().hostAddress())
+        .map(Caller::user)
+        .otherwise(User.NOBODY);
+  }
+
+  /// @param asker looked up only where the answer depends on it
   private static void answer(
-      HttpServerRequest request, Vertx vertx, HostedNode node, Operations operations) {
+      HttpServerRequest request,
+      Vertx vertx,
+      HostedNode node,
+      Operations operations,
+      Supplier<Future<User>> asker) {
     boolean isMetrics = request.path().equals("/metrics");
     if (operations.concerns(request)) {
       operations.answer(request);
     } else if (request.path().equals(SHARDS) && request.method().equals(HttpMethod.GET)) {
-      vertx
-          .executeBlocking(() -> shards(node).encodePrettily())
+      asker
+          .get()
+          .compose(user -> vertx.executeBlocking(() -> shards(node, user).encodePrettily()))
           .onSuccess(
               body ->
                   request.response().putHeader("content-type", "application/json").end(body + "\n"))
@@ -250,10 +292,22 @@ final class Health {
       fit = false;
       trouble = trouble.or(() -> Optional.of("it has not heard lately who the users are"));
     }
+    Optional<Certificates> certificates = node.config().tls().certificates();
+    Instant now = Instant.now();
+    Optional<String> expired =
+        certificates
+            .flatMap(ours -> ours.current().expiry())
+            .filter(expiry -> expiry.isPast(now))
+            .flatMap(expiry -> expiry.warning(now));
+    if (expired.isPresent()) {
+      fit = false;
+      trouble = expired;
+    }
     JsonArray others = new JsonArray();
     peers.values().forEach(peer -> others.add(describe(peer)));
     JsonObject body = new JsonObject().put("fit", fit);
     trouble.ifPresent(why -> body.put("trouble", why));
+    certificates.ifPresent(ours -> describe(ours, body));
     node.people()
         .store()
         .sinceHeard()
@@ -265,6 +319,21 @@ final class Health {
         .put("inFlight", view.inFlight())
         .put("shards", shards)
         .put("peers", others);
+  }
+
+  /// Shows which files a node has loaded, so that an operator knows when to take the next step.
+  private static void describe(Certificates ours, JsonObject body) {
+    Credentials current = ours.current();
+    JsonObject tls = new JsonObject();
+    current
+        .own()
+        .ifPresent(
+            own -> tls.put("signedBy", own.chain().getFirst().getIssuerX500Principal().getName()));
+    current.expiry().ifPresent(expiry -> tls.put("expires", expiry.at().toString()));
+    tls.put("trusts", new JsonArray(current.authorityNames()))
+        .put("revoked", current.revokedCount());
+    body.put("tls", tls);
+    ours.warning().ifPresent(warning -> body.put("warning", warning));
   }
 
   private static JsonObject describe(
@@ -283,13 +352,13 @@ final class Health {
   }
 
   /// Which keys each of a node's shards has, and how much lies there.
-  private static JsonObject shards(HostedNode node) {
+  private static JsonObject shards(HostedNode node, User asker) {
     long endNanos = System.nanoTime() + COUNT_NANOS;
     SortedMap<NodeId, PeerStatus> peers = node.server().peers();
     JsonArray shards = new JsonArray();
     for (NodeView.Replica replica : node.view().replicas()) {
       if (!replica.shard().equals(ShardId.DIRECTORY)) {
-        JsonObject shard = describe(replica, peers).put("keys", Contents.keys(replica.range()));
+        JsonObject shard = describe(replica, peers).put("keys", keys(replica.range(), asker));
         node.amount(replica.shard(), () -> System.nanoTime() < endNanos)
             .ifPresent(
                 amount ->
@@ -298,6 +367,14 @@ final class Health {
       }
     }
     return new JsonObject().put("node", node.view().node().toString()).put("shards", shards);
+  }
+
+  /// The boundaries of a shard are keys or their prefixes, so they take the right to read them.
+  private static String keys(KeyRange range, User asker) {
+    boolean mayRead =
+        Stream.concat(Stream.of(range.start()), range.end().stream())
+            .allMatch(bound -> bound.isEmpty() || asker.may(Right.READ, KeyRange.point(bound)));
+    return mayRead ? Contents.keys(range) : "hidden";
   }
 
   private static JsonObject describe(PeerStatus peer) {

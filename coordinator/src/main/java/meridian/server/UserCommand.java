@@ -94,7 +94,9 @@ final class UserCommand extends RightsCommand {
         name, "forbid", JsonObject.of("prefixes", array(prefixes), "roles", array(roles)));
   }
 
-  @Command(name = "password", description = "Gives a user another password.")
+  @Command(
+      name = "password",
+      description = "Changes a password: your own, or any as an administrator.")
   int password(
       @Parameters(paramLabel = "NAME") String name,
       @Option(names = "--password-file", paramLabel = "FILE", description = PASSWORD_FILE)

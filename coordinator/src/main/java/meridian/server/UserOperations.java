@@ -93,9 +93,14 @@ final class UserOperations {
       throw new Forbidden("a token cannot make another: log in by password or certificate");
     }
     User user = caller.user();
+    boolean isOwnPassword = operation.equals("users/password") && name.equals(user.name());
+    if (isOwnPassword && !user.isAdmin() && !caller.isByPassword()) {
+      // A stolen token or certificate would become a login that neither expires nor is revoked.
+      throw new Forbidden("to change your password, log in with the current one");
+    }
     boolean isOwnBusiness =
         switch (operation) {
-          case "tokens/add", "tokens/revoke" -> name.equals(user.name());
+          case "tokens/add", "tokens/revoke", "users/password" -> name.equals(user.name());
           case "users/allow", "roles/allow" ->
               roles(said).isEmpty()
                   && administers(user, grants(said).stream().map(Grant::prefix).toList());

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,6 +26,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -295,6 +297,45 @@ class AccessTest {
     admin("root", "role add a/b").refused("'a/b' cannot be a name");
     admin("root", "token add root --for 367d").refused("366d");
     assertEquals(before, node.people().store().users());
+  }
+
+  @Test
+  void usersChangeTheirOwnPasswordWithTheCurrentOneOnly() throws Exception {
+    Path first = Files.writeString(folder.resolve("first"), "first password");
+    admin("root", "user add ivy --password-file " + first).ok();
+    String change = "{\"password\": \"second password\"}";
+    String token =
+        new JsonObject(
+                http("/tokens/ivy/add", basic("ivy", "first password"), "{\"millis\": 60000}")
+                    .body())
+            .getString("token");
+    assertEquals(403, http("/users/ivy/password", basic("ivy", token), change).statusCode());
+    authority.signUser("ivy", DAY);
+    assertTrue(
+        admin("ivy", "user password ivy --password-file " + first)
+            .err()
+            .contains("the current one"));
+    assertEquals(
+        403, http("/users/root/password", basic("ivy", "first password"), change).statusCode());
+
+    assertEquals(
+        200, http("/users/ivy/password", basic("ivy", "first password"), change).statusCode());
+    assertEquals(200, http("/tokens", basic("ivy", "second password"), "").statusCode());
+    assertEquals(401, http("/tokens", basic("ivy", "first password"), "").statusCode());
+  }
+
+  private static String basic(String name, String password) {
+    byte[] both = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(both);
+  }
+
+  @Test
+  void shardBoundariesAreShownToThoseWhoMayReadThem() throws Exception {
+    addUser("jo", "--read price/");
+    assertTrue(admin("root", "status").ok().contains("below"));
+    assertTrue(http("/shards", "Bearer " + HEALTH_TOKEN, "").body().contains("below"));
+    String status = admin("jo", "status").ok();
+    assertTrue(status.contains("hidden") && !status.contains("below"), status);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
 import meridian.tls.Own;
@@ -64,6 +65,21 @@ class CertCommandTest {
     assertEquals(ExitCode.CANNOT_CREATE, cert(cluster));
     assertEquals(ExitCode.USAGE, cert(cluster + " --region sydney"));
     assertTrue(said.toString().contains("no nodes in sydney"), said::toString);
+  }
+
+  @Test
+  void aRenewalNamesItsSignerAndANewerAuthorityThatDoesNotSign() {
+    assertEquals(0, cert("user --days 30 ada"));
+    String signer = certificate("ca").getSubjectX500Principal().getName();
+    assertEquals(0, cert("rotate begin"));
+    assertEquals(0, cert("renew ada"));
+    assertTrue(said.toString().contains("signed by " + signer), said::toString);
+    assertTrue(said.toString().contains("ca.key is the old key"), said::toString);
+    Instant until = certificate("ada").getNotAfter().toInstant();
+    assertTrue(until.isBefore(Instant.now().plus(Duration.ofDays(30))), until::toString);
+    assertEquals(ExitCode.USAGE, cert("renew --days 0 ada"));
+    assertEquals(ExitCode.USAGE, cert("rotate finish"));
+    assertEquals(ExitCode.USAGE, cert("rotate sideways"));
   }
 
   @Test

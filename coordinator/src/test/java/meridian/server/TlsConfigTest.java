@@ -1,10 +1,12 @@
 package meridian.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,9 +14,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
 import meridian.net.HostPort;
@@ -142,6 +146,56 @@ class TlsConfigTest {
       node.crash();
       vertx.close().toCompletionStage().toCompletableFuture().join();
     }
+  }
+
+  @Test
+  void healthWarnsOfExpiryAndFailsAfterItAndStrangersSeeNoKeys(@TempDir Path own) throws Exception {
+    Authority authority = Authority.create(own, "shop", DAY);
+    authority.signClient("ana", DAY);
+    authority.signNode("node1", "oregon", Optional.of(1L), List.of(), DAY);
+    Path file =
+        Files.writeString(
+            own.resolve("node.yaml"),
+            """
+            cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: 1}]}
+            node: 1
+            data: data
+            listen: 127.0.0.1:0
+            tls: node1
+            health-tls: true
+            """);
+    NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
+    Vertx vertx = NodeServer.vertx(1);
+    HostedNode node = HostedNode.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    try {
+      int port = Health.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+      assertFalse(await(node, health -> health.getBoolean("fit")).containsKey("warning"));
+      TlsFiles stranger = TlsFiles.parse("ca=ca.crt", own);
+      assertFalse(ask(stranger, "GET", port, "/shards").body().contains("below"));
+      assertTrue(ask(TlsFiles.parse("ana", own), "GET", port, "/shards").body().contains("below"));
+
+      authority.renew("node1", new Validity(DAY.from(), Instant.now().plusSeconds(7)));
+      JsonObject soon = await(node, health -> health.containsKey("warning"));
+      assertTrue(soon.getString("warning").contains("CN=node1,O=shop expires at"), soon::encode);
+      JsonObject late = await(node, health -> health.containsKey("trouble"));
+      assertTrue(late.getString("trouble").contains("has expired"), late::encode);
+      assertFalse(late.getBoolean("fit"));
+    } finally {
+      node.crash();
+      vertx.close().await();
+    }
+  }
+
+  private static JsonObject await(HostedNode node, Predicate<JsonObject> wanted)
+      throws InterruptedException {
+    Instant end = Instant.now().plusSeconds(30);
+    JsonObject health = Health.describe(node);
+    while (!wanted.test(health)) {
+      assertTrue(Instant.now().isBefore(end), health.encode());
+      Thread.sleep(50);
+      health = Health.describe(node);
+    }
+    return health;
   }
 
   private static HttpResponse<String> ask(TlsFiles files, String method, int port, String path)

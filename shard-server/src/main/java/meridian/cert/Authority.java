@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.security.cert.CertificateEncodingException;
+import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -14,17 +12,22 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.cert.Made.Use;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
+import meridian.tls.Chains;
 import meridian.tls.Identity;
 import meridian.tls.Own;
+import meridian.tls.Pem;
+import meridian.tls.TlsFiles;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /// A cluster's own authority, in a folder: `ca.crt`, `ca.key`, and what it signs beside them. It
@@ -34,19 +37,30 @@ public final class Authority {
   public record Validity(Instant from, Instant to) {
     /// From a bit before now, for clocks that are behind.
     public static Validity ofDays(int days) {
-      Instant from = Instant.now().minus(Duration.ofHours(1));
-      return new Validity(from, from.plus(Duration.ofDays(days)));
+      if (days < 1 || days > DAYS_MAX) {
+        throw new IllegalArgumentException(
+            "a certificate lasts 1 to %d days, not %d".formatted(DAYS_MAX, days));
+      }
+      return of(Duration.ofDays(days));
+    }
+
+    /// A lifetime of a few hours or less is backdated by only a tenth of it.
+    static Validity of(Duration lifetime) {
+      long secondsBack = Math.min(Duration.ofHours(1).toSeconds(), lifetime.toSeconds() / 10);
+      Instant from = Instant.now().minusSeconds(secondsBack);
+      return new Validity(from, from.plus(lifetime));
     }
   }
 
+  private static final int DAYS_MAX = 365_000;
   private static final String NAME = "ca";
+  private static final String SUPERSEDED = "superseded";
   private static final String KEY = ".key";
   private static final String CERT = ".crt";
 
   /// So that whoever is on a server's own machine can talk to it.
   private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "::1");
 
-  private static final int PEM_LINE = 64;
   private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
 
   private final Path folder;
@@ -69,7 +83,8 @@ public final class Authority {
     refuseToOverwrite(folder, NAME);
     Made made =
         Made.make(
-            "authority of " + LocalDate.now(ZoneOffset.UTC),
+            // Operators tell the old authority from the new one by name, also on the same day.
+            "authority of %s %.6s".formatted(LocalDate.now(ZoneOffset.UTC), UUID.randomUUID()),
             cluster,
             Use.AUTHORITY,
             List.of(name(identity)),
@@ -79,7 +94,7 @@ public final class Authority {
     return new Authority(folder, made, cluster);
   }
 
-  /// The one in a folder.
+  /// The one in a folder: that of the certificates in `ca.crt` whose key is `ca.key`.
   ///
   /// @throws IllegalArgumentException if there is none that `create` has made
   public static Authority open(Path folder) {
@@ -96,6 +111,117 @@ public final class Authority {
   /// The name of its cluster.
   public String cluster() {
     return cluster;
+  }
+
+  /// Its subject, for people.
+  public String name() {
+    return certificate().getSubjectX500Principal().getName();
+  }
+
+  public X509Certificate certificate() {
+    return own.certificate();
+  }
+
+  /// Another trusted authority that was created after this one, which does not sign here.
+  public Optional<X509Certificate> successor() {
+    Instant created = certificate().getNotBefore().toInstant();
+    return Pem.certificates(trustFile(folder)).stream()
+        .filter(other -> !other.equals(certificate()))
+        .filter(other -> Identity.of(other).equals(Identity.of(certificate())))
+        .filter(other -> !other.getNotBefore().toInstant().isBefore(created))
+        .findFirst();
+  }
+
+  PrivateKey key() {
+    return own.key();
+  }
+
+  static Path trustFile(Path folder) {
+    return file(folder, NAME, CERT);
+  }
+
+  static Path keyFile(Path folder) {
+    return file(folder, NAME, KEY);
+  }
+
+  /// The names of the certificates in the folder, without the authority's.
+  List<String> names() throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> String.valueOf(file.getFileName()))
+          .filter(file -> file.endsWith(CERT) && !file.equals(NAME + CERT))
+          .map(file -> file.substring(0, file.length() - CERT.length()))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /// The certificate of that name in the folder. Its key may be with its holder alone.
+  public X509Certificate certificate(String name) {
+    return Pem.certificates(file(folder, name, CERT)).stream()
+        .min(Comparator.comparing(each -> each.getBasicConstraints() >= 0))
+        .orElseThrow();
+  }
+
+  /// Adds certificates to `ca.crl`.
+  ///
+  /// @param name of a certificate in the folder, which includes those that it has superseded; or
+  ///   the path of a file with certificates
+  /// @return those that this authority has signed
+  /// @throws IllegalArgumentException if there are none
+  public List<X509Certificate> revoke(String name) throws IOException {
+    Path current = file(folder, name, CERT);
+    List<X509Certificate> named = new ArrayList<>();
+    if (Files.notExists(current) && Files.isRegularFile(Path.of(name))) {
+      named.addAll(Pem.certificates(Path.of(name)));
+    } else {
+      named.addAll(Pem.certificates(current));
+      named.addAll(superseded(name));
+    }
+    named.removeIf(each -> each.getBasicConstraints() >= 0);
+    if (named.isEmpty()) {
+      throw new IllegalArgumentException(
+          name + " is an authority: replace it with `meridian cert rotate`");
+    }
+    named.removeIf(each -> !Chains.isSignedBy(each, certificate()));
+    if (named.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s was not signed by %s: if an earlier authority has signed it, `meridian cert rotate finish` invalidates it"
+              .formatted(name, name()));
+    }
+    revocations().add(named, own);
+    return named;
+  }
+
+  /// A renewal does not invalidate the certificates before it, so they are kept for [#revoke].
+  private List<X509Certificate> superseded(String name) {
+    Path file = file(folder.resolve(SUPERSEDED), name, CERT);
+    return Files.exists(file) ? Pem.certificates(file) : List.of();
+  }
+
+  private void supersede(String name, X509Certificate old) throws IOException {
+    List<X509Certificate> all = new ArrayList<>(superseded(name));
+    all.removeIf(each -> each.getNotAfter().toInstant().isBefore(Instant.now()));
+    all.add(old);
+    Path place = Files.createDirectories(folder.resolve(SUPERSEDED));
+    PemFiles.writeCertificates(file(place, name, CERT), all);
+  }
+
+  boolean isRevoked(X509Certificate certificate) {
+    return revocations().contains(certificate);
+  }
+
+  private Revocations revocations() {
+    return new Revocations(TlsFiles.revocationsOf(trustFile(folder)));
+  }
+
+  void refuseIfExpired() {
+    Instant end = certificate().getNotAfter().toInstant();
+    if (Instant.now().isAfter(end)) {
+      throw new IllegalArgumentException(
+          "the authority %s has expired at %s: replace it with `meridian cert rotate`"
+              .formatted(name(), end));
+    }
   }
 
   /// Signs a certificate for a server of the cluster file, good for it alone: `node1`.
@@ -148,6 +274,15 @@ public final class Authority {
     sign(name, Use.CLIENT, List.of(name(new Identity.OfUser(cluster, name))), validity);
   }
 
+  /// Renews a certificate for as long as it was issued for.
+  public Identity renew(String name) throws IOException {
+    X509Certificate old = certificate(name);
+    return renew(
+        name,
+        Validity.of(
+            Duration.between(old.getNotBefore().toInstant(), old.getNotAfter().toInstant())));
+  }
+
   /// Puts another certificate in the place of one that it has signed, with a new key, for the same
   /// holder and hosts. Processes that read the files meanwhile may find an old one and a new one
   /// for a moment, and look again.
@@ -155,8 +290,9 @@ public final class Authority {
   /// @return whose it is
   /// @throws IllegalArgumentException if there is none, or it is not this authority's to renew
   public Identity renew(String name, Validity validity) throws IOException {
+    checkName(name);
     Path cert = file(folder, name, CERT);
-    X509Certificate old = Own.read(cert, file(folder, name, KEY)).chain().getFirst();
+    X509Certificate old = certificate(name);
     Identity holder =
         Identity.of(old)
             .filter(is -> is.cluster().equals(cluster))
@@ -168,27 +304,11 @@ public final class Authority {
           case Identity.OfUser user -> Use.CLIENT;
           case Identity.OfAuthority authority ->
               throw new IllegalArgumentException(
-                  cert
-                      + " is an authority's, which all others trust: make another one elsewhere, and"
-                      + " have them trust both for a while");
+                  cert + " is an authority's: replace it with `meridian cert rotate`");
         };
     Made made = make(name, use, names(old), validity);
-    Path scratch = Files.createTempDirectory(folder, ".new-");
-    try {
-      write(scratch, name, made);
-      for (String kind : List.of(KEY, CERT)) {
-        Files.move(
-            file(scratch, name, kind),
-            file(folder, name, kind),
-            StandardCopyOption.REPLACE_EXISTING,
-            StandardCopyOption.ATOMIC_MOVE);
-      }
-    } finally {
-      for (String kind : List.of(KEY, CERT)) {
-        Files.deleteIfExists(file(scratch, name, kind));
-      }
-      Files.delete(scratch);
-    }
+    supersede(name, old);
+    write(folder, name, made);
     return holder;
   }
 
@@ -208,15 +328,20 @@ public final class Authority {
 
   private void sign(String name, Use use, List<GeneralName> names, Validity validity)
       throws IOException {
-    if (!NAMES.matcher(name).matches()) {
-      throw new IllegalArgumentException(
-          "'" + name + "' is no name: want letters, digits, '.', '_', '@' and '-'");
-    }
+    checkName(name);
     refuseToOverwrite(folder, name);
     write(folder, name, make(name, use, names, validity));
   }
 
+  private static void checkName(String name) {
+    if (!NAMES.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "'" + name + "' is no name: want letters, digits, '.', '_', '@' and '-'");
+    }
+  }
+
   private Made make(String name, Use use, List<GeneralName> names, Validity validity) {
+    refuseIfExpired();
     return Made.make(name, cluster, use, names, validity, Optional.of(own));
   }
 
@@ -233,23 +358,7 @@ public final class Authority {
   }
 
   private static void write(Path folder, String name, Made made) throws IOException {
-    try {
-      write(file(folder, name, KEY), "PRIVATE KEY", made.key().getEncoded(), "rw-------");
-      write(file(folder, name, CERT), "CERTIFICATE", made.certificate().getEncoded(), "rw-r--r--");
-    } catch (CertificateEncodingException impossible) {
-      throw new IllegalStateException("a certificate that was read can be written", impossible);
-    }
-  }
-
-  private static void write(Path file, String what, byte[] content, String permissions)
-      throws IOException {
-    String text =
-        "-----BEGIN %s-----%n%s%n-----END %s-----%n"
-            .formatted(
-                what,
-                Base64.getMimeEncoder(PEM_LINE, new byte[] {'\n'}).encodeToString(content),
-                what);
-    PrivateFile.create(file, permissions);
-    Files.writeString(file, text, StandardOpenOption.WRITE);
+    PemFiles.writeKey(file(folder, name, KEY), made.key());
+    PemFiles.writeCertificates(file(folder, name, CERT), List.of(made.certificate()));
   }
 }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import meridian.cert.Authority.Validity;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1Object;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -37,7 +38,6 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
-import org.bouncycastle.asn1.x509.TBSCertificate;
 import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
@@ -54,7 +54,7 @@ record Made(PrivateKey key, X509Certificate certificate) {
 
   private static final String CURVE = "secp256r1";
   private static final String SIGNATURE = "SHA256withECDSA";
-  private static final AlgorithmIdentifier SIGNATURE_ID =
+  static final AlgorithmIdentifier SIGNATURE_ID =
       new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
 
   private static final int SERIAL_BITS = 120;
@@ -89,19 +89,28 @@ record Made(PrivateKey key, X509Certificate certificate) {
       content.setSubjectPublicKeyInfo(info(pair.getPublic()));
       PublicKey signing = signer.map(by -> by.certificate.getPublicKey()).orElse(pair.getPublic());
       content.setExtensions(extensions(use, names, pair.getPublic(), signing).generate());
-      TBSCertificate signed = content.generateTBSCertificate();
-
-      Signature signature = Signature.getInstance(SIGNATURE);
-      signature.initSign(signer.map(Made::key).orElse(pair.getPrivate()));
-      signature.update(signed.getEncoded());
-      ASN1Encodable[] whole = {signed, SIGNATURE_ID, new DERBitString(signature.sign())};
-      var bytes = new ByteArrayInputStream(new DERSequence(whole).getEncoded());
+      PrivateKey signingKey = signer.map(Made::key).orElse(pair.getPrivate());
+      var bytes = new ByteArrayInputStream(sign(content.generateTBSCertificate(), signingKey));
       return new Made(
           pair.getPrivate(),
           (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(bytes));
     } catch (GeneralSecurityException | IOException everyJdkCan) {
       throw new IllegalStateException(everyJdkCan);
     }
+  }
+
+  /// A certificate or a revocation list, from its content.
+  static byte[] sign(ASN1Object content, PrivateKey key)
+      throws GeneralSecurityException, IOException {
+    Signature signature = Signature.getInstance(SIGNATURE);
+    signature.initSign(key);
+    signature.update(content.getEncoded());
+    ASN1Encodable[] whole = {content, SIGNATURE_ID, new DERBitString(signature.sign())};
+    return new DERSequence(whole).getEncoded();
+  }
+
+  AuthorityKeyIdentifier identifier() throws GeneralSecurityException {
+    return new AuthorityKeyIdentifier(id(certificate.getPublicKey()));
   }
 
   private static ExtensionsGenerator extensions(
@@ -137,7 +146,7 @@ record Made(PrivateKey key, X509Certificate certificate) {
     return SubjectPublicKeyInfo.getInstance(key.getEncoded());
   }
 
-  private static X500Name subject(X509Certificate certificate) {
+  static X500Name subject(X509Certificate certificate) {
     return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
   }
 

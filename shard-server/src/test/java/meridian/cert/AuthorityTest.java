@@ -9,12 +9,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.cert.Authority.Validity;
 import meridian.tls.Own;
+import meridian.tls.Pem;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What an authority puts in the place of what it has signed.
@@ -31,7 +35,10 @@ class AuthorityTest {
 
   private List<String> files() throws IOException {
     try (Stream<Path> all = Files.list(folder)) {
-      return all.map(file -> String.valueOf(file.getFileName())).sorted().toList();
+      return all.filter(Files::isRegularFile)
+          .map(file -> String.valueOf(file.getFileName()))
+          .sorted()
+          .toList();
     }
   }
 
@@ -56,6 +63,89 @@ class AuthorityTest {
       now.verify(certificate("ca").getPublicKey());
     }
     assertEquals(before, files());
+  }
+
+  @Test
+  void aRenewalKeepsTheLifetimeAndNeedsNoOldKey() throws Exception {
+    Authority authority = Authority.create(folder, "shop", DAY);
+    authority.signUser("ada", Validity.ofDays(30));
+    Files.delete(folder.resolve("ada.key"));
+    authority.renew("ada");
+    X509Certificate now = certificate("ada");
+    assertEquals(
+        Duration.ofDays(30),
+        Duration.between(now.getNotBefore().toInstant(), now.getNotAfter().toInstant()));
+  }
+
+  @Test
+  void anExpiredAuthoritySignsNothingAndCanBeReplaced() throws Exception {
+    Authority.create(folder, "shop", DAY).signClient("ana", DAY);
+    Path expired = folder.resolve("expired");
+    Authority authority =
+        Authority.create(expired, "shop", new Validity(DAY.from().minusSeconds(60), DAY.from()));
+    Files.copy(folder.resolve("ana.crt"), expired.resolve("ana.crt"));
+    refused("has expired at", () -> authority.renew("ana"));
+    refused("has expired at", () -> authority.signClient("bob", DAY));
+    new Rotation(expired).begin(DAY);
+    new Rotation(expired).renew(name -> {}).signClient("bob", DAY);
+  }
+
+  @Test
+  void aRevocationCoversTheCertificatesBeforeARenewal() throws Exception {
+    Authority authority = Authority.create(folder, "shop", DAY);
+    authority.signClient("ana", DAY);
+    authority.signClient("bob", DAY);
+    X509Certificate ana = certificate("ana");
+    X509Certificate bob = certificate("bob");
+    authority.renew("ana");
+    authority.renew("bob");
+    authority.revoke("ana");
+    authority.revoke(folder.resolve("superseded/bob.crt").toString());
+    assertEquals(
+        List.of(true, true, true, false),
+        Stream.of(ana, certificate("ana"), bob, certificate("bob"))
+            .map(authority::isRevoked)
+            .toList());
+    Pem.revocationLists(folder.resolve("ca.crl"))
+        .getFirst()
+        .verify(certificate("ca").getPublicKey());
+    refused("is an authority", () -> authority.revoke("ca"));
+  }
+
+  @Test
+  void aRotationRunsInOrderCanBeRepeatedAndRenewsNothingRevoked() throws Exception {
+    Authority old = Authority.create(folder, "shop", DAY);
+    old.signClient("ana", DAY);
+    old.signClient("eve", DAY);
+    old.revoke("eve");
+    Files.copy(folder.resolve("ana.crt"), folder.resolve("ana.old"));
+    Rotation rotation = new Rotation(folder);
+    refused("rotate begin", () -> rotation.renew(name -> {}));
+    refused("rotate begin", rotation::finish);
+
+    X509Certificate next = rotation.begin(DAY).certificate();
+    assertEquals(next, rotation.begin(DAY).certificate());
+    assertEquals(List.of(old.certificate(), next), Pem.certificates(folder.resolve("ca.crt")));
+    assertEquals(old.certificate(), Authority.open(folder).certificate());
+    refused("still signs", rotation::finish);
+
+    List<String> renewed = new ArrayList<>();
+    rotation.renew(renewed::add);
+    rotation.renew(renewed::add);
+    assertEquals(List.of("ana"), renewed);
+    certificate("ana").verify(next.getPublicKey());
+    Files.move(folder.resolve("ana.old"), folder.resolve("late.crt"));
+    refused("late would stop working", rotation::finish);
+    Files.delete(folder.resolve("late.crt"));
+
+    rotation.finish();
+    assertEquals(List.of(next), Pem.certificates(folder.resolve("ca.crt")));
+    assertTrue(Files.notExists(folder.resolve("ca-next")));
+  }
+
+  private static void refused(String why, Executable attempt) {
+    String said = assertThrows(IllegalArgumentException.class, attempt).getMessage();
+    assertTrue(said.contains(why), said);
   }
 
   @Test

@@ -42,7 +42,7 @@ public final class TlsPort {
 
   /// The same over TLS.
   public HttpServerOptions secured(HttpServerOptions options) {
-    options.setSsl(true).setUseAlpn(true).setSslEngineOptions(new WatchedTls(this::refused));
+    options.setSsl(true).setUseAlpn(true).setSslEngineOptions(inUse.engine(this::refused));
     options
         .setClientAuth(clients)
         .setTrustOptions(TrustOptions.wrap(inUse.trustFactory()))
@@ -67,8 +67,8 @@ public final class TlsPort {
         .ifPresent(reason -> refusals.refused(who, reason));
   }
 
-  /// Has a server that listens take over new certificates until `stop`. Connections that are open
-  /// stay. Nobody goes on with a session of before: it was begun with what was trusted then.
+  /// Has a server that listens take over new certificates until `stop`. No earlier TLS session is
+  /// resumed after that: it was begun with what was trusted then.
   public void follow(Vertx vertx, HttpServer server) {
     timer =
         vertx.setPeriodic(

@@ -2,18 +2,24 @@ package meridian.tls;
 
 import io.vertx.core.buffer.Buffer;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// The certificates of a process while it runs: they are read again when their files change. Open
-/// connections stay; new ones have what is in the files then. Any thread may call.
+/// The certificates of a process while it runs: they are read again when their files change. New
+/// connections have what is in the files then. Open ones stay for as long as their peer is trusted.
+/// Any thread may call.
 public final class Certificates {
   private static final System.Logger LOG = System.getLogger("meridian.tls");
 
   /// Between two looks.
   private static final long PAUSE_NANOS = 900_000_000L;
 
+  private static final Duration REMINDER_PAUSE = Duration.ofDays(1);
+
+  private final OpenConnections connections = new OpenConnections(this::lookAtTrust);
   private final TlsFiles files;
   private final Function<Credentials, Optional<String>> complaint;
   private volatile Credentials current;
@@ -24,14 +30,18 @@ public final class Certificates {
   private long lookedNanos = System.nanoTime();
 
   /// What was wrong at the last look, so that it is said once.
-  private String trouble = "";
+  private volatile String trouble = "";
 
-  private Certificates(
-      TlsFiles files, Function<Credentials, Optional<String>> complaint, Credentials current) {
+  /// The last warning about expiry, and when it was logged.
+  private String reminder = "";
+
+  private Instant remindedAt = Instant.MIN;
+
+  private Certificates(TlsFiles files, Function<Credentials, Optional<String>> complaint) {
     this.files = files;
     this.complaint = complaint;
-    this.current = current;
-    this.seen = current.contents();
+    this.seen = Credentials.contents(files);
+    this.current = checked(new Credentials(files, seen, connections), complaint);
   }
 
   /// Reads them for the first time.
@@ -47,8 +57,9 @@ public final class Certificates {
   /// @throws IllegalArgumentException with the file and what is wrong with it
   public static Certificates open(
       TlsFiles files, Function<Credentials, Optional<String>> complaint) {
-    Credentials read = checked(Credentials.read(files), complaint);
-    return new Certificates(files, complaint, read);
+    var certificates = new Certificates(files, complaint);
+    certificates.remind();
+    return certificates;
   }
 
   private static Credentials checked(
@@ -73,6 +84,34 @@ public final class Certificates {
     return current;
   }
 
+  /// What an operator has to act on: a certificate that expires soon, or files that were rejected.
+  public Optional<String> warning() {
+    String rejected = trouble;
+    return rejected.isEmpty()
+        ? expiryWarning()
+        : Optional.of("new certificates are not used: " + rejected);
+  }
+
+  private Optional<String> expiryWarning() {
+    return current.expiry().flatMap(expiry -> expiry.warning(Instant.now()));
+  }
+
+  private synchronized void remind() {
+    Instant now = Instant.now();
+    String warning = expiryWarning().orElse("");
+    if (!warning.isEmpty()
+        && (!warning.equals(reminder) || now.isAfter(remindedAt.plus(REMINDER_PAUSE)))) {
+      reminder = warning;
+      remindedAt = now;
+      LOG.log(Level.WARNING, warning);
+    }
+  }
+
+  private Trust lookAtTrust() {
+    look();
+    return current.verifier();
+  }
+
   /// Looks at the files unless that was done a moment ago, and takes over what has changed there.
   /// They are written one after the other, so that a change counts once two looks have found the
   /// same. What cannot be used is said, and the old ones stay.
@@ -87,7 +126,7 @@ public final class Certificates {
       boolean isSettled = found.equals(seen);
       seen = found;
       if (isSettled && !found.equals(current.contents())) {
-        current = checked(Credentials.of(files, found), complaint);
+        current = checked(new Credentials(files, found, connections), complaint);
         LOG.log(Level.INFO, "new certificates are in use: {0}", current);
       }
       if (isSettled) {
@@ -100,5 +139,6 @@ public final class Certificates {
         LOG.log(Level.WARNING, "new certificates are not used, the old ones stay: {0}", why);
       }
     }
+    remind();
   }
 }

@@ -2,16 +2,20 @@ package meridian.tls;
 
 import io.netty.handler.ssl.util.TrustManagerFactoryWrapper;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.SSLEngineOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -28,14 +32,23 @@ public final class Credentials {
   private final List<X509Certificate> authorities;
   private final Trust trust;
   private final Optional<Own> own;
+  private final Optional<Expiry> expiry;
+  private final OpenConnections connections;
 
-  private Credentials(TlsFiles files, List<Buffer> contents) {
+  /// @param contents as [#contents(TlsFiles)] returns them
+  /// @param connections of the process, which outlast these credentials
+  /// @throws IllegalArgumentException with the file and what is wrong with it
+  Credentials(TlsFiles files, List<Buffer> contents, OpenConnections connections) {
     Path ca = files.ca().orElseThrow();
     this.files = files;
     this.contents = contents;
     this.authorities = Pem.certificates(ca, contents.getFirst());
+    this.connections = connections;
+    List<X509CRL> revocations =
+        new ArrayList<>(Pem.revocationListsAmongOthers(ca, contents.getFirst()));
+    revocations.addAll(Pem.revocationLists(TlsFiles.revocationsOf(ca), contents.getLast()));
     try {
-      this.trust = new Trust(authorities, ca.toString());
+      this.trust = new Trust(authorities, revocations, ca.toString());
     } catch (GeneralSecurityException unusable) {
       throw new IllegalArgumentException(
           ca + " cannot be used: " + unusable.getMessage(), unusable);
@@ -43,10 +56,9 @@ public final class Credentials {
     this.own =
         files
             .cert()
-            .map(
-                cert ->
-                    Own.of(cert, contents.get(1), files.key().orElseThrow(), contents.getLast()));
+            .map(cert -> Own.of(cert, contents.get(1), files.key().orElseThrow(), contents.get(2)));
     own.ifPresent(this::refuseExpired);
+    this.expiry = own.map(shown -> trust.expiry(shown.chain()));
   }
 
   /// Nobody would accept it. Better to say so here, where it can be mended.
@@ -59,24 +71,15 @@ public final class Credentials {
     }
   }
 
-  /// Reads them.
-  ///
-  /// @throws IllegalArgumentException with the file and what is wrong with it
-  static Credentials read(TlsFiles files) {
-    return of(files, contents(files));
-  }
-
-  static Credentials of(TlsFiles files, List<Buffer> contents) {
-    return new Credentials(files, contents);
-  }
-
-  /// What the files hold now.
+  /// What the files hold now, with the revocation list last.
   ///
   /// @throws IllegalArgumentException if one cannot be read
   static List<Buffer> contents(TlsFiles files) {
-    return Stream.of(files.ca(), files.cert(), files.key())
-        .flatMap(Optional::stream)
-        .map(Pem::bytes)
+    return Stream.concat(
+            Stream.of(files.ca(), files.cert(), files.key())
+                .flatMap(Optional::stream)
+                .map(Pem::bytes),
+            files.ca().map(TlsFiles::revocationsOf).map(Pem::bytesIfAny).stream())
         .toList();
   }
 
@@ -106,7 +109,23 @@ public final class Credentials {
     return trust;
   }
 
-  /// The same for Vert.x, whose own wrapper needs a logging library that is not here.
+  Trust verifier() {
+    return trust;
+  }
+
+  /// The TLS engine for Vert.x. Its connections are closed when the peer is no longer trusted.
+  ///
+  /// @param whenRefused told the peer's host and the reason when a handshake fails
+  public SSLEngineOptions engine(BiConsumer<String, Throwable> whenRefused) {
+    return new WatchedTls(connections, whenRefused);
+  }
+
+  /// When peers will stop accepting the certificate that is shown.
+  public Optional<Expiry> expiry() {
+    return expiry;
+  }
+
+  /// [#trust] for Vert.x, whose own wrapper needs a logging library that is not here.
   public TrustManagerFactory trustFactory() {
     return new TrustManagerFactoryWrapper(trust);
   }
@@ -123,12 +142,22 @@ public final class Credentials {
 
   /// Why others who trust the same authorities would refuse what is shown, if they would.
   public Optional<String> complaintAboutOwn() {
-    return own.flatMap(shown -> trust.complaintAbout(shown.chain()));
+    return own.flatMap(shown -> trust.complaintAbout(shown.chain(), false));
   }
 
   /// When the certificate that is shown ends, or the first of those between it and its authority.
   public Optional<Instant> ownEnds() {
     return own.map(shown -> firstEnd(shown.chain()));
+  }
+
+  /// The subjects of the trusted authorities.
+  public List<String> authorityNames() {
+    return authorities.stream().map(Trust::name).toList();
+  }
+
+  /// How many certificates the revocation lists name.
+  public int revokedCount() {
+    return trust.revokedCount();
   }
 
   /// When the first of the trusted authorities ends.

@@ -1,70 +1,76 @@
 package meridian.tls;
 
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.PemKeyCertOptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.X509KeyManager;
 
 /// A certificate with its private key.
 ///
 /// @param chain the certificate, then those between it and its authority
 /// @param managers hand it to TLS
 public record Own(List<X509Certificate> chain, PrivateKey key, KeyManagerFactory managers) {
+  /// For a key store that exists only in memory.
+  private static final char[] NO_PASSWORD = {};
+
   public Own {
     chain = List.copyOf(chain);
   }
 
-  /// Reads them.
+  /// Reads them. The certificates may be in any order, and both paths may name the same file.
   ///
   /// @throws IllegalArgumentException if they cannot be read, or do not belong together
   public static Own read(Path cert, Path key) {
     return of(cert, Pem.bytes(cert), key, Pem.bytes(key));
   }
 
-  static Own of(Path certFile, Buffer cert, Path keyFile, Buffer key) {
-    X509Certificate first = Pem.certificates(certFile, cert).getFirst();
-    Own own;
+  static Own of(Path certFile, Buffer cert, Path keyFile, Buffer keyContent) {
+    List<X509Certificate> all = Pem.certificates(certFile, cert);
+    PrivateKey key = Pem.key(keyFile, keyContent);
+    X509Certificate leaf =
+        all.stream()
+            .filter(each -> belongTogether(key, each))
+            .max(Comparator.comparing(X509Certificate::getNotAfter))
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        keyFile + " is not the key of the certificate " + certFile));
+    List<X509Certificate> chain = Chains.from(leaf, all);
     try {
-      var pem = new PemKeyCertOptions().setCertValue(cert).setKeyValue(key);
-      // It wants a Vert.x only to find files, and there are none to be found.
-      KeyManagerFactory managers = pem.getKeyManagerFactory(null);
-      X509KeyManager manager = (X509KeyManager) managers.getKeyManagers()[0];
-      String alias = manager.getServerAliases(first.getPublicKey().getAlgorithm(), null)[0];
-      own =
-          new Own(
-              List.of(manager.getCertificateChain(alias)), manager.getPrivateKey(alias), managers);
-    } catch (Exception unreadable) { // whatever it may be, a user cannot do more about it
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+      var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      managers.init(store, NO_PASSWORD);
+      return new Own(chain, key, managers);
+    } catch (GeneralSecurityException | IOException unusable) {
       throw new IllegalArgumentException(
-          keyFile + " has no private key in PEM that can be read without a password", unreadable);
+          certFile + " cannot be used for TLS: " + unusable.getMessage(), unusable);
     }
-    if (!own.belongTogether()) {
-      throw new IllegalArgumentException(
-          keyFile + " is not the key of the certificate " + certFile);
-    }
-    return own;
   }
 
-  /// Whether what the key signs, the certificate confirms.
-  private boolean belongTogether() {
-    String algorithm =
-        switch (key.getAlgorithm()) {
-          case "EC" -> "SHA256withECDSA";
-          case "RSA" -> "SHA256withRSA";
-          default -> key.getAlgorithm();
-        };
-    byte[] anything = chain.getFirst().getSignature();
+  /// Whether the certificate verifies what the key signs.
+  private static boolean belongTogether(PrivateKey key, X509Certificate certificate) {
+    if (key instanceof RSAKey rsa) { // an RSA-PSS key may restrict how it signs
+      return certificate.getPublicKey() instanceof RSAKey other
+          && rsa.getModulus().equals(other.getModulus());
+    }
+    byte[] anything = certificate.getSignature();
     try {
-      Signature signature = Signature.getInstance(algorithm);
+      Signature signature =
+          Signature.getInstance(key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "EdDSA");
       signature.initSign(key);
       signature.update(anything);
       byte[] signed = signature.sign();
-      signature.initVerify(chain.getFirst().getPublicKey());
+      signature.initVerify(certificate.getPublicKey());
       signature.update(anything);
       return signature.verify(signed);
     } catch (GeneralSecurityException ofAnotherKind) {

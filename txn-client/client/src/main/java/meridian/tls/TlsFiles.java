@@ -98,6 +98,12 @@ public record TlsFiles(Optional<Path> ca, Optional<Path> cert, Optional<Path> ke
     return new TlsFiles(files.get(0), files.get(1), files.get(2));
   }
 
+  /// The optional revocation list of a file of authorities: `ca.crl` for `ca.crt` or `ca.pem`.
+  public static Path revocationsOf(Path ca) {
+    return ca.resolveSibling(
+        String.valueOf(ca.getFileName()).replaceFirst("\\.[^.]*$", "") + ".crl");
+  }
+
   /// Whether there is to be no TLS.
   public boolean isNone() {
     return ca.isEmpty();

@@ -9,20 +9,25 @@ import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXReason;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Decides as the JDK does whether a certificate is to be trusted, and says in words why not.
+/// Decides whether a certificate is to be trusted, and says in words why not. Beyond the JDK's
+/// checks, it must not be revoked and its authority must not have expired.
 final class Trust extends X509ExtendedTrustManager {
   /// A certificate that is not trusted, with a reason for people.
   static final class Untrusted extends CertificateException {
@@ -47,10 +52,15 @@ final class Trust extends X509ExtendedTrustManager {
   private static final String ANY_KEY = "UNKNOWN";
 
   private final X509ExtendedTrustManager pkix;
+  private final List<X509Certificate> authorities;
+  private final List<X509CRL> revocations;
   private final String origin;
 
   /// @param origin where the authorities are from, for people
-  Trust(List<X509Certificate> authorities, String origin) throws GeneralSecurityException {
+  /// @param revocations as trusted as the authorities beside them, so their signatures and dates
+  ///   are not checked
+  Trust(List<X509Certificate> authorities, List<X509CRL> revocations, String origin)
+      throws GeneralSecurityException {
     KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
     try {
       anchors.load(null, null);
@@ -64,15 +74,21 @@ final class Trust extends X509ExtendedTrustManager {
     factory.init(anchors);
     TrustManager only = factory.getTrustManagers()[0];
     this.pkix = (X509ExtendedTrustManager) only;
+    this.authorities = authorities;
+    this.revocations = revocations;
     this.origin = origin;
   }
 
-  /// Why nobody would trust a certificate who trusts the same authorities, if so.
-  Optional<String> complaintAbout(List<X509Certificate> chain) {
+  /// Why a server's or a client's certificate is not trusted, if it is not.
+  Optional<String> complaintAbout(List<X509Certificate> chain, boolean isServer) {
     X509Certificate[] shown = chain.toArray(X509Certificate[]::new);
     try {
-      pkix.checkClientTrusted(shown, ANY_KEY);
-      return Optional.empty();
+      if (isServer) {
+        pkix.checkServerTrusted(shown, ANY_KEY);
+      } else {
+        pkix.checkClientTrusted(shown, ANY_KEY);
+      }
+      return withdrawal(chain);
     } catch (CertificateException untrusted) {
       return Optional.of(reason(shown[0], untrusted, ""));
     }
@@ -80,13 +96,56 @@ final class Trust extends X509ExtendedTrustManager {
 
   private void check(X509Certificate[] chain, String host, Check check)
       throws CertificateException {
+    String whose = "its certificate, " + name(chain[0]) + ", ";
     try {
       check.run();
     } catch (CertificateException untrusted) {
-      throw new Untrusted(
-          "its certificate, %s, %s".formatted(name(chain[0]), reason(chain[0], untrusted, host)),
-          untrusted);
+      throw new Untrusted(whose + reason(chain[0], untrusted, host), untrusted);
     }
+    Optional<String> withdrawn = withdrawal(List.of(chain));
+    if (withdrawn.isPresent()) {
+      throw new Untrusted(whose + withdrawn.get(), new CertificateException(withdrawn.get()));
+    }
+  }
+
+  /// Why a chain that the JDK accepts is no longer valid, if so.
+  private Optional<String> withdrawal(List<X509Certificate> chain) {
+    for (X509Certificate certificate : chain) {
+      if (revocations.stream().anyMatch(list -> list.isRevoked(certificate))) {
+        return Optional.of(
+            certificate.equals(chain.getFirst())
+                ? "is revoked"
+                : "depends on %s, which is revoked".formatted(name(certificate)));
+      }
+    }
+    Expiry first = expiry(chain);
+    return first.isPast(Instant.now())
+        ? Optional.of(
+            "depends on %s, which has expired at %s"
+                .formatted(name(first.certificate()), first.at()))
+        : Optional.empty();
+  }
+
+  int revokedCount() {
+    return revocations.stream()
+        .flatMap(list -> Stream.ofNullable(list.getRevokedCertificates()))
+        .mapToInt(Set::size)
+        .sum();
+  }
+
+  /// What expires first on the path from a certificate to a trusted authority.
+  Expiry expiry(List<X509Certificate> chain) {
+    List<X509Certificate> candidates = Stream.concat(authorities.stream(), chain.stream()).toList();
+    List<X509Certificate> path = new ArrayList<>();
+    for (X509Certificate next : Chains.from(chain.getFirst(), candidates)) {
+      path.add(next);
+      if (authorities.contains(next)) {
+        break;
+      }
+    }
+    X509Certificate first =
+        path.stream().min(Comparator.comparing(X509Certificate::getNotAfter)).orElseThrow();
+    return new Expiry(first, !first.equals(chain.getFirst()));
   }
 
   static String name(X509Certificate certificate) {

@@ -37,6 +37,7 @@ public final class Dial {
     options
         .setSsl(true)
         .setUseAlpn(true)
+        .setSslEngineOptions(ours.engine((host, why) -> {})) // the caller hears of that
         .setEnabledSecureTransportProtocols(Set.of(TLS))
         .setTrustOptions(TrustOptions.wrap(ours.trustFactory()));
     ours.own().ifPresent(own -> options.setKeyCertOptions(KeyCertOptions.wrap(own.managers())));

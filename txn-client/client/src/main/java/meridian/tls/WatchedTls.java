@@ -1,5 +1,6 @@
-package meridian.runtime.grpc;
+package meridian.tls;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.DelegatingSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -7,17 +8,22 @@ import io.netty.handler.ssl.SslProvider;
 import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.spi.tls.DefaultSslContextFactory;
 import io.vertx.core.spi.tls.SslContextFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// The JDK's TLS for a server, which tells whom it has refused and why. Vert.x does not say who it
-/// was.
+/// The JDK's TLS, which reports the end of each handshake. Vert.x does not say whom it has refused.
 final class WatchedTls extends JdkSSLEngineOptions {
+  private final OpenConnections connections;
   private final BiConsumer<String, Throwable> whenRefused;
 
   /// @param whenRefused told the other side's host and the reason
-  WatchedTls(BiConsumer<String, Throwable> whenRefused) {
+  WatchedTls(OpenConnections connections, BiConsumer<String, Throwable> whenRefused) {
+    this.connections = connections;
     this.whenRefused = whenRefused;
   }
 
@@ -36,6 +42,18 @@ final class WatchedTls extends JdkSSLEngineOptions {
     };
   }
 
+  private void opened(Channel channel, SSLEngine engine) {
+    try {
+      List<X509Certificate> chain =
+          Stream.of(engine.getSession().getPeerCertificates())
+              .map(X509Certificate.class::cast)
+              .toList();
+      connections.add(channel, new OpenConnections.Peer(chain, engine.getUseClientMode()));
+    } catch (SSLPeerUnverifiedException anonymous) {
+      // The health address accepts clients without a certificate, and there is nothing to verify.
+    }
+  }
+
   private final class Watched extends DelegatingSslContext {
     Watched(SslContext context) {
       super(context);
@@ -46,12 +64,15 @@ final class WatchedTls extends JdkSSLEngineOptions {
 
     @Override
     protected void initHandler(SslHandler handler) {
-      String peer = String.valueOf(handler.engine().getPeerHost());
+      SSLEngine engine = handler.engine();
+      String peer = String.valueOf(engine.getPeerHost());
       handler
           .handshakeFuture()
           .addListener(
               done -> {
-                if (!done.isSuccess()) {
+                if (done.isSuccess()) {
+                  opened((Channel) done.getNow(), engine);
+                } else {
                   whenRefused.accept(peer, done.cause());
                 }
               });

@@ -1,0 +1,105 @@
+package meridian.tls;
+
+import io.netty.channel.Channel;
+import java.lang.System.Logger.Level;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// The open TLS connections of a process. TLS verifies a peer once, in the handshake; this closes a
+/// connection when the peer's certificate expires, is revoked, or loses its authority. Its thread
+/// runs only while there are connections.
+final class OpenConnections {
+  private static final System.Logger LOG = System.getLogger("meridian.tls");
+  private static final long PAUSE_MILLIS = 1_000;
+
+  /// What the other side has presented.
+  record Peer(List<X509Certificate> chain, boolean isServer) {}
+
+  private record Connection(Channel channel, Peer peer) {}
+
+  private final Supplier<Trust> currentTrust;
+  private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+  private boolean isRunning;
+
+  /// @param currentTrust may read files
+  OpenConnections(Supplier<Trust> currentTrust) {
+    this.currentTrust = currentTrust;
+  }
+
+  synchronized void add(Channel channel, Peer peer) {
+    var connection = new Connection(channel, peer);
+    open.add(connection);
+    channel.closeFuture().addListener(closed -> open.remove(connection));
+    if (!isRunning) {
+      isRunning = true;
+      Thread.ofPlatform().daemon().name("meridian-tls").start(this::run);
+    }
+  }
+
+  private synchronized boolean keepsRunning() {
+    isRunning = !open.isEmpty();
+    return isRunning;
+  }
+
+  private void run() {
+    Optional<Trust> verifiedBy = Optional.empty();
+    Map<Peer, Instant> validUntil = Map.of();
+    while (keepsRunning()) {
+      try {
+        Thread.sleep(PAUSE_MILLIS);
+        Trust trust = currentTrust.get();
+        validUntil = verify(trust, verifiedBy.equals(Optional.of(trust)) ? validUntil : Map.of());
+        verifiedBy = Optional.of(trust);
+      } catch (InterruptedException | RuntimeException failure) {
+        // If the thread ended, revoked peers would stay connected unnoticed.
+        LOG.log(Level.ERROR, "open connections could not be verified", failure);
+      }
+    }
+  }
+
+  /// Verifying costs a signature check, so a result is kept until the chain or the trust changes.
+  ///
+  /// @return until when each peer that is still connected is valid
+  private Map<Peer, Instant> verify(Trust trust, Map<Peer, Instant> known) {
+    Instant now = Instant.now();
+    Map<Peer, Instant> valid = new HashMap<>();
+    Map<Peer, Optional<String>> complaints = new HashMap<>();
+    for (Connection connection : open) {
+      Peer peer = connection.peer();
+      Instant until = known.getOrDefault(peer, Instant.MIN);
+      Optional<String> complaint =
+          now.isBefore(until)
+              ? Optional.empty()
+              : complaints.computeIfAbsent(
+                  peer, p -> trust.complaintAbout(p.chain(), p.isServer()));
+      if (complaint.isPresent()) {
+        close(connection, complaint.get());
+      } else {
+        valid.computeIfAbsent(
+            peer, p -> now.isBefore(until) ? until : trust.expiry(p.chain()).at());
+      }
+    }
+    return valid;
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // closing fails only if it is closed already
+  private void close(Connection connection, String why) {
+    LOG.log(
+        Level.WARNING,
+        "closing the connection with {0}: its certificate, {1}, {2}",
+        connection.channel().remoteAddress(),
+        Trust.name(connection.peer().chain().getFirst()),
+        why);
+    open.remove(connection);
+    // From the head of the pipeline: HTTP/2's own close would wait for open streams to end.
+    Channel channel = connection.channel();
+    Optional.ofNullable(channel.pipeline().firstContext()).ifPresent(first -> first.close());
+  }
+}
