@@ -1,21 +1,17 @@
 package meridian.coordinate;
 
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
-import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
-import meridian.model.ShardId;
-import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
+import meridian.node.ClusterClock;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
@@ -27,8 +23,6 @@ import meridian.txn.ClientMessage;
 /// Serves clients: reads for them, commits for them, finds out for them. Keeps nothing on disk;
 /// when it dies, another takes its place and the participants finish what it left.
 public final class Coordinator implements Node {
-  private static final long TIME_MICROS = 100_000;
-
   private final RegionId region;
   private final Predicate<Feature> isInUse;
   private final Gate gate;
@@ -52,7 +46,7 @@ public final class Coordinator implements Node {
   /// they would go by the time that they are told, here and with other coordinators.
   private boolean knowsTime = true;
 
-  private long timeAskedMicros = Long.MIN_VALUE / 2;
+  private final ClockQuorum clockQuorum;
 
   /// Of a cluster in which nobody vouches for clocks.
   public Coordinator(NodeId self, RegionId region, Hlc hlc, Router router, Patience patience) {
@@ -95,6 +89,7 @@ public final class Coordinator implements Node {
     this.router = router;
     this.load = new LoadCount(self, router);
     this.keeper = new SnapshotKeeper(router);
+    this.clockQuorum = new ClockQuorum(self, router);
     this.rule = rule;
     this.commitWait = new CommitWait(rule.bound());
     this.canvass = new Canvass(hlc, router, load, rule.bound());
@@ -116,6 +111,13 @@ public final class Coordinator implements Node {
   /// Told before each step whether the time is more than this process' own opinion.
   void knowsTime(boolean isKnown) {
     knowsTime = isKnown;
+  }
+
+  /// Tells a clock that has not heard a majority yet how many servers there are.
+  void countServers(ClusterClock clock) {
+    if (!clock.hasHeardMajority()) {
+      clock.count(clockQuorum.servers());
+    }
   }
 
   /// Transactions and reads under way.
@@ -154,7 +156,7 @@ public final class Coordinator implements Node {
         load.tick(now, out);
         keeper.tick(now, out);
         if (!knowsTime) {
-          askForTime(now, out);
+          clockQuorum.ask(now, out);
         }
       }
       case Input.Flushed flushed -> {}
@@ -258,7 +260,10 @@ public final class Coordinator implements Node {
       }
       case CoordinatorMessage.Busy m -> collector.on(m, now);
       case CoordinatorMessage.ReadReply m -> fetches.on(m, from, now, out);
-      case CoordinatorMessage.PromisedTo m -> fetches.on(m, from, now, out);
+      case CoordinatorMessage.PromisedTo m -> {
+        clockQuorum.on(m, from);
+        fetches.on(m, from, now, out);
+      }
       case CoordinatorMessage.ReadRefused m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ReadAtVote m -> {
         collector.on(m, now, out);
@@ -267,19 +272,6 @@ public final class Coordinator implements Node {
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, now, out);
       case CoordinatorMessage.MapReply m -> router.learn(m.map());
     }
-  }
-
-  /// Has every server say something, for what it says of its clock.
-  private void askForTime(Now now, Effects out) {
-    if (now.monotonicMicros() - timeAskedMicros < TIME_MICROS) {
-      return;
-    }
-    timeAskedMicros = now.monotonicMicros();
-    SortedMap<NodeId, ShardId> servers = new TreeMap<>();
-    for (ShardMap.Shard shard : router.map().shards()) {
-      shard.replicas().forEach(server -> servers.putIfAbsent(server, shard.id()));
-    }
-    servers.forEach((server, shard) -> out.send(server, new ParticipantMessage.WhoLeads(shard, 0)));
   }
 
   @Override

@@ -36,6 +36,7 @@ public final class CoordinatorNode implements Node {
         var ignored = hlc.merge(deliver.sent().clock(), clusterClock.adjust(raw).wallMicros());
       }
     }
+    coordinator.countServers(clusterClock);
     coordinator.knowsTime(clusterClock.hasHeardMajority());
     coordinator.step(input, clusterClock.adjust(raw), out);
   }

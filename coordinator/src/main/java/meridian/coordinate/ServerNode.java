@@ -35,6 +35,7 @@ public final class ServerNode implements Node {
     if (input instanceof Input.Deliver deliver) {
       shards.heard(deliver.from(), deliver.sent(), raw);
     }
+    coordinator.countServers(shards.clusterClock());
     Now now = shards.adjust(raw);
     coordinator.knowsTime(shards.knowsTime());
     switch (input) {

@@ -45,11 +45,11 @@ public final class ClusterClock {
     }
   }
 
-  private final int servers;
+  private int servers;
   private final boolean isServer;
   private final boolean isNew;
   private final long reachedMicros;
-  private final int othersForMajority;
+  private int othersForMajority;
   private final Map<NodeId, Heard> others = new TreeMap<>();
 
   /// The largest limit in a log.
@@ -71,10 +71,17 @@ public final class ClusterClock {
   /// @param isServer whether this node counts among them
   /// @param reached what the clock had reached before a restart; zero at the very first start
   public ClusterClock(int servers, boolean isServer, Timestamp reached) {
-    this.servers = servers;
     this.isServer = isServer;
     this.isNew = reached.equals(Timestamp.ZERO);
     this.reachedMicros = reached.millis() * 1_000;
+    count(servers);
+  }
+
+  /// Sets the number of servers. The caller must not raise it once a majority was heard: the time
+  /// would go back. Servers that are heard beyond this number count anyway.
+  public void count(int servers) {
+    this.servers = servers;
+    isCurrent = false;
     // Who knows nothing yet does not count itself, unless it is alone.
     int others = isServer ? servers - 1 : servers;
     this.othersForMajority = isNew ? Math.min(others, servers / 2 + 1) : servers / 2;

@@ -1,0 +1,82 @@
+package meridian.coordinate;
+
+import java.util.SortedSet;
+import java.util.TreeSet;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.log.Ballot;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Finds the servers whose clocks a starting node must hear before it serves clients (rule K3).
+///
+/// It needs a majority of the servers that hold replicas. Its map may list servers that are gone
+/// for good, and it cannot read a newer map without the time. So after a wait, a majority of the
+/// directory's members is enough. They report their number themselves, also after a rebuild.
+final class ClockQuorum {
+  private static final long ASK_MICROS = 100_000;
+  private static final long WAIT_MICROS = 3_000_000;
+
+  private final NodeId self;
+  private final Router router;
+  private long askedMicros = Long.MIN_VALUE / 2;
+
+  /// The newest configuration of the directory that was reported, its size, and who reported it.
+  private int configuration = Ballot.ZERO.configuration();
+
+  private int members = Integer.MAX_VALUE;
+  private final SortedSet<NodeId> reporters = new TreeSet<>();
+
+  ClockQuorum(NodeId self, Router router) {
+    this.self = self;
+    this.router = router;
+  }
+
+  /// The number of servers of which a majority must be heard.
+  int servers() {
+    int holders = router.servers().size();
+    return reporters.size() > members / 2 ? Math.min(holders, members) : holders;
+  }
+
+  /// Makes every server send a message, which carries its clock.
+  void ask(Now now, Effects out) {
+    if (now.monotonicMicros() - askedMicros < ASK_MICROS) {
+      return;
+    }
+    askedMicros = now.monotonicMicros();
+    SortedSet<NodeId> asked = new TreeSet<>();
+    for (ShardMap.Shard shard : router.map().shards()) {
+      shard.replicas().stream().filter(asked::add).forEach(server -> ask(server, shard.id(), out));
+    }
+    if (now.monotonicMicros() >= WAIT_MICROS) {
+      askDirectory(out);
+    }
+  }
+
+  /// The directory may have moved to any server, this one included.
+  private void askDirectory(Effects out) {
+    SortedSet<NodeId> all = router.servers();
+    all.addAll(router.reached());
+    all.add(self);
+    all.stream().filter(NodeId::isServer).forEach(server -> ask(server, ShardId.DIRECTORY, out));
+  }
+
+  private static void ask(NodeId server, ShardId shard, Effects out) {
+    out.send(server, new ParticipantMessage.WhoLeads(shard, 0));
+  }
+
+  void on(CoordinatorMessage.PromisedTo m, NodeId from) {
+    if (!m.shard().equals(ShardId.DIRECTORY) || m.ballot().configuration() < configuration) {
+      return;
+    }
+    if (m.ballot().configuration() > configuration) {
+      configuration = m.ballot().configuration();
+      reporters.clear();
+    }
+    members = router.members(ShardId.DIRECTORY, m.members());
+    reporters.add(from);
+  }
+}
