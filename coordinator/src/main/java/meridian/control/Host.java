@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import meridian.client.Database;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
@@ -37,6 +38,9 @@ public interface Host {
   /// Whether a server is this one, or is connected to it.
   boolean isUp(NodeId server);
 
+  /// The measured round trips to other servers.
+  SortedMap<NodeId, Long> roundTripMicros();
+
   /// Sends a message to every server of the map, this one included. It may be lost.
   void tellAll(PaxosMessage message);
 
@@ -66,6 +70,9 @@ public interface Host {
   ///
   /// @throws Refused if the process is stopping
   void sleep(Duration duration) throws Refused;
+
+  /// Whether long work is to end early.
+  boolean isStopping();
 
   void log(Level level, String line);
 }

@@ -2,7 +2,9 @@ package meridian.control;
 
 import java.util.Optional;
 import java.util.SortedMap;
+import meridian.log.Ballot;
 import meridian.log.Configuration;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -15,11 +17,17 @@ import meridian.model.ShardMap;
 /// @param logged the shard map of the last cession that it has applied
 /// @param isSpent whether it leads a shard that may be dissolved
 /// @param copies the servers that are to become members, and how many slots each has to go
+/// @param writtenBytes of keys and values since it started, and `flushedBytes` those of them on
+///   disk
 public record LocalReplica(
     ShardId shard,
+    KeyRange range,
+    Ballot ballot,
     Configuration configuration,
     boolean serves,
     boolean isSettled,
     Optional<ShardMap> logged,
     boolean isSpent,
-    SortedMap<NodeId, Long> copies) {}
+    SortedMap<NodeId, Long> copies,
+    long writtenBytes,
+    long flushedBytes) {}

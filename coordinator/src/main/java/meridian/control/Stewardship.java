@@ -3,7 +3,6 @@ package meridian.control;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import meridian.directory.Automation;
 import meridian.directory.ClockRows;
 import meridian.directory.ClockSteward;
@@ -19,6 +18,7 @@ import meridian.model.ShardId;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.storage.Feature;
+import meridian.storage.cells.StoredBytes;
 
 /// A server's part in a cluster that manages itself: it reports on the shards that it leads, and
 /// while it leads the directory it does what the stewards say.
@@ -32,19 +32,18 @@ public final class Stewardship {
   private final Host host;
   private final NodeId self;
   private final LocalMap local;
-  private final Supplier<Reports> survey;
+  private final Survey survey;
   private final ClockSteward clockSteward = new ClockSteward();
   private Mover mover = new Mover();
   private CutSteward cutSteward = new CutSteward();
   private Written<Reports> reported = new Written<>(Reports.NONE, 0);
   private Written<ClockRule> confirmed = new Written<>(ClockRule.UNCHANGED, 0);
 
-  /// @param survey measures the shards that this server leads
-  public Stewardship(Host host, LocalMap local, Supplier<Reports> survey) {
+  public Stewardship(Host host, LocalMap local, StoredBytes stored, Traffic traffic) {
     this.host = host;
     this.self = host.self().orElseThrow();
     this.local = local;
-    this.survey = survey;
+    this.survey = new Survey(host, local, stored, traffic);
   }
 
   /// Two, since it may take a minute to measure a large shard.
@@ -55,7 +54,7 @@ public final class Stewardship {
   }
 
   private void report() throws Refused {
-    Reports own = survey.get();
+    Reports own = survey.take();
     local.measured(own);
     Automation automation = local.map().automation();
     if (own.shards().values().stream()

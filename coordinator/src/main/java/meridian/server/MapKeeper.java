@@ -7,9 +7,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.control.Admin;
+import meridian.control.Chore;
 import meridian.control.LocalMap;
 import meridian.control.MapSync;
 import meridian.control.Stewardship;
+import meridian.control.Traffic;
 import meridian.directory.ClusterMap;
 import meridian.directory.Cutter;
 import meridian.directory.Events;
@@ -25,6 +27,7 @@ import meridian.runtime.Features;
 import meridian.runtime.NodeAdmission;
 import meridian.runtime.grpc.NodeServer;
 import meridian.storage.Feature;
+import meridian.storage.cells.StoredBytes;
 
 /// Runs the control plane in a real process, and is the way to it for the rest of the process. See
 /// [LocalMap] and [Admin] for what the methods do. Those that wait are not for an event loop.
@@ -59,8 +62,9 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
     sync.start();
   }
 
-  Stewardship stewardship(Supplier<Reports> survey) {
-    return new Stewardship(host, local, survey);
+  /// The chores of a server's reports and stewards.
+  List<Chore> stewardship(StoredBytes stored, Traffic traffic) {
+    return new Stewardship(host, local, stored, traffic).chores();
   }
 
   /// Operators' commands.

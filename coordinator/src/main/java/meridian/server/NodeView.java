@@ -88,12 +88,16 @@ public record NodeView(
     public LocalReplica local() {
       return new LocalReplica(
           shard,
+          range,
+          ballot,
           configuration,
           serves,
           isSettled,
           changes.logged(),
           changes.isSpent(),
-          changes.copies());
+          changes.copies(),
+          changes.writtenBytes(),
+          changes.flushedBytes());
     }
 
     public static Replica of(ShardReplica replica) {

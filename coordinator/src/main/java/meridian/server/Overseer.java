@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import meridian.control.Traffic;
 import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.ServerNode;
 import meridian.model.Message;

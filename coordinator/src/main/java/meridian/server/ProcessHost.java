@@ -132,6 +132,15 @@ final class ProcessHost implements Host {
   }
 
   @Override
+  public SortedMap<NodeId, Long> roundTripMicros() {
+    SortedMap<NodeId, Long> all = new TreeMap<>();
+    server().peers().values().stream()
+        .filter(peer -> peer.node().isServer())
+        .forEach(peer -> peer.rttMicros().ifPresent(micros -> all.put(peer.node(), micros)));
+    return all;
+  }
+
+  @Override
   public void tellAll(PaxosMessage message) {
     running.join().tellAll().accept(message);
   }
@@ -209,6 +218,11 @@ final class ProcessHost implements Host {
       Thread.currentThread().interrupt();
       throw new Refused("this node is stopping: ask another");
     }
+  }
+
+  @Override
+  public boolean isStopping() {
+    return Thread.currentThread().isInterrupted();
   }
 
   @Override

@@ -13,9 +13,8 @@ final class Upkeep implements AutoCloseable {
   private final List<Thread> threads;
   private volatile boolean isClosed;
 
-  /// Of a server's reports and stewards.
   Upkeep(HostedNode node, Survey survey) {
-    this(node.map().stewardship(survey::take).chores());
+    this(node.map().stewardship(survey.stored(), survey.traffic()));
   }
 
   Upkeep(List<Chore> chores) {

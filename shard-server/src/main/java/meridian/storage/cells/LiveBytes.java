@@ -24,6 +24,7 @@ public final class LiveBytes {
   private final NavigableMap<Long, Key> marks = new TreeMap<>();
 
   private long bytesPerMark = 1;
+  private Key first = Key.EMPTY;
 
   LiveBytes(ShardId shard, KeyRange keys) {
     this.shard = shard;
@@ -48,6 +49,7 @@ public final class LiveBytes {
   }
 
   private void count(Key key, long contentBytes) {
+    first = bytes == 0 ? key : first;
     if (bytes >= (marks.isEmpty() ? 0 : marks.lastKey()) + bytesPerMark) {
       marks.put(bytes, key);
     }
@@ -65,10 +67,14 @@ public final class LiveBytes {
     return bytes;
   }
 
-  /// Nothing where there are fewer than two keys.
+  /// A short key near the middle; nothing where there are fewer than two keys.
   public Optional<Key> middle() {
     return marks.entrySet().stream()
         .min(Comparator.comparingLong(mark -> Math.abs(bytes / 2 - mark.getKey())))
-        .map(Map.Entry::getValue);
+        .map(mark -> Separator.between(before(mark.getKey()), mark.getValue()));
+  }
+
+  private Key before(long mark) {
+    return Optional.ofNullable(marks.lowerEntry(mark)).map(Map.Entry::getValue).orElse(first);
   }
 }

@@ -1,4 +1,4 @@
-package meridian.server;
+package meridian.control;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,11 +18,12 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.ShardId;
+import meridian.storage.cells.Separator;
 import meridian.txn.Reading;
 
 /// Counts the votes and reads that a node's replicas are asked for, and keeps a sample of their
 /// keys. One thread counts; any other takes the counts.
-final class Traffic {
+public final class Traffic {
   private static final int SAMPLES = 128;
 
   /// A key divides the load if either side has at least one part in so many.
@@ -36,7 +37,7 @@ final class Traffic {
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<ShardId, Count> counts = new HashMap<>();
 
-  void count(Message message) {
+  public void count(Message message) {
     if (message instanceof ParticipantMessage.PrepareTxn m) {
       count(m.shard(), m.part()::keys);
     } else if (message instanceof ParticipantMessage.ReadRequest m) {
@@ -80,6 +81,6 @@ final class Traffic {
         .filter(i -> !keys.get(i).equals(keys.get(i - 1)))
         .boxed()
         .min(Comparator.comparingInt(i -> Math.abs(keys.size() / 2 - i)))
-        .map(keys::get);
+        .map(i -> Separator.between(keys.get(i - 1), keys.get(i)));
   }
 }

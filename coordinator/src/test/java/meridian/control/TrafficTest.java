@@ -1,4 +1,4 @@
-package meridian.server;
+package meridian.control;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -24,7 +24,7 @@ class TrafficTest {
               SHARD,
               1,
               i,
-              List.of(Reading.Range.point(Key.tuple(keyOfRequest.applyAsInt(i)))),
+              List.of(Reading.Range.point(Key.tuple(keyOfRequest.applyAsInt(i), "secret"))),
               Reading.Mode.STRICT));
     }
     return traffic.take(Duration.ofSeconds(2)).get(SHARD);
@@ -35,6 +35,7 @@ class TrafficTest {
     Reports.Amount load = load(i -> i);
     assertEquals(500, load.total());
     assertEquals(500, ((Long) load.middle().orElseThrow().toTuple().getFirst()).doubleValue(), 120);
+    assertEquals(1, load.middle().orElseThrow().toTuple().size(), "no more of it than is needed");
   }
 
   @Test
