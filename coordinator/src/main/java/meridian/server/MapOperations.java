@@ -5,11 +5,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.control.Admin;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
 import meridian.directory.Events;
@@ -20,14 +20,11 @@ import meridian.directory.Policy;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
 import meridian.directory.Watched;
-import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
-import meridian.model.ShardMap;
-import meridian.paxos.PaxosMessage;
 import meridian.storage.Feature;
 
 /// What an operator can ask of a cluster's map over HTTP. `GET /map` shows it. `POST /map/plan`
@@ -213,40 +210,21 @@ final class MapOperations {
         .encode();
   }
 
-  /// Needs no directory, which may be the shard that is to be rebuilt.
   private String rebuild(MultiMap asked) throws Refused {
-    ClusterMap map = node.map().map();
     ShardId id = MapFile.shard(text(asked, "shard"));
-    Planner planner = new Planner(map, node.map()::isUp);
-    Configuration next = planner.rebuild(id);
-    ShardMap.Shard shard = map.shard(id).orElseThrow().shard();
-    if (!id.equals(ShardId.DIRECTORY)
-        && 2 * map.directory().stream().filter(node.map()::isUp).count()
-            <= map.directory().size()) {
-      throw new Refused("the directory has lost its majority, too: rebuild s0 first");
-    }
-    if (!asked.contains(DRY)) {
-      node.server()
-          .useWithoutAsking(Feature.CONFIGURATIONS)
-          .toCompletionStage()
-          .toCompletableFuture()
-          .join();
-      node.tellAll(
-          new PaxosMessage.Members(
-              id, shard.range(), shard.generation(), next, PaxosMessage.Wish.KNOW));
-    }
-    List<NodeId> lost = shard.replicas().stream().filter(member -> !next.isMember(member)).toList();
+    Admin admin = node.map().admin();
+    Admin.Rebuild rebuild = asked.contains(DRY) ? admin.planRebuild(id) : admin.rebuild(id);
     return JsonObject.of(
             "configuration",
-            next.number(),
+            rebuild.shard().configuration(),
             "left",
-            MapKeeper.names(next.members()),
+            MapKeeper.names(rebuild.shard().members()),
             "lost",
-            MapKeeper.names(lost),
+            MapKeeper.names(rebuild.lost()),
             "keys",
             id.equals(ShardId.DIRECTORY)
                 ? "users, procedures and the map"
-                : "keys: " + Contents.keys(shard.range()))
+                : "keys: " + Contents.keys(rebuild.shard().shard().range()))
         .encode();
   }
 
@@ -321,37 +299,15 @@ final class MapOperations {
     List<NodeId> members =
         Arrays.stream(text(asked, "members").split(",", -1)).map(MapFile::node).toList();
     var order =
-        new PaxosMessage.ChangeMembers(
+        new Planner.Order(
             MapFile.shard(text(asked, "shard")), Integer.parseInt(text(asked, "present")), members);
-    node.map().use(Feature.CONFIGURATIONS);
-    if (asked.contains("first")) {
-      node.map().note("an operator wants " + order.shard() + " on " + order.members());
-    }
-    node.tellAll(order);
+    node.map().admin().order(order, asked.contains("first"));
     return "told";
   }
 
   private String state(MultiMap asked) throws Refused {
     NodeId id = MapFile.node(text(asked, "node"));
-    ClusterMap.State state = ClusterMap.State.valueOf(text(asked, "state"));
-    node.map().use(Feature.CONFIGURATIONS);
-    node.map()
-        .change(
-            map -> {
-              ClusterMap.Node known =
-                  map.node(id).orElseThrow(() -> new Refused("there is no " + id));
-              if (state == ClusterMap.State.RETIRED) {
-                var complaint = new Planner(map, node.map()::isUp).complaintAboutRetiring(id);
-                if (complaint.isPresent()) {
-                  throw new Refused(complaint.get());
-                }
-              }
-              return map.with(
-                  new ClusterMap.Node(id, known.region(), known.address(), known.disk(), state));
-            });
-    String said = id + " is " + state.name().toLowerCase(Locale.ROOT);
-    node.map().note(said);
-    return said;
+    return node.map().admin().set(id, ClusterMap.State.valueOf(text(asked, "state")));
   }
 
   private static NodeId from(MultiMap asked) {
