@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.coordinate.Patience;
 import meridian.directory.ClusterMap;
+import meridian.identity.Dismissal;
 import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -27,6 +28,7 @@ import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.ClusterFile;
 import meridian.server.HostedNode;
+import meridian.server.Identities;
 import meridian.server.NodeConfig;
 import meridian.server.NodeView;
 import meridian.server.RightsConfig;
@@ -112,6 +114,10 @@ public final class DevCluster implements AutoCloseable {
     }
     addresses =
         new Cluster(Stream.concat(addresses.members().stream(), Stream.of(member)).toList());
+    Path data = folder(plan.data(), joined.id());
+    if (Files.notExists(data)) {
+      Identities.enroll(data, joined.id(), joined.disk(), running.firstEntry().getValue());
+    }
     start(member).join(addresses);
   }
 
@@ -152,10 +158,20 @@ public final class DevCluster implements AutoCloseable {
             HEADROOM_BYTES,
             "");
     List<Service> services = List.of(RemoteCommands.of(this));
-    HostedNode node = HostedNode.start(vertx, config, wan, services, fatal);
+    HostedNode node =
+        HostedNode.start(vertx, config, wan, services, why -> stopped(member.id(), why));
     running.put(member.id(), node);
     node.server().clock().setWallOffsetMicros(clockOffset(member.id()) * MICROS_PER_MILLI);
     return node;
+  }
+
+  /// A retired node stops alone, and not with the process.
+  private void stopped(NodeId id, Throwable why) {
+    if (why instanceof Dismissal dismissal && dismissal.reason() == Dismissal.Reason.RETIRED) {
+      Thread.startVirtualThread(() -> kill(id)); // the caller is the node's event loop
+    } else {
+      fatal.stopped(why);
+    }
   }
 
   /// Where a node's files are.

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.UnknownHostException;
 import meridian.client.MeridianException;
+import meridian.identity.Dismissal;
 import meridian.storage.StoreUnusable;
 
 /// What the numbers mean with which a server ends; those of sysexits.
@@ -40,7 +41,7 @@ public final class ExitCode {
   public static final String HELP_INTERNAL =
       "70:it was wrong about itself, and stopped before harm was done";
   public static final String HELP_CANNOT_CREATE =
-      "73:the data directory cannot be made, is in use, or belongs to another node";
+      "73:the data directory cannot be made, is in use, or belongs to another node; or the server is retired";
   public static final String HELP_IO = "74:the disk or the network failed";
   public static final String HELP_CONFIG = "78:the configuration is wrong";
 
@@ -53,6 +54,7 @@ public final class ExitCode {
     switch (failure) {
       case BadConfig bad -> bad.complaints().forEach(complaint -> say(complaint, err));
       case StoreUnusable unusable -> say(String.valueOf(unusable.getMessage()), err);
+      case Dismissal dismissal -> say(String.valueOf(dismissal.getMessage()), err);
       case IOException io -> say(String.valueOf(io.getMessage()), err);
       case UncheckedIOException io -> say(String.valueOf(io.getMessage()), err);
       case MeridianException unreachable -> say(String.valueOf(unreachable.getMessage()), err);
@@ -73,6 +75,9 @@ public final class ExitCode {
     return switch (failure) {
       case BadConfig bad -> CONFIG;
       case StoreUnusable unusable -> CANNOT_CREATE;
+      // A supervisor should restart such a coordinator, and none of these servers.
+      case Dismissal dismissal ->
+          dismissal.reason() == Dismissal.Reason.OTHER_CLUSTER ? UNAVAILABLE : CANNOT_CREATE;
       case BindException taken -> UNAVAILABLE;
       case UnknownHostException unknown -> UNAVAILABLE;
       case MeridianException unreachable -> UNAVAILABLE;

@@ -18,12 +18,12 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import meridian.client.Version;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.Coordinator;
 import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.Router;
 import meridian.coordinate.ServerNode;
+import meridian.identity.Quarantine;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -164,21 +164,17 @@ public final class HostedNode {
     if (data.isReplacement()) {
       shards.hasLostAll();
     }
-    Features features =
-        new Features(
-            config.others(),
-            data.features(),
-            data.isNew(),
-            feature -> data.use(feature, Version.CURRENT));
-    if (config.isOfClusterFile()) {
-      features.whenOutdated(() -> fatal.stopped(outdated(self)));
-    }
+    boolean hasTakenPart =
+        !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
+    Features features = Identities.ofServer(config, self, data, hasTakenPart);
     People people = new People(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(vertx, config, features);
     Coordinator coordinator = coordinator(self, config, hlc, features, people, map);
     ServerNode node = new ServerNode(shards, coordinator);
     Connections connections = new Connections(config.others());
-    FirstSleep asleep = new FirstSleep(node, log.recovered().isEmpty(), connections);
+    FirstSleep asleep =
+        new FirstSleep(
+            new Quarantine(node, features::isConfirmed), log.recovered().isEmpty(), connections);
     Overseer overseer = Overseer.of(self, config.region(), node, asleep);
     Disk disk = new Disk(log, state, () -> usableBytes(data), config.headroomBytes());
     NodeServer server =
@@ -206,8 +202,7 @@ public final class HostedNode {
   private static LmdbStores.Opened stores(DataDirectory data, NodeConfig config, NodeId self) {
     boolean isMoved = data.features().contains(Feature.CONFIGURATIONS);
     try {
-      return LmdbStores.open(
-          data, MapLimits.DEFAULT, !isMoved && haveOthersAll(config.cluster().layout(), self));
+      return LmdbStores.open(data, MapLimits.DEFAULT, !isMoved && !config.holdsSoleReplica());
     } catch (StoreUnusable unusable) {
       if (isMoved && unusable.getCause() instanceof StoreUnusable damaged && damaged.isDamage()) {
         throw new StoreUnusable(damaged.damage() + ". " + replaceIt(self), unusable);
@@ -217,15 +212,9 @@ public final class HostedNode {
   }
 
   private static String replaceIt(NodeId self) {
-    return "The members of this cluster have changed since it began, so nobody can take the number"
-        + " of"
-        + " %1$s with an empty disk: start a new server with --join, and give it what %1$s had"
-            .formatted(self)
-        + " with `meridian admin replace %s`".formatted(self);
-  }
-
-  private static StoreUnusable outdated(NodeId self) {
-    return new StoreUnusable("The data directory of " + self + " is empty. " + replaceIt(self));
+    return ("The cluster has changed since it was created, so an empty disk cannot take the number"
+            + " %1$s. Move the data directory away, and start the server with --replaces %1$s")
+        .formatted(self);
   }
 
   /// Whether there are streams to all others. Nobody can tell before there is a server, and that
@@ -248,20 +237,13 @@ public final class HostedNode {
     }
   }
 
-  /// Whether all that a node holds is held by others too.
-  private static boolean haveOthersAll(Layout layout, NodeId self) {
-    return layout.shards().stream()
-        .filter(shard -> shard.replicas().contains(self))
-        .allMatch(shard -> shard.replicas().size() > 1);
-  }
-
   private static HostedNode coordinator(
       Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
       throws IOException {
     NodeId self = incarnation();
     Hlc hlc = new Hlc(Timestamp.ZERO, config.tuning().clockOffsetMillisMax());
     int servers = config.cluster().nodes().size();
-    Features features = Features.ofCoordinator();
+    Features features = Identities.ofCoordinator(config, self);
     People people = new People(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(vertx, config, features);
     CoordinatorNode node =

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import meridian.cert.NodeKey;
+import meridian.identity.NodeIdentity;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
@@ -27,12 +28,14 @@ import meridian.tls.TlsFiles;
 ///
 /// @param self where it was reached then
 /// @param clusterFile that the cluster began with
-record Joined(Cluster.Member self, String clusterFile) {
+/// @param identity of its disk, and of the cluster as it was then
+record Joined(Cluster.Member self, String clusterFile, NodeIdentity identity) {
   static final String JOIN = "join";
   static final String REGION = "region";
 
   private static final String FILE = "JOINED";
   private static final String DISK = "disk";
+  private static final String IDENTITY = "identity";
   private static final String KEY = "key";
 
   /// What the directory of a server says that has joined.
@@ -48,7 +51,11 @@ record Joined(Cluster.Member self, String clusterFile) {
                         new RegionId(json.getString("region")),
                         json.getString("host"),
                         json.getInteger("port")),
-                    json.getString("cluster")));
+                    json.getString("cluster"),
+                    NodeIdentity.member(
+                        MapFile.node(json.getString("node")),
+                        json.getLong(DISK),
+                        json.getLong(IDENTITY, 0L))));
   }
 
   /// The key that a server has joined with, unless an earlier release did that.
@@ -116,12 +123,15 @@ record Joined(Cluster.Member self, String clusterFile) {
     // Before it asks: the answer may be lost.
     DataDirectory.keepSecret(data, FILE, kept.encode());
     var wanted =
-        new NodeAdmission.Request(region, listen.host(), listen.port(), kept.getLong(DISK));
-    NodeAdmission.Granted granted = ask(servers, wanted, number, files);
+        new NodeAdmission.Request(
+            region, listen.host(), listen.port(), kept.getLong(DISK), NodeAdmission.Replaces.NONE);
+    NodeAdmission.Welcome welcome = ask(servers, wanted, number, files);
+    NodeAdmission.Granted granted = welcome.granted();
     kept.put("node", granted.node().toString())
         .put("region", region.name())
         .put("host", listen.host())
         .put("port", listen.port())
+        .put(IDENTITY, welcome.cluster())
         .put("cluster", granted.clusterFile());
     DataDirectory.keepSecret(data, FILE, kept.encodePrettily());
   }
@@ -132,7 +142,7 @@ record Joined(Cluster.Member self, String clusterFile) {
   }
 
   /// Asks one server after the other, until one lets it in.
-  private static NodeAdmission.Granted ask(
+  private static NodeAdmission.Welcome ask(
       List<HostPort> servers, NodeAdmission.Request wanted, NodeId number, TlsFiles files)
       throws IOException {
     Optional<Credentials> certificates =

@@ -1,6 +1,7 @@
 package meridian.server;
 
 import java.io.IOException;
+import meridian.identity.Dismissal;
 import meridian.storage.StoreUnusable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -22,7 +23,7 @@ final class Launch {
     try {
       new Process(config, out).run();
       return ExitCode.OK;
-    } catch (IOException | StoreUnusable failure) {
+    } catch (IOException | StoreUnusable | Dismissal failure) {
       return ExitCode.report(failure, spec.commandLine().getErr());
     }
   }

@@ -342,6 +342,12 @@ public record NodeConfig(
     return node.flatMap(cluster::node).isPresent();
   }
 
+  /// Whether the cluster file gives this server the only replica of a shard.
+  boolean holdsSoleReplica() {
+    return cluster.layout().shards().stream()
+        .anyMatch(shard -> shard.replicas().equals(node.stream().toList()));
+  }
+
   /// How many of the first servers there are beside this one.
   int others() {
     return cluster.nodes().size() - (isOfClusterFile() ? 1 : 0);

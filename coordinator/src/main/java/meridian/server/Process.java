@@ -3,12 +3,15 @@ package meridian.server;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import meridian.identity.Dismissal;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
@@ -20,9 +23,16 @@ import meridian.runtime.grpc.NodeServer;
 final class Process {
   private static final long HAND_OVER_MILLIS = 1_500;
   private static final long LOOK_MILLIS = 20;
+  private static final long REMIND_SECONDS = 10;
+
+  /// The command that has retired this server may be waiting for its answer.
+  private static final long LAST_ANSWER_MILLIS = 1_000;
+
+  private static final System.Logger LOG = System.getLogger("meridian.cluster");
 
   private final NodeConfig config;
   private final PrintWriter out;
+  private final BlockingQueue<Dismissal> dismissals = new LinkedBlockingQueue<>();
 
   Process(NodeConfig config, PrintWriter out) {
     this.config = config;
@@ -33,6 +43,7 @@ final class Process {
   ///
   /// @throws IOException if an address cannot be listened on
   /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
+  /// @throws Dismissal if the cluster does not admit this node; it has stopped then
   void run() throws IOException, InterruptedException {
     Logging.toStandardError();
     Vertx vertx = NodeServer.vertx(2);
@@ -41,7 +52,7 @@ final class Process {
     HostedNode node;
     Optional<Health> health;
     try {
-      node = HostedNode.start(vertx, config, wan, List.of(), NodeDriver.HALT);
+      node = HostedNode.start(vertx, config, wan, List.of(), this::fatal);
       health =
           config.health().isPresent()
               ? Optional.of(Health.start(vertx, config.health().get(), node))
@@ -52,9 +63,45 @@ final class Process {
     }
     config.clockFault().ifPresent(file -> new ClockFault(file, node.server().clock()).follow());
     node.join(config.cluster().cluster());
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "meridian-stop"));
+    Thread hook = new Thread(() -> stop(node), "meridian-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
     announce(node, health);
-    new CountDownLatch(1).await();
+    Dismissal dismissal = awaitDismissal(node);
+    if (dismissal.reason() == Dismissal.Reason.RETIRED) {
+      TimeUnit.MILLISECONDS.sleep(LAST_ANSWER_MILLIS);
+    }
+    Runtime.getRuntime().removeShutdownHook(hook);
+    node.crash();
+    vertx.close().await();
+    throw dismissal;
+  }
+
+  private void fatal(Throwable why) {
+    if (why instanceof Dismissal dismissal) {
+      dismissals.add(dismissal);
+    } else {
+      NodeDriver.HALT.stopped(why);
+    }
+  }
+
+  /// Meanwhile it logs what an unconfirmed server is waiting for, whenever that changes.
+  private Dismissal awaitDismissal(HostedNode node) throws InterruptedException {
+    Optional<String> logged = Optional.empty();
+    while (true) {
+      Dismissal dismissal = dismissals.poll(REMIND_SECONDS, TimeUnit.SECONDS);
+      if (dismissal != null) {
+        return dismissal;
+      }
+      Optional<String> obstacle = node.server().features().obstacle();
+      if (obstacle.isPresent() && !obstacle.equals(logged)) {
+        LOG.log(
+            Level.WARNING,
+            "the disk of {0} is not confirmed: {1}",
+            node.server().self(),
+            obstacle.get());
+      }
+      logged = obstacle;
+    }
   }
 
   private void announce(HostedNode node, Optional<Health> health) {

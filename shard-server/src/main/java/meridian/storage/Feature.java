@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Something that earlier releases cannot read from a disk or from a message. It is used once every
-/// server of the cluster knows it; see `meridian.runtime.Features`.
+/// server of the cluster knows it; see `meridian.identity.FeatureUse`.
 public enum Feature {
   /// Transactions that consist of programs.
   PROGRAMS("programs", true),
@@ -34,7 +34,11 @@ public enum Feature {
   HANDING_ON("handing-on", true),
 
   /// Procedures, which are kept among the directory's keys.
-  PROCEDURES("procedures", true);
+  PROCEDURES("procedures", true),
+
+  /// The cluster has an identity, and records its servers' disks. An earlier release checks
+  /// neither.
+  IDENTITIES("identities", false);
 
   private final String label;
   private final boolean isForAll;

@@ -18,6 +18,7 @@ final class Purity {
           "meridian.wire",
           "meridian.txn",
           "meridian.node",
+          "meridian.identity",
           "meridian.paxos",
           "meridian.participant",
           "meridian.schedule",

@@ -7,11 +7,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClientRequest;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import meridian.client.grpc.Dial;
+import meridian.identity.Greeting;
+import meridian.identity.NodeIdentity;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
-import meridian.runtime.Features;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
 import meridian.tls.Credentials;
@@ -22,7 +24,7 @@ public final class JoinCall {
   /// To join takes a transaction between regions, or a few.
   private static final long ANSWER_SECONDS_MAX = 20;
 
-  private final Promise<NodeAdmission.Granted> answer = Promise.promise();
+  private final Promise<NodeAdmission.Welcome> answer = Promise.promise();
   private final NodeAdmission.Request wanted;
   private final NodeId number;
 
@@ -34,7 +36,7 @@ public final class JoinCall {
   /// @param server where any running one listens
   /// @param number that the new one wants, or `NodeId.NONE` for the next
   /// @return fails with a message for people if it cannot be
-  public static Future<NodeAdmission.Granted> ask(
+  public static Future<NodeAdmission.Welcome> ask(
       Vertx vertx,
       HostPort server,
       NodeAdmission.Request wanted,
@@ -56,12 +58,26 @@ public final class JoinCall {
 
   private void ask(GrpcClientRequest<Buffer, Buffer> request) {
     FrameStream stream =
-        FrameStream.calling(
-            request, Peers.backlog(), new Meters(), this::read, why -> answer.tryFail(why));
+        FrameStream.calling(request, Peers.backlog(), new Meters(), this::read, this::refused);
     var hello =
         new PeerFrame.Hello(
-            PeerFrame.PROTOCOL, number, 0, wanted.region(), Features.greetingOfNewcomer(), "");
+            PeerFrame.PROTOCOL,
+            number,
+            0,
+            wanted.region(),
+            Greeting.of(Set.of(), true, NodeIdentity.RELEASED),
+            "",
+            0,
+            NodeId.NONE);
     stream.offer(PeerFrame.ofJoin(hello, wanted));
+  }
+
+  private void refused(String why) {
+    // An earlier release takes a request to replace for an ordinary greeting.
+    answer.tryFail(
+        why.contains(Handshake.OTHER_FILE)
+            ? "it runs a release without --replaces: upgrade it"
+            : why);
   }
 
   private void read(byte[] bytes) throws BadMessage {

@@ -14,15 +14,17 @@ import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.Service;
 import java.io.IOException;
 import java.net.BindException;
+import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.grpc.Dialling;
+import meridian.identity.Gatekeeper;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -173,7 +175,9 @@ public final class NodeServer {
             setup.cluster,
             setup.region,
             setup.features.greeting(),
-            "");
+            "",
+            new SecureRandom().nextLong(),
+            NodeId.NONE);
     peers =
         new Peers(
             hello,
@@ -184,7 +188,8 @@ public final class NodeServer {
             this::deliverFromNode,
             this::measured,
             setup.certificates,
-            setup.claims);
+            setup.claims,
+            fatal);
     clients =
         new ClientSessions(
             setup.self,
@@ -208,7 +213,6 @@ public final class NodeServer {
               loop.runOnContext(go -> silence());
               fatal.stopped(why);
             });
-    peers.endIfOdd(fatal);
     directoryClient =
         new LocalTransport(
             action -> loop.runOnContext(now -> action.run()),
@@ -271,6 +275,8 @@ public final class NodeServer {
     return onLoop(
         loop,
         () -> {
+          peers.tell(
+              gate -> gate.servers(cluster.members().stream().map(Cluster.Member::id).toList()));
           for (Cluster.Member member : cluster.members()) {
             if (!member.id().equals(setup.self)) {
               peers.dial(callable(member));
@@ -280,9 +286,9 @@ public final class NodeServer {
         });
   }
 
-  /// Talks no more to servers that have gone for good.
+  /// Refuses retired servers from now on. If this node is one of them, it stops.
   public void hangUp(Collection<NodeId> gone) {
-    loop.runOnContext(go -> gone.forEach(peers::hangUp));
+    loop.runOnContext(go -> peers.retired(gone));
   }
 
   /// Has somebody let new servers into the cluster.
@@ -315,20 +321,19 @@ public final class NodeServer {
   ///
   /// @return why that cannot be, if it cannot
   public Future<Optional<String>> finishUpgrade() {
-    return onLoop(loop, () -> Future.succeededFuture(setup.features.finishUpgrade()));
+    return ask(Gatekeeper::finishUpgrade);
   }
 
   /// Why the cluster cannot have something that is only used when somebody asks for it, if so.
   public Future<Optional<String>> complaintAboutBeginning(Feature feature) {
-    return onLoop(
-        loop, () -> Future.succeededFuture(setup.features.complaintAboutBeginning(feature)));
+    return ask(gatekeeper -> gatekeeper.complaintAboutBeginning(feature));
   }
 
   /// Has the cluster use something that is only used when somebody asks for it.
   ///
   /// @return why that cannot be, if it cannot
   public Future<Optional<String>> begin(Feature feature) {
-    return onLoop(loop, () -> Future.succeededFuture(setup.features.begin(feature)));
+    return ask(gatekeeper -> gatekeeper.begin(feature, List.of()));
   }
 
   /// Has the cluster use something whatever other servers know, since they may be lost for good.
@@ -336,9 +341,14 @@ public final class NodeServer {
     return onLoop(
         loop,
         () -> {
-          setup.features.heardInUse(Set.of(feature.label()));
+          peers.tell(gatekeeper -> gatekeeper.useWithoutAsking(feature));
           return Future.succeededFuture();
         });
+  }
+
+  /// Calls the node's gatekeeper on its event loop, and tells the peers what has changed.
+  public <T> Future<T> ask(Function<Gatekeeper, T> call) {
+    return onLoop(loop, () -> Future.succeededFuture(peers.ask(call)));
   }
 
   /// Stops at once, like a crash, and completes when the disk may be closed.

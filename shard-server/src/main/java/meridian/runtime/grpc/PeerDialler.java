@@ -109,6 +109,7 @@ final class PeerDialler {
   private final class Attempt {
     private final FrameStream stream;
     private final long helloTimer;
+    private final PeerFrame.Hello us = peers.hello(member.id());
     private Optional<PeerLink> link = Optional.empty();
 
     Attempt(GrpcClientRequest<Buffer, Buffer> request) {
@@ -116,12 +117,14 @@ final class PeerDialler {
       helloTimer =
           loop.owner()
               .setTimer(ANSWER_MILLIS_MAX, id -> stream.giveUp("it does not say who it is"));
-      stream.offer(PeerFrame.ofHello(peers.hello()));
+      stream.offer(PeerFrame.ofHello(us));
     }
 
     private void read(byte[] bytes) throws BadMessage {
       PeerFrame frame = PeerFrame.decode(bytes);
       if (link.isPresent()) {
+        // Only now: a server that refuses this node greets it first.
+        pauseMillis = PAUSE_MILLIS_FIRST;
         peers.received(link.get(), frame, bytes.length);
         return;
       }
@@ -134,8 +137,8 @@ final class PeerDialler {
         stream.refuse(GrpcStatus.FAILED_PRECONDITION, complaint.get());
         over(complaint.get());
       } else {
-        pauseMillis = PAUSE_MILLIS_FIRST;
-        link = Optional.of(peers.openedDialled(frame.hello().orElseThrow(), stream));
+        link = Optional.of(peers.openedDialled(us, frame.hello().orElseThrow(), stream));
+        peers.review();
       }
     }
 
@@ -145,7 +148,7 @@ final class PeerDialler {
             "%s should be at %s:%d, but %s is"
                 .formatted(member.id(), member.host(), member.port(), them.node()));
       }
-      return peers.complaintAbout(them, stream.certificate());
+      return peers.complaintAbout(them, stream.certificate()).or(() -> peers.refusalOf(them));
     }
 
     private void over(String why) {

@@ -1,8 +1,16 @@
 package meridian.runtime.grpc;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.codec.MessageCodec;
+import meridian.identity.Greeting;
+import meridian.identity.NodeIdentity;
+import meridian.identity.Roster;
 import meridian.model.Limits;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -11,8 +19,8 @@ import meridian.model.Timestamp;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.node.Stamp;
-import meridian.runtime.Features;
 import meridian.runtime.NodeAdmission;
+import meridian.runtime.NodeAdmission.Replaces;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
@@ -32,7 +40,7 @@ record PeerFrame(
     long pong,
     String inUse,
     Optional<NodeAdmission.Request> join,
-    Optional<NodeAdmission.Granted> admitted) {
+    Optional<NodeAdmission.Welcome> admitted) {
   static final String SERVICE = "meridian.wire.Peer";
   static final String METHOD = "Exchange";
 
@@ -59,23 +67,26 @@ record PeerFrame(
   private static final int JOIN = 8;
   private static final int ADMITTED = 9;
   private static final int CLOCK_RULE = 10;
+  private static final int REPLACE = 11;
+
+  /// Labels are stored in a file of words and lines.
+  private static final Pattern LABEL = Pattern.compile("[\\w.-]+");
 
   /// Who speaks, and what both must agree on before anything else is said.
   ///
   /// @param cluster a hash of the cluster file
   /// @param proof that the certificate of this connection is the node's; see `NodeClaims`
+  /// @param life drawn at each start of the process; 0 from an earlier release
+  /// @param callee the server that the sender has dialled, or `NodeId.NONE`
   record Hello(
       int protocol,
       NodeId node,
       long cluster,
       RegionId region,
-      Features.Greeting features,
-      String proof) {
-    /// The same with what the node uses by now.
-    Hello with(Features.Greeting now, String proofNow) {
-      return new Hello(protocol, node, cluster, region, now, proofNow);
-    }
-  }
+      Greeting greeting,
+      String proof,
+      long life,
+      NodeId callee) {}
 
   static PeerFrame decode(byte[] bytes) throws BadMessage {
     return WireReader.readAll(
@@ -89,11 +100,19 @@ record PeerFrame(
           Timestamp time = ModelCodec.ts(in, TIME);
           String inUse = in.text(IN_USE);
           Optional<NodeAdmission.Request> join = in.optional(JOIN, PeerFrame::join);
-          Optional<NodeAdmission.Granted> admitted = in.optional(ADMITTED, PeerFrame::admitted);
+          Optional<NodeAdmission.Welcome> admitted = in.optional(ADMITTED, PeerFrame::admitted);
           ClockRule rule =
               in.optional(CLOCK_RULE, PeerFrame::clockRule).orElse(ClockRule.UNCHANGED);
+          Optional<NodeAdmission.Request> replace = in.optional(REPLACE, PeerFrame::join);
           return new PeerFrame(
-              hello, messages, new Stamp(clock, time, rule), ping, pong, inUse, join, admitted);
+              hello,
+              messages,
+              new Stamp(clock, time, rule),
+              ping,
+              pong,
+              inUse,
+              join.or(() -> replace),
+              admitted);
         });
   }
 
@@ -107,13 +126,15 @@ record PeerFrame(
   static byte[] ofJoin(Hello hello, NodeAdmission.Request request) {
     WireWriter frame = new WireWriter();
     frame.message(HELLO, hello, PeerFrame::hello);
-    frame.message(JOIN, request, PeerFrame::join);
+    // An earlier release would grant a join and replace nothing. It refuses the other field.
+    int field = request.replaces() instanceof Replaces.Server ? REPLACE : JOIN;
+    frame.message(field, request, PeerFrame::join);
     return frame.toByteArray();
   }
 
-  static byte[] ofAdmitted(NodeAdmission.Granted granted) {
+  static byte[] ofAdmitted(NodeAdmission.Welcome welcome) {
     WireWriter frame = new WireWriter();
-    frame.message(ADMITTED, granted, PeerFrame::admitted);
+    frame.message(ADMITTED, welcome, PeerFrame::admitted);
     return frame.toByteArray();
   }
 
@@ -122,25 +143,40 @@ record PeerFrame(
     out.text(2, request.host());
     out.number(3, request.port());
     out.fixed(4, request.disk());
+    switch (request.replaces()) {
+      case Replaces.None none -> {}
+      case Replaces.Server server -> ModelCodec.node(out, 5, server.id());
+      case Replaces.AtAddress address -> out.flag(6, true);
+    }
   }
 
   private static NodeAdmission.Request join(WireReader in) throws BadMessage {
     return new NodeAdmission.Request(
-        new RegionId(in.text(1)), in.text(2), in.smallNatural(3), in.fixed(4));
+        new RegionId(in.text(1)), in.text(2), in.smallNatural(3), in.fixed(4), replaces(in));
   }
 
-  private static void admitted(WireWriter out, NodeAdmission.Granted granted) {
-    ModelCodec.node(out, 1, granted.node());
-    out.text(2, granted.clusterFile());
+  private static Replaces replaces(WireReader in) throws BadMessage {
+    NodeId server = ModelCodec.node(in, 5);
+    if (!server.equals(NodeId.NONE)) {
+      return new Replaces.Server(server);
+    }
+    return in.flag(6) ? new Replaces.AtAddress() : Replaces.NONE;
   }
 
-  private static NodeAdmission.Granted admitted(WireReader in) throws BadMessage {
-    return new NodeAdmission.Granted(ModelCodec.node(in, 1), in.text(2));
+  private static void admitted(WireWriter out, NodeAdmission.Welcome welcome) {
+    ModelCodec.node(out, 1, welcome.granted().node());
+    out.text(2, welcome.granted().clusterFile());
+    out.fixed(3, welcome.cluster());
   }
 
-  static byte[] ofInUse(Features.Greeting us) {
+  private static NodeAdmission.Welcome admitted(WireReader in) throws BadMessage {
+    return new NodeAdmission.Welcome(
+        new NodeAdmission.Granted(ModelCodec.node(in, 1), in.text(2)), in.fixed(3));
+  }
+
+  static byte[] ofInUse(Greeting us) {
     WireWriter frame = new WireWriter();
-    frame.text(IN_USE, Features.join(us.inUse()));
+    frame.text(IN_USE, Greeting.join(us.inUse()));
     return frame.toByteArray();
   }
 
@@ -186,19 +222,66 @@ record PeerFrame(
     ModelCodec.node(out, 2, hello.node());
     out.fixed(3, hello.cluster());
     out.text(4, hello.region().name());
-    out.text(5, Features.join(hello.features().known()));
-    out.text(6, Features.join(hello.features().inUse()));
-    out.flag(7, hello.features().isNew());
+    out.text(5, Greeting.join(hello.greeting().known()));
+    out.text(6, Greeting.join(hello.greeting().inUse()));
+    out.flag(7, hello.greeting().isNew());
     out.text(8, hello.proof());
+    out.fixed(9, hello.life());
+    ModelCodec.node(out, 10, hello.callee());
+    if (!hello.greeting().identity().isReleased()) {
+      out.message(11, hello.greeting().identity(), PeerFrame::identity);
+    }
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
-    return new Hello(
-        in.smallNatural(1),
-        ModelCodec.node(in, 2),
-        in.fixed(3),
-        new RegionId(in.text(4)),
-        new Features.Greeting(Features.split(in.text(5)), Features.split(in.text(6)), in.flag(7)),
-        in.text(8));
+    int protocol = in.smallNatural(1);
+    NodeId node = ModelCodec.node(in, 2);
+    long cluster = in.fixed(3);
+    RegionId region = new RegionId(in.text(4));
+    var known = Greeting.split(in.text(5));
+    var inUse = Greeting.split(in.text(6));
+    boolean isNew = in.flag(7);
+    String proof = in.text(8);
+    long life = in.fixed(9);
+    NodeId callee = ModelCodec.node(in, 10);
+    NodeIdentity identity = in.optional(11, PeerFrame::identity).orElse(NodeIdentity.RELEASED);
+    if (!Stream.concat(known.stream(), inUse.stream()).allMatch(LABEL.asMatchPredicate())) {
+      throw new BadMessage("the label of a feature is not a word");
+    }
+    var greeting = new Greeting(known, inUse, isNew, identity);
+    return new Hello(protocol, node, cluster, region, greeting, proof, life, callee);
+  }
+
+  private static void identity(WireWriter out, NodeIdentity identity) {
+    out.fixed(1, identity.disk());
+    out.fixed(2, identity.vote());
+    out.flag(3, identity.isConfirmed());
+    out.fixed(4, identity.roster().cluster());
+    identity.roster().disks().entrySet().forEach(disk -> out.message(5, disk, PeerFrame::disk));
+  }
+
+  private static NodeIdentity identity(WireReader in) throws BadMessage {
+    long disk = in.fixed(1);
+    long vote = in.fixed(2);
+    boolean isConfirmed = in.flag(3);
+    long cluster = in.fixed(4);
+    SortedMap<NodeId, Roster.Disk> disks = new TreeMap<>();
+    in.list(5, PeerFrame::disk).forEach(entry -> disks.put(entry.getKey(), entry.getValue()));
+    return new NodeIdentity(disk, vote, isConfirmed, new Roster(cluster, disks));
+  }
+
+  private static void disk(WireWriter out, Map.Entry<NodeId, Roster.Disk> entry) {
+    ModelCodec.node(out, 1, entry.getKey());
+    out.number(2, entry.getValue().generation());
+    out.flag(3, entry.getValue().isConfirmed());
+    out.fixed(4, entry.getValue().id());
+  }
+
+  private static Map.Entry<NodeId, Roster.Disk> disk(WireReader in) throws BadMessage {
+    NodeId server = ModelCodec.node(in, 1);
+    if (!server.isServer()) {
+      throw new BadMessage("a roster names " + server + ", which is not a server");
+    }
+    return Map.entry(server, new Roster.Disk(in.smallNatural(2), in.flag(3), in.fixed(4)));
   }
 }

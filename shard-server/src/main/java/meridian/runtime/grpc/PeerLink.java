@@ -3,11 +3,11 @@ package meridian.runtime.grpc;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import meridian.identity.Greeting;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.node.Stamp;
-import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.Wan;
@@ -24,7 +24,7 @@ final class PeerLink {
 
   private final NodeId self;
   private final NodeId peer;
-  private final Features.Greeting features;
+  private final long life;
   private final RegionId here;
   private final RegionId there;
   private final FrameStream stream;
@@ -44,8 +44,13 @@ final class PeerLink {
   /// When the last frame may leave that was delayed.
   private long dueNanosLast = Long.MIN_VALUE;
 
+  private Greeting greeting;
+  private Greeting told;
+  private boolean isAdmitted;
+
   private long heardNanos = System.nanoTime();
 
+  /// @param us as it was sent on this stream
   PeerLink(
       PeerFrame.Hello us,
       PeerFrame.Hello them,
@@ -55,7 +60,9 @@ final class PeerLink {
       Meters meters) {
     this.self = us.node();
     this.peer = them.node();
-    this.features = them.features();
+    this.life = them.life();
+    this.greeting = them.greeting();
+    this.told = us.greeting();
     this.here = us.region();
     this.there = them.region();
     this.stream = stream;
@@ -68,9 +75,40 @@ final class PeerLink {
     return peer;
   }
 
-  /// What the other side knew when it greeted.
-  Features.Greeting features() {
-    return features;
+  long life() {
+    return life;
+  }
+
+  /// The other side's last greeting on this stream.
+  Greeting greeting() {
+    return greeting;
+  }
+
+  void greeted(Greeting again) {
+    greeting = again;
+  }
+
+  /// This node's last greeting on this stream.
+  Greeting told() {
+    return told;
+  }
+
+  /// Sends a new greeting. Unlike a message it must not be lost, so the stream ends if it would be.
+  void tell(PeerFrame.Hello us) {
+    told = us.greeting();
+    if (!stream.offer(
+        greeting.identity().isReleased() ? PeerFrame.ofInUse(told) : PeerFrame.ofHello(us))) {
+      giveUp("it does not keep up");
+    }
+  }
+
+  /// Whether messages may pass, in either direction.
+  boolean isAdmitted() {
+    return isAdmitted;
+  }
+
+  void admit(boolean admitted) {
+    isAdmitted = admitted;
   }
 
   RegionId region() {

@@ -7,6 +7,7 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+import meridian.identity.Gatekeeper;
+import meridian.identity.Greeting;
+import meridian.identity.Verdict;
 import meridian.model.Message;
 import meridian.model.NodeId;
-import meridian.model.RegionId;
 import meridian.node.Stamp;
 import meridian.runtime.Cluster;
 import meridian.runtime.Features;
@@ -28,7 +34,6 @@ import meridian.runtime.NodeClaims;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
-import meridian.storage.StoreUnusable;
 import meridian.tls.Certificates;
 import meridian.wire.BadMessage;
 
@@ -48,8 +53,8 @@ final class Peers {
 
   private static final int NANOS_PER_MICRO = 1_000;
 
-  /// Every release refuses with these words, and they are all that the refused one is told.
-  private static final String OTHER_FILE = "were started with different cluster files";
+  /// A process that was heard this recently is still running: it pings four times as often.
+  private static final long RUNNING_NANOS = 2_000_000_000L;
 
   private final PeerFrame.Hello us;
   private final Features features;
@@ -59,7 +64,9 @@ final class Peers {
   private final Delivery delivery;
   private final ObjLongConsumer<NodeId> measured;
   private final Optional<Certificates> certificates;
-  private final NodeClaims claims;
+  private final Handshake handshake;
+  private final Rejections rejections;
+  private final NodeDriver.Fatal fatal;
 
   private final Map<NodeId, PeerLink> dialled = new HashMap<>();
   private final Map<NodeId, PeerLink> accepted = new HashMap<>();
@@ -73,8 +80,7 @@ final class Peers {
   private final RecentWarnings refusals = new RecentWarnings();
   private long pingTimer;
 
-  /// Told if this server is new and its cluster file is the odd one; nobody once a stream was open.
-  private Optional<NodeDriver.Fatal> whenOdd = Optional.empty();
+  private boolean isStopping;
 
   /// @param measured told how long a node took to answer, in microseconds
   Peers(
@@ -86,7 +92,8 @@ final class Peers {
       Delivery delivery,
       ObjLongConsumer<NodeId> measured,
       Optional<Certificates> certificates,
-      NodeClaims claims) {
+      NodeClaims claims,
+      NodeDriver.Fatal fatal) {
     this.us = us;
     this.features = features;
     this.loop = loop;
@@ -95,40 +102,94 @@ final class Peers {
     this.delivery = delivery;
     this.measured = measured;
     this.certificates = certificates;
-    this.claims = claims;
+    this.handshake = new Handshake(us, certificates, claims);
+    this.rejections = new Rejections(us.node(), features.greeting().isNew());
+    this.fatal = fatal;
   }
 
   void start() {
-    features.whenMore(this::tellInUse);
     pingTimer = loop.owner().setPeriodic(PING_MILLIS, id -> ping());
+    review();
   }
 
-  /// How this node greets others now.
-  PeerFrame.Hello hello() {
-    String proof =
-        certificates
-            .flatMap(ours -> ours.current().own())
-            .map(own -> claims.proof(own.chain().getFirst()))
-            .orElse("");
-    return us.with(features.greeting(), proof);
+  /// How this node greets a server that it dials.
+  PeerFrame.Hello hello(NodeId callee) {
+    return handshake.hello(features.greeting(), callee);
   }
 
-  /// Before any message that needs them. Who cannot do without one and does not know it must go.
-  private void tellInUse() {
-    List<PeerLink> links = new ArrayList<>(dialled.values());
-    links.addAll(accepted.values());
-    for (PeerLink link : links) {
-      features
-          .complaintAbout(link.peer(), link.features())
-          .ifPresentOrElse(
-              link::giveUp, () -> link.sendControl(PeerFrame.ofInUse(features.greeting())));
+  private Greeting greetingFor(Greeting theirs) {
+    Greeting ours = features.greeting();
+    return theirs.identity().isReleased() ? ours.withoutIdentities() : ours;
+  }
+
+  /// Calls the gatekeeper, and acts on whatever has changed.
+  <T> T ask(Function<Gatekeeper, T> call) {
+    T answer = features.apply(call);
+    review();
+    return answer;
+  }
+
+  void tell(Consumer<Gatekeeper> news) {
+    var _ =
+        ask(
+            gatekeeper -> {
+              news.accept(gatekeeper);
+              return true;
+            });
+  }
+
+  /// Brings each stream in line with the gatekeeper. A new greeting leaves before any message that
+  /// depends on it.
+  void review() {
+    for (PeerLink link : links()) {
+      Greeting ours = greetingFor(link.greeting());
+      Verdict verdict = features.apply(gate -> gate.verdict(link.peer(), link.greeting()));
+      boolean wouldMislead =
+          verdict instanceof Verdict.Refuse && link.greeting().identity().isReleased();
+      if (!ours.equals(link.told()) && !wouldMislead) {
+        link.tell(handshake.hello(ours, NodeId.NONE));
+      }
+      link.admit(verdict instanceof Verdict.Admit);
+      switch (verdict) {
+        case Verdict.Admit admit -> showStatus(link, "");
+        case Verdict.Wait wait -> showStatus(link, wait.why());
+        case Verdict.Refuse refuse -> link.giveUp(refuse.why());
+      }
+    }
+    features.apply(Gatekeeper::dismissal).ifPresent(this::stop);
+  }
+
+  private void showStatus(PeerLink link, String trouble) {
+    NodeId peer = link.peer();
+    PeerStatus before = status.get(peer);
+    boolean isConnected = links(peer).anyMatch(PeerLink::isAdmitted);
+    if (links(peer).noneMatch(link::equals)
+        || (isConnected && before != null && before.connected())) {
+      return;
+    }
+    status.put(
+        peer,
+        new PeerStatus(
+            peer, link.region(), isConnected, Optional.empty(), isConnected ? "" : trouble));
+    if (isConnected && peer.isServer() && before != null && !before.trouble().isEmpty()) {
+      LOG.log(Level.INFO, "{0} has a stream to {1}", us.node(), peer);
     }
   }
 
-  /// Has a server with an empty disk end once most servers have refused its cluster file. One that
-  /// has data stays, since the others may be wrong.
-  void endIfOdd(NodeDriver.Fatal fatal) {
-    whenOdd = Optional.of(fatal).filter(any -> features.greeting().isNew());
+  private void stop(Throwable why) {
+    if (!isStopping) {
+      isStopping = true;
+      fatal.stopped(why);
+    }
+  }
+
+  private List<PeerLink> links() {
+    return Stream.concat(dialled.values().stream(), accepted.values().stream()).toList();
+  }
+
+  private Stream<PeerLink> links(NodeId peer) {
+    return Stream.concat(
+        Stream.ofNullable(dialled.get(peer)), Stream.ofNullable(accepted.get(peer)));
   }
 
   /// Who lets new servers in.
@@ -139,7 +200,8 @@ final class Peers {
   /// Keeps a stream open to a server from now on; does nothing if there is one at that address.
   void dial(Cluster.Member member) {
     PeerDialler before = diallers.get(member.id());
-    if (before != null && before.isFor(member)) {
+    boolean isRetired = features.greeting().identity().roster().isRetired(member.id());
+    if (isRetired || (before != null && before.isFor(member))) {
       return;
     }
     hangUp(member.id());
@@ -151,12 +213,19 @@ final class Peers {
     dialler.dial();
   }
 
+  /// Refuses these servers from now on, and stops if this node is among them.
+  void retired(Collection<NodeId> gone) {
+    tell(gatekeeper -> gatekeeper.retired(gone));
+    gone.forEach(this::hangUp);
+  }
+
   /// Talks no more to a server that has gone for good, or elsewhere.
-  void hangUp(NodeId node) {
+  private void hangUp(NodeId node) {
     Optional.ofNullable(diallers.remove(node)).ifPresent(PeerDialler::close);
     Optional.ofNullable(dialled.remove(node)).ifPresent(PeerLink::cancel);
     if (!accepted.containsKey(node)) {
       status.remove(node);
+      tell(gatekeeper -> gatekeeper.lost(node));
     }
   }
 
@@ -173,9 +242,9 @@ final class Peers {
   /// Whether there is a stream to this node; then the message leaves on it at the next flush.
   boolean send(NodeId to, Stamp stamp, Message message) {
     PeerLink link = dialled.get(to);
-    if (link == null) {
+    if (link == null || !link.isAdmitted()) {
       link = accepted.get(to);
-      if (link == null) {
+      if (link == null || !link.isAdmitted()) {
         return false;
       }
     }
@@ -228,26 +297,53 @@ final class Peers {
         received(link.get(), frame, bytes.length);
         return;
       }
-      boolean joins = frame.hello().isPresent() && frame.join().isPresent();
-      Optional<String> complaint =
-          frame.hello().isEmpty()
-              ? Optional.of("the first frame must say who speaks")
-              : joins
-                  ? complaintAboutCertificate(
-                      frame.hello().get().node(), frame.join().get().region(), stream.certificate())
-                  : complaintAbout(frame.hello().get(), stream.certificate());
+      if (frame.hello().isEmpty()) {
+        refuse("the first frame must say who speaks");
+      } else if (frame.join().isPresent()) {
+        NodeId number = frame.hello().get().node();
+        NodeAdmission.Request wanted = frame.join().get();
+        handshake
+            .complaintAboutJoining(number, wanted.region(), stream.certificate())
+            .ifPresentOrElse(this::refuse, () -> admit(wanted, number));
+      } else {
+        greeted(frame.hello().get());
+      }
+    }
+
+    private void greeted(PeerFrame.Hello them) {
+      boolean isTwin = them.node().equals(us.node()) && them.life() != us.life();
+      if (!isTwin && !them.callee().equals(NodeId.NONE) && !them.callee().equals(us.node())) {
+        // This server has the address of one that it replaces. The stream must not displace the
+        // one that is meant for it.
+        stream.refuse(
+            GrpcStatus.FAILED_PRECONDITION,
+            "%s should be at this address, but %s is".formatted(them.callee(), us.node()));
+        return;
+      }
+      Optional<String> complaint = complaintAbout(them, stream.certificate());
       if (complaint.isPresent()) {
-        Level level =
-            refusals.isNews(complaint.get(), System.nanoTime()) ? Level.WARNING : Level.DEBUG;
-        LOG.log(level, "{0} refused a stream: {1}", us.node(), complaint.get());
-        stream.refuse(GrpcStatus.FAILED_PRECONDITION, complaint.get());
-      } else if (joins) {
-        admit(frame.join().orElseThrow(), frame.hello().orElseThrow().node());
+        refuse(complaint.get());
+        return;
+      }
+      Optional<String> refusal = refusalOf(them);
+      PeerFrame.Hello ours = handshake.hello(greetingFor(them.greeting()), NodeId.NONE);
+      if (refusal.isEmpty() || !them.greeting().identity().isReleased()) {
+        // A refused node learns from the greeting whether it has to stop.
+        stream.offer(PeerFrame.ofHello(ours));
+      }
+      if (refusal.isPresent()) {
+        refuse(refusal.get());
       } else {
         stream.isOfNode();
-        stream.offer(PeerFrame.ofHello(hello()));
-        link = Optional.of(opened(accepted, frame.hello().orElseThrow(), stream));
+        link = Optional.of(opened(accepted, ours, them, stream));
+        review();
       }
+    }
+
+    private void refuse(String why) {
+      Level level = refusals.isNews(why, System.nanoTime()) ? Level.WARNING : Level.DEBUG;
+      LOG.log(level, "{0} refused a stream: {1}", us.node(), why);
+      stream.refuse(GrpcStatus.FAILED_PRECONDITION, why);
     }
 
     private void admit(NodeAdmission.Request wanted, NodeId number) {
@@ -258,7 +354,10 @@ final class Peers {
                   loop.runOnContext(
                       go -> {
                         if (answer.succeeded()) {
-                          stream.offer(PeerFrame.ofAdmitted(answer.result()));
+                          NodeAdmission.Granted granted = answer.result();
+                          long cluster = ask(gate -> gate.joined(granted.node(), wanted.disk()));
+                          stream.offer(
+                              PeerFrame.ofAdmitted(new NodeAdmission.Welcome(granted, cluster)));
                         } else {
                           stream.refuse(
                               GrpcStatus.FAILED_PRECONDITION,
@@ -268,52 +367,40 @@ final class Peers {
     }
   }
 
-  /// What is wrong with somebody who wants to talk, if anything.
+  /// What is wrong with a node's first frame, if anything.
   ///
-  /// @param shown his certificate, over TLS
+  /// @param shown its certificate, over TLS
   Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
-    return complaintAboutCertificate(them.node(), them.region(), shown)
-        .or(() -> complaintAbout(them))
-        .or(
-            () ->
-                shown
-                    .flatMap(its -> claims.complaint(them.node(), them.region(), its, them.proof()))
-                    .map(what -> refusal(them.node(), what)));
+    return handshake.complaintAbout(them, shown).or(() -> complaintAboutDuplicate(them));
   }
 
-  private static String refusal(NodeId node, String what) {
-    return "%s cannot take part: its certificate %s".formatted(node, what);
+  private Optional<String> complaintAboutDuplicate(PeerFrame.Hello them) {
+    long cluster = them.greeting().identity().roster().cluster();
+    return links(them.node())
+        .filter(link -> link.life() != them.life() && link.silenceNanos() < RUNNING_NANOS)
+        // The gatekeeper has a better explanation for a server of another cluster.
+        .filter(link -> cluster == 0 || link.greeting().identity().roster().cluster() == cluster)
+        .findAny()
+        .map(
+            link ->
+                "%s %s: stop the process that was started last"
+                    .formatted(them.node(), Rejections.RUNNING_TWICE));
   }
 
-  private Optional<String> complaintAboutCertificate(
-      NodeId node, RegionId region, Optional<X509Certificate> shown) {
-    return certificates
-        .flatMap(
-            ours ->
-                ours.membership()
-                    .complaintAboutNode(shown.orElseThrow(), region.name(), node.number()))
-        .map(what -> refusal(node, what));
+  /// Has the gatekeeper hear a node's first frame.
+  ///
+  /// @return why the node is refused, if it is
+  Optional<String> refusalOf(PeerFrame.Hello them) {
+    tell(gatekeeper -> gatekeeper.heard(them.node(), them.greeting()));
+    return features.apply(gatekeeper -> gatekeeper.verdict(them.node(), them.greeting()))
+            instanceof Verdict.Refuse(String why)
+        ? Optional.of(why)
+        : Optional.empty();
   }
 
-  private Optional<String> complaintAbout(PeerFrame.Hello them) {
-    if (them.protocol() != us.protocol()) {
-      return Optional.of(
-          "%s speaks version %d of the protocol and %s version %d: run the same release on both"
-              .formatted(us.node(), us.protocol(), them.node(), them.protocol()));
-    } else if (them.cluster() != us.cluster()) {
-      return Optional.of(
-          "%s and %s %s (%016x and %016x): give both the same"
-              .formatted(us.node(), them.node(), OTHER_FILE, us.cluster(), them.cluster()));
-    } else if (them.node().equals(us.node())) {
-      return Optional.of(us.node() + " is there already: give each node a number of its own");
-    } else if (them.node().equals(NodeId.NONE)) {
-      return Optional.of("a node's number is not 0");
-    }
-    return features.complaintAbout(them.node(), them.features());
-  }
-
-  PeerLink openedDialled(PeerFrame.Hello them, FrameStream stream) {
-    return opened(dialled, them, stream);
+  /// The caller calls `review` once it has the link.
+  PeerLink openedDialled(PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
+    return opened(dialled, ours, them, stream);
   }
 
   void overDialled(PeerLink link, String why) {
@@ -326,40 +413,19 @@ final class Peers {
     if (before != null && !before.trouble().equals(why)) {
       LOG.log(Level.INFO, "{0} has no stream to {1}: {2}", us.node(), node, why);
       status.put(node, new PeerStatus(node, before.region(), false, Optional.empty(), why));
-      whenOdd.ifPresent(this::endIfMostRefuse);
     }
+    rejections.failed(node, why, diallers.size(), System.nanoTime()).ifPresent(this::stop);
   }
 
-  private void endIfMostRefuse(NodeDriver.Fatal fatal) {
-    List<NodeId> refusing =
-        status.values().stream()
-            .filter(peer -> peer.trouble().contains(OTHER_FILE))
-            .map(PeerStatus::node)
-            .toList();
-    if (2 * refusing.size() > diallers.size() + 1) {
-      whenOdd = Optional.empty();
-      fatal.stopped(
-          new StoreUnusable(
-              "%s and %s %s. Start %s with theirs, and with a new data directory."
-                  .formatted(us.node(), refusing, OTHER_FILE, us.node())));
-    }
-  }
-
-  private PeerLink opened(Map<NodeId, PeerLink> links, PeerFrame.Hello them, FrameStream stream) {
-    PeerLink link = new PeerLink(us, them, stream, wan, loop.nettyEventLoop(), meters);
+  private PeerLink opened(
+      Map<NodeId, PeerLink> links, PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
+    PeerLink link = new PeerLink(ours, them, stream, wan, loop.nettyEventLoop(), meters);
     PeerLink before = links.put(them.node(), link);
-    features.heard(them.node(), them.features());
-    whenOdd = Optional.empty();
+    rejections.streamOpened();
     if (before != null) {
       before.cancel(); // the other side has started anew, or given that stream up
     }
     meters.add(Meter.STREAMS_OPENED, 1);
-    PeerStatus known =
-        status.put(
-            them.node(), new PeerStatus(them.node(), them.region(), true, Optional.empty(), ""));
-    if (known != null && !known.trouble().isEmpty()) {
-      LOG.log(Level.INFO, "{0} has a stream to {1}", us.node(), them.node());
-    }
     return link;
   }
 
@@ -367,22 +433,39 @@ final class Peers {
     if (!links.remove(link.peer(), link)) {
       return; // another stream has taken its place
     }
-    boolean connected = dialled.containsKey(link.peer()) || accepted.containsKey(link.peer());
-    if (!connected && !link.peer().isServer()) {
-      status.remove(link.peer()); // a coordinator never returns under the same number
-    } else if (!connected) {
+    if (links(link.peer()).findAny().isPresent()) {
+      return;
+    }
+    if (link.peer().isServer()) {
       status.put(
           link.peer(), new PeerStatus(link.peer(), link.region(), false, Optional.empty(), why));
+      tell(gatekeeper -> gatekeeper.lost(link.peer()));
+    } else {
+      status.remove(link.peer()); // a coordinator never returns under the same number
     }
+  }
+
+  /// A node's new greeting, if a frame has one. An earlier release sends only the features in use.
+  private static Optional<Greeting> greetingIn(PeerFrame frame, Greeting before) {
+    return frame.inUse().isEmpty()
+        ? frame.hello().map(PeerFrame.Hello::greeting)
+        : Optional.of(
+            new Greeting(
+                before.known(), Greeting.split(frame.inUse()), before.isNew(), before.identity()));
   }
 
   void received(PeerLink link, PeerFrame frame, int sizeBytes) {
     link.heard();
-    if (!frame.inUse().isEmpty()) {
-      features.heardInUse(Features.split(frame.inUse()));
+    Optional<Greeting> again = greetingIn(frame, link.greeting());
+    if (again.isPresent()) {
+      link.greeted(again.get());
+      tell(gatekeeper -> gatekeeper.heard(link.peer(), again.get()));
     }
     if (frame.ping() != 0) {
       link.sendControl(PeerFrame.ofPong(frame.ping()));
+    }
+    if (!link.isAdmitted()) {
+      return;
     }
     if (frame.pong() != 0) {
       long rttMicros = (System.nanoTime() - frame.pong()) / NANOS_PER_MICRO;
@@ -402,9 +485,7 @@ final class Peers {
   }
 
   private void ping() {
-    List<PeerLink> links = new ArrayList<>(dialled.values());
-    links.addAll(accepted.values());
-    for (PeerLink link : links) {
+    for (PeerLink link : links()) {
       if (link.silenceNanos() > SILENCE_NANOS_MAX) {
         link.giveUp("nothing was heard for " + SILENCE_NANOS_MAX / 1_000_000_000L + " s");
       } else {

@@ -56,14 +56,17 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final String ASIDE_REASON = "WHY";
 
-  /// What a node keeps beside its stores: how it joined its cluster, and the last map of that.
-  private static final List<String> KEPT = List.of("JOINED", "MAP");
+  /// What a node keeps beside its stores: how it joined its cluster, the last map of that, and the
+  /// identities of the cluster and its disks.
+  private static final List<String> KEPT = List.of("JOINED", "MAP", "ROSTER");
 
   /// What an interrupted first start may have left.
   private static final List<String> FIRST_FILES =
       List.of(
           "JOINED",
           "JOINED" + UNFINISHED,
+          "ROSTER",
+          "ROSTER" + UNFINISHED,
           LOCK_FILE,
           IDENTITY_FILE,
           IDENTITY_FILE + UNFINISHED,
@@ -77,16 +80,13 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Path path;
   private final FileChannel lock;
-  private final boolean isNew;
 
   /// The features that something here may need, each with a release that knows it.
   private final SortedMap<Feature, String> features;
 
-  private DataDirectory(
-      Path path, FileChannel lock, boolean isNew, SortedMap<Feature, String> features) {
+  private DataDirectory(Path path, FileChannel lock, SortedMap<Feature, String> features) {
     this.path = path;
     this.lock = lock;
-    this.isNew = isNew;
     this.features = features;
   }
 
@@ -157,11 +157,6 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException failure) {
       throw new StoreUnusable(file + " cannot be read (" + failure + "). Check its disk.", failure);
     }
-  }
-
-  /// Whether it was made when it was opened.
-  public boolean isNew() {
-    return isNew;
   }
 
   /// The features that something here may need.
@@ -304,8 +299,7 @@ public final class DataDirectory implements AutoCloseable {
   private static DataDirectory open(Path path, Identity identity, FileChannel lock)
       throws IOException {
     try {
-      boolean isNew = !Files.exists(path.resolve(FORMAT_FILE));
-      if (isNew) {
+      if (!Files.exists(path.resolve(FORMAT_FILE))) {
         make(path, identity);
       }
       SortedMap<Feature, String> features = features(path);
@@ -313,7 +307,7 @@ public final class DataDirectory implements AutoCloseable {
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {
         replaceStores(path);
       }
-      return new DataDirectory(path, lock, isNew, features);
+      return new DataDirectory(path, lock, features);
     } catch (IOException | RuntimeException refused) {
       lock.close();
       throw refused;

@@ -26,7 +26,6 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.runtime.Cluster;
-import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeDriver;
@@ -94,7 +93,7 @@ final class EchoBench {
             "127.0.0.1",
             0,
             List.of(),
-            Features.ofCoordinator(),
+            Nodes.features(id, false),
             NodeDriver.Settings.DEFAULT);
     return NodeServer.start(vertx, setup, node, Optional.empty(), new Wan(), NodeDriver.HALT)
         .await();

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import meridian.commit.ParticipantMessage.MapRequest;
+import meridian.identity.Greeting;
+import meridian.identity.NodeIdentity;
 import meridian.ledger.StateMessage.RepairRow;
 import meridian.model.Key;
 import meridian.model.Limits;
@@ -28,7 +30,6 @@ import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.runtime.Cluster;
-import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeDriver;
 import meridian.storage.Feature;
@@ -84,7 +85,7 @@ class NodeServerTest {
       throws Exception {
     NodeServer server = nodes.start(A, Nodes.CLUSTER, false);
     RawStream old = RawStream.open(nodes.vertx, server.port(), RawStream.PEER);
-    var knowsNothing = new Features.Greeting(new TreeSet<>(), new TreeSet<>(), false);
+    var knowsNothing = new Greeting(new TreeSet<>(), new TreeSet<>(), false, NodeIdentity.RELEASED);
     old.send(
         PeerFrame.ofHello(
             new PeerFrame.Hello(
@@ -93,7 +94,9 @@ class NodeServerTest {
                 Nodes.CLUSTER,
                 Nodes.region(A),
                 knowsNothing,
-                "")));
+                "",
+                0,
+                NodeId.NONE)));
     Nodes.await(() -> server.peers().containsKey(COORDINATOR));
     server.useWithoutAsking(Feature.CLOCK_RULES).await(10, TimeUnit.SECONDS);
     assertFalse(server.peers().containsKey(COORDINATOR));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import meridian.identity.Gatekeeper;
+import meridian.identity.Memory;
+import meridian.identity.NodeIdentity;
+import meridian.identity.Roster;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.runtime.Authenticator;
@@ -44,6 +49,23 @@ final class Nodes implements AutoCloseable {
     return new RegionId("region-" + node);
   }
 
+  /// Of a node in a cluster of three without an identity; unless it is new, it admits every peer.
+  static Features features(NodeId id, boolean isNew) {
+    var founders = new TreeSet<>(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
+    var identity =
+        isNew
+            ? NodeIdentity.blank(id.number())
+            : id.isServer()
+                ? NodeIdentity.member(id, id.number(), 0)
+                : new NodeIdentity(id.number(), 0, true, Roster.NONE);
+    return new Features(
+        new Gatekeeper(
+            new Gatekeeper.Seat(id, founders, false),
+            new Memory(identity),
+            Set.of(),
+            Gatekeeper.Store.NONE));
+  }
+
   NodeServer start(NodeId id, Probe probe) throws Exception {
     return start(id, probe, CLUSTER, 0, NodeDriver.Settings.DEFAULT);
   }
@@ -52,13 +74,13 @@ final class Nodes implements AutoCloseable {
       throws Exception {
     var setup =
         new NodeServer.Setup(
-            id, region(id), cluster, HOST, port, List.of(), Features.ofCoordinator(), settings);
+            id, region(id), cluster, HOST, port, List.of(), features(id, false), settings);
     return started(NodeServer.start(vertx, setup, probe, Optional.empty(), wan, fatal::add));
   }
 
   /// One of three servers.
   NodeServer start(NodeId id, long cluster, boolean isNew) throws Exception {
-    var features = new Features(2, Set.of(), isNew, feature -> {});
+    var features = features(id, isNew);
     var setup =
         new NodeServer.Setup(
             id, region(id), cluster, HOST, 0, List.of(), features, NodeDriver.Settings.DEFAULT);
@@ -74,7 +96,7 @@ final class Nodes implements AutoCloseable {
             HOST,
             0,
             List.of(),
-            Features.ofCoordinator(),
+            features(id, false),
             NodeDriver.Settings.DEFAULT);
     return started(
         NodeServer.start(vertx, setup, probe, Optional.empty(), wan, fatal::add, patience));
@@ -89,7 +111,7 @@ final class Nodes implements AutoCloseable {
             HOST,
             0,
             List.of(),
-            Features.ofCoordinator(),
+            features(id, false),
             NodeDriver.Settings.DEFAULT,
             certificates,
             Authenticator.NONE,

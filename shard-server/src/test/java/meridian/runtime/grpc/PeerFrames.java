@@ -1,10 +1,12 @@
 package meridian.runtime.grpc;
 
 import java.util.List;
+import java.util.Set;
+import meridian.identity.Greeting;
+import meridian.identity.NodeIdentity;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
-import meridian.runtime.Features;
 import meridian.runtime.NodeAdmission;
 import meridian.wire.BadMessage;
 import meridian.wire.WireWriter;
@@ -17,13 +19,25 @@ public final class PeerFrames {
   public static List<byte[]> ofEachKind(Message message) {
     RegionId region = new RegionId("oregon");
     var hello =
-        new PeerFrame.Hello(1, new NodeId(2), 3, region, Features.greetingOfNewcomer(), "ab");
+        new PeerFrame.Hello(
+            1,
+            new NodeId(2),
+            3,
+            region,
+            Greeting.of(Set.of(), true, NodeIdentity.member(new NodeId(2), 4, 5)),
+            "ab",
+            6,
+            new NodeId(1));
     WireWriter messages = new WireWriter();
     PeerFrame.add(messages, message);
     return List.of(
         messages.toByteArray(),
-        PeerFrame.ofJoin(hello, new NodeAdmission.Request(region, "host", 1, 2)),
-        PeerFrame.ofAdmitted(new NodeAdmission.Granted(hello.node(), "cluster: shop")),
+        PeerFrame.ofJoin(
+            hello,
+            new NodeAdmission.Request(
+                region, "host", 1, 2, new NodeAdmission.Replaces.Server(new NodeId(3)))),
+        PeerFrame.ofAdmitted(
+            new NodeAdmission.Welcome(new NodeAdmission.Granted(hello.node(), "cluster: shop"), 5)),
         PeerFrame.ofPing(5));
   }
 

@@ -62,12 +62,11 @@ class DataDirectoryTest {
   void saysWhichFeaturesItMayNeedAndWhoKnowsThem() throws IOException {
     Path format = folder.resolve("FORMAT");
     try (DataDirectory directory = DataDirectory.open(folder, NODE)) {
-      assertTrue(directory.isNew() && directory.features().isEmpty());
+      assertTrue(directory.features().isEmpty());
       directory.use(Feature.PROGRAMS, "1.2.3");
     }
     assertEquals("meridian-data 3\nprograms 1.2.3\n", Files.readString(format));
     try (DataDirectory directory = DataDirectory.open(folder, NODE)) {
-      assertFalse(directory.isNew());
       assertEquals(Set.of(Feature.PROGRAMS), directory.features());
     }
     Files.writeString(format, "meridian-data 3\nprograms 1.2.3\nwings 4.5.6\n");

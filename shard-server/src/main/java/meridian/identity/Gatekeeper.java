@@ -1,0 +1,390 @@
+package meridian.identity;
+
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.model.NodeId;
+import meridian.storage.Feature;
+
+/// Decides which peers a node exchanges messages with, and whether the node may run at all.
+///
+/// The caller reports greetings and lost connections. After each call it sends [#greeting] to all
+/// connected peers if that has changed, asks [#verdict] again for each of them, and stops the node
+/// if there is a [#dismissal]. Whatever a greeting shows has been made durable before.
+public final class Gatekeeper {
+  /// Makes state durable before it returns.
+  public interface Store {
+    /// Of a coordinator, which has no disk.
+    Store NONE =
+        new Store() {
+          @Override
+          public void keep(Memory memory) {}
+
+          @Override
+          public void use(Feature feature) {}
+        };
+
+    void keep(Memory memory);
+
+    void use(Feature feature);
+  }
+
+  /// What the cluster file says about a node.
+  ///
+  /// @param founders the servers of the cluster file
+  /// @param holdsSoleReplica whether it gives this node the only replica of a shard
+  public record Seat(NodeId self, SortedSet<NodeId> founders, boolean holdsSoleReplica) {}
+
+  private final Seat seat;
+  private final NodeId self;
+  private final boolean isNew;
+  private final Store store;
+  private final FeatureUse features;
+  private Memory memory;
+  private Greeting greeting;
+  private Optional<Dismissal> dismissal = Optional.empty();
+
+  /// All servers that this node has been told of, retired ones too.
+  private final SortedSet<NodeId> servers;
+
+  /// The current greetings of connected servers that are not refused.
+  private final SortedMap<NodeId, Greeting> peers = new TreeMap<>();
+
+  /// The founders whose last greeting was of another cluster.
+  private final SortedSet<NodeId> foreign = new TreeSet<>();
+
+  /// @param memory as [Memory#atStart] gives it, and durable
+  /// @param noted the features that this node has used before
+  public Gatekeeper(Seat seat, Memory memory, Set<Feature> noted, Store store) {
+    this.seat = seat;
+    this.self = seat.self();
+    this.isNew = self.isServer() && !memory.identity().isConfirmed();
+    this.store = store;
+    this.features = new FeatureUse(noted, isNew, store::use);
+    this.memory = memory;
+    this.greeting = Greeting.of(noted, isNew, memory.identity());
+    this.servers = new TreeSet<>(seat.founders());
+    settle();
+  }
+
+  /// Of a stand-alone coordinator: it belongs to the cluster of the first server that it meets.
+  public static Gatekeeper ofCoordinator(NodeId self, SortedSet<NodeId> founders) {
+    return new Gatekeeper(
+        new Seat(self, founders, false),
+        new Memory(NodeIdentity.blank(self.number())),
+        EnumSet.noneOf(Feature.class),
+        Store.NONE);
+  }
+
+  public Greeting greeting() {
+    // Features are only ever added, so their number tells whether they have changed.
+    if (!greeting.identity().equals(own()) || greeting.inUse().size() != features.inUse().size()) {
+      greeting = Greeting.of(features.inUse(), isNew, own());
+    }
+    return greeting;
+  }
+
+  /// Why this node must stop, if it must.
+  public Optional<Dismissal> dismissal() {
+    return dismissal;
+  }
+
+  /// What keeps this server's disk from being confirmed, if it is not.
+  public Optional<String> obstacle() {
+    return self.isServer() && !own().isConfirmed()
+        ? Optional.of(confirmation().obstacle(own()))
+        : Optional.empty();
+  }
+
+  private NodeIdentity own() {
+    return memory.identity();
+  }
+
+  private Roster roster() {
+    return own().roster();
+  }
+
+  // ---- peers
+
+  /// Whether to exchange messages with a peer whose last greeting, already heard, was this.
+  public Verdict verdict(NodeId peer, Greeting theirs) {
+    return dismissal
+        .map(why -> self + " is stopping: " + why.getMessage())
+        .or(() -> complaintAbout(peer, theirs))
+        .<Verdict>map(Verdict.Refuse::new)
+        .orElseGet(() -> admission(peer, theirs.identity()));
+  }
+
+  private Verdict admission(NodeId peer, NodeIdentity theirs) {
+    if (!own().isConfirmed() || !theirs.isConfirmed()) {
+      return new Verdict.Wait((own().isConfirmed() ? peer : self) + " is not confirmed yet");
+    }
+    return theirs.roster().cluster() == roster().cluster() || theirs.isReleased()
+        ? Verdict.ADMIT
+        : new Verdict.Wait(peer + " has not taken the cluster's identity yet");
+  }
+
+  private Optional<String> complaintAbout(NodeId peer, Greeting theirs) {
+    NodeIdentity identity = theirs.identity();
+    if (isForeign(peer, identity)) {
+      return Optional.of(
+          ("%s and %s belong to different clusters that were created from the same file (%s and"
+                  + " %s): stop the one that is left from the old cluster%s")
+              .formatted(
+                  self,
+                  peer,
+                  roster().name(),
+                  identity.roster().name(),
+                  identity.isReleased() ? ", or upgrade " + peer + " if it is new" : ""));
+    } else if (roster().isRetired(peer) && identity.isConfirmed()) {
+      return Optional.of(peer + " is retired: stop it");
+    } else if (identity.isConfirmed()
+        && roster().hasIdentity()
+        && roster().excludes(peer, identity.disk())) {
+      return Optional.of(peer + " runs on a disk that another one has replaced: stop it");
+    }
+    return features.complaintAbout(peer, theirs);
+  }
+
+  /// Rule I4. A coordinator of an earlier release cannot say; see [FeatureUse#complaintAbout].
+  private boolean isForeign(NodeId peer, NodeIdentity theirs) {
+    return !own().isBlank()
+        && !theirs.isBlank()
+        && (peer.isServer() || !theirs.isReleased())
+        && theirs.roster().cluster() != roster().cluster()
+        && !theirs.roster().sharesAncestor(roster());
+  }
+
+  /// A peer has greeted, on a new stream or an open one.
+  public void heard(NodeId peer, Greeting theirs) {
+    if (!peer.isServer() || dismissal.isPresent()) {
+      return;
+    }
+    if (isForeign(peer, theirs.identity())) {
+      if (seat.founders().contains(peer)) {
+        foreign.add(peer);
+      }
+    } else {
+      foreign.remove(peer);
+      keep(memory.with(learned(peer, theirs.identity())));
+      peers.put(peer, theirs);
+    }
+    settle();
+  }
+
+  /// The last stream to a peer has closed.
+  public void lost(NodeId peer) {
+    if (peers.remove(peer) != null) {
+      settle();
+    }
+  }
+
+  /// This node's identity together with what a server of the same cluster knows.
+  private NodeIdentity learned(NodeId peer, NodeIdentity theirs) {
+    if (theirs.isBlank()) {
+      return own();
+    }
+    if (own().isBlank()) {
+      return !self.isServer() && theirs.isConfirmed()
+          ? new NodeIdentity(own().disk(), 0, true, theirs.roster())
+          : own();
+    }
+    Roster other = theirs.roster();
+    if (!other.hasIdentity()) {
+      return roster().hasIdentity() ? own() : own().with(noted(peer, other));
+    }
+    // Two servers can finish an upgrade at the same time. The lower identity wins.
+    boolean adopts = !roster().hasIdentity() || other.cluster() < roster().cluster();
+    return own().with(adopts ? other.merged(roster()) : roster().merged(other));
+  }
+
+  /// Before the cluster has an identity, disks are noted but not enforced: a server may go back to
+  /// an earlier release, and get a new disk there.
+  private Roster noted(NodeId peer, Roster other) {
+    Roster noted = roster();
+    for (var entry : other.disks().entrySet()) {
+      NodeId server = entry.getKey();
+      if (other.isRetired(server) || (server.equals(peer) && !noted.isRetired(peer))) {
+        noted = noted.with(server, entry.getValue());
+      }
+    }
+    return noted;
+  }
+
+  /// Draws all conclusions from the greetings at hand.
+  private void settle() {
+    dropRefused();
+    while (dismissal.isEmpty() && self.isServer() && !own().isConfirmed()) {
+      dismissal = confirmation().dismissal(own());
+      NodeIdentity next = dismissal.isEmpty() ? confirmation().next(own()) : own();
+      if (next.equals(own())) {
+        return;
+      }
+      keep(memory.with(next));
+      dropRefused();
+    }
+    dismissal = dismissal.or(this::dismissalOfMember);
+    if (dismissal.isEmpty() && own().isConfirmed()) {
+      shareFeatures();
+    }
+  }
+
+  private void dropRefused() {
+    peers.entrySet().removeIf(peer -> complaintAbout(peer.getKey(), peer.getValue()).isPresent());
+  }
+
+  private Confirmation confirmation() {
+    return new Confirmation(self, seat.founders(), seat.holdsSoleReplica(), peers);
+  }
+
+  private Optional<Dismissal> dismissalOfMember() {
+    if (roster().isRetired(self)) {
+      return Optional.of(
+          new Dismissal(
+              Dismissal.Reason.RETIRED,
+              ("%s is retired, and its data directory can be deleted. To use this machine again,"
+                      + " start it with --join and an empty data directory.")
+                  .formatted(self)));
+    } else if (roster().excludes(self, own().disk())) {
+      return Optional.of(
+          new Dismissal(
+              Dismissal.Reason.SUPERSEDED,
+              ("%1$s has been started with another disk since this data directory was last used, so"
+                      + " this one must not be used again. Start %1$s with the newer one, or with an"
+                      + " empty one.")
+                  .formatted(self)));
+    } else if (!self.isServer() && 2 * foreign.size() > seat.founders().size()) {
+      // A server stays: it may hold the only copy of the old cluster's data.
+      return Optional.of(
+          new Dismissal(
+              Dismissal.Reason.OTHER_CLUSTER,
+              ("The servers %s now belong to another cluster than the one that this coordinator has"
+                      + " served (%s). Start the coordinator again to serve the new cluster.")
+                  .formatted(foreign, roster().name())));
+    }
+    return Optional.empty();
+  }
+
+  private void shareFeatures() {
+    if (roster().hasIdentity()) {
+      features.use(Feature.IDENTITIES);
+    }
+    for (NodeId peer : admitted()) {
+      Greeting theirs = peers.get(peer);
+      if (theirs != null) {
+        keep(memory.knowing(peer, theirs.known()));
+        features.heard(peer, theirs);
+      }
+    }
+    features.useWhatNewServersCan(others());
+  }
+
+  private List<NodeId> admitted() {
+    return peers.entrySet().stream()
+        .filter(peer -> admission(peer.getKey(), peer.getValue().identity()).equals(Verdict.ADMIT))
+        .map(peer -> peer.getKey())
+        .toList();
+  }
+
+  private void keep(Memory next) {
+    if (!next.equals(memory)) {
+      store.keep(next);
+      memory = next;
+    }
+  }
+
+  // ---- the cluster's map
+
+  /// The map has these servers.
+  public void servers(Collection<NodeId> more) {
+    servers.addAll(more);
+  }
+
+  /// The map says that these servers are retired.
+  public void retired(Collection<NodeId> gone) {
+    Roster roster = roster();
+    for (NodeId server : gone) {
+      roster = roster.with(server, Roster.Disk.RETIRED);
+    }
+    keep(memory.with(own().with(roster)));
+    settle();
+  }
+
+  /// A new server has joined through this one.
+  ///
+  /// @return the identity of the cluster, for the new server
+  public long joined(NodeId server, long disk) {
+    long cluster = roster().cluster();
+    keep(
+        memory.with(
+            own().with(roster().merged(NodeIdentity.member(server, disk, cluster).roster()))));
+    return cluster;
+  }
+
+  private List<NodeId> others() {
+    SortedSet<NodeId> all = new TreeSet<>(servers);
+    all.addAll(roster().disks().keySet());
+    return all.stream().filter(one -> !one.equals(self) && !roster().isRetired(one)).toList();
+  }
+
+  // ---- features
+
+  /// Why a feature cannot be used yet, if it cannot.
+  public Optional<String> complaintAboutBeginning(Feature feature) {
+    return complaintAboutBeginning(feature, List.of());
+  }
+
+  private Optional<String> complaintAboutBeginning(Feature feature, Collection<NodeId> lost) {
+    if (!own().isConfirmed()) {
+      return Optional.of(self + " is not confirmed yet: start the other servers, and try again");
+    }
+    List<NodeId> others = others().stream().filter(other -> !lost.contains(other)).toList();
+    return features.complaintAboutBeginning(feature, others, memory.known());
+  }
+
+  /// Starts to use a feature, if all servers support it.
+  ///
+  /// @param lost servers that are being replaced, and so need not support it
+  /// @return why that is not possible yet, if it is not
+  public Optional<String> begin(Feature feature, Collection<NodeId> lost) {
+    Optional<String> complaint = complaintAboutBeginning(feature, lost);
+    if (complaint.isEmpty()) {
+      features.use(feature);
+    }
+    return complaint;
+  }
+
+  /// Starts to use a feature whatever other servers support, since they may be lost.
+  public void useWithoutAsking(Feature feature) {
+    features.use(feature);
+  }
+
+  /// The operator has upgraded all servers. The cluster uses all that they know from now on, and
+  /// gets an identity if it has none (rule I5).
+  ///
+  /// @return why that is not possible yet, if it is not
+  public Optional<String> finishUpgrade() {
+    Set<Feature> wanted = EnumSet.allOf(Feature.class);
+    wanted.removeIf(feature -> !feature.isForAll() || feature == Feature.AUTOMATION);
+    wanted.add(Feature.IDENTITIES);
+    // The roster must have the disks that the servers have now, so a remembered one will not do.
+    List<NodeId> absent = others().stream().filter(other -> !admitted().contains(other)).toList();
+    Optional<String> complaint =
+        roster().hasIdentity() || absent.isEmpty()
+            ? wanted.stream().flatMap(one -> complaintAboutBeginning(one).stream()).findFirst()
+            : Optional.of(FeatureUse.unheard(absent));
+    if (complaint.isEmpty()) {
+      if (!roster().hasIdentity()) {
+        keep(memory.with(own().with(new Roster(Long.reverse(own().disk()), roster().disks()))));
+      }
+      wanted.forEach(features::use);
+    }
+    return complaint;
+  }
+}

@@ -1,0 +1,64 @@
+package meridian.identity;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import meridian.storage.Feature;
+
+/// What a node says about itself when a stream opens, and again whenever that changes.
+///
+/// @param known labels of the features that it knows
+/// @param inUse labels of those that it uses
+/// @param isNew whether it took part in no cluster before this start
+public record Greeting(
+    SortedSet<String> known, SortedSet<String> inUse, boolean isNew, NodeIdentity identity) {
+  /// The labels that this release knows.
+  static final SortedSet<String> ALL =
+      Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
+
+  public Greeting {
+    known = Collections.unmodifiableSortedSet(new TreeSet<>(known));
+    inUse = Collections.unmodifiableSortedSet(new TreeSet<>(inUse));
+  }
+
+  /// Of a node of this release.
+  public static Greeting of(Set<Feature> inUse, boolean isNew, NodeIdentity identity) {
+    return new Greeting(ALL, labels(inUse), isNew, identity);
+  }
+
+  /// The same for a coordinator of a release without identities. It would refuse a server that uses
+  /// them, although nothing in the messages between the two depends on them.
+  public Greeting withoutIdentities() {
+    SortedSet<String> rest = new TreeSet<>(inUse);
+    rest.remove(Feature.IDENTITIES.label());
+    return new Greeting(known, rest, isNew, NodeIdentity.RELEASED);
+  }
+
+  public boolean uses(Feature feature) {
+    return inUse.contains(feature.label());
+  }
+
+  Roster roster() {
+    return identity.roster();
+  }
+
+  static SortedSet<String> labels(Set<Feature> features) {
+    return features.stream().map(Feature::label).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /// Labels as one text, for a message or a file.
+  public static String join(Set<String> labels) {
+    return String.join(",", labels);
+  }
+
+  /// The labels that `join` has joined.
+  public static SortedSet<String> split(String labels) {
+    SortedSet<String> all = new TreeSet<>(Arrays.asList(labels.split(",", -1)));
+    all.remove("");
+    return all;
+  }
+}

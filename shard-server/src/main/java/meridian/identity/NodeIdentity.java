@@ -1,0 +1,42 @@
+package meridian.identity;
+
+import meridian.model.NodeId;
+
+/// What a node knows about where it belongs. A server keeps it on disk, and every node sends it in
+/// its greetings.
+///
+/// @param disk the identity of this node's disk, never 0; a coordinator draws one at each start
+/// @param vote the identity that this server has voted for while founding a cluster, or 0
+/// @param isConfirmed whether the node may exchange messages with its cluster
+public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster roster) {
+  /// Stands for a node of a release without identities.
+  public static final NodeIdentity RELEASED = new NodeIdentity(0, 0, true, Roster.NONE);
+
+  /// Of an empty disk, or of a coordinator that has not met a server.
+  public static NodeIdentity blank(long disk) {
+    return new NodeIdentity(disk, 0, false, Roster.NONE);
+  }
+
+  /// Of a server that belongs to a cluster without a confirmation: it has joined, or it took part
+  /// under an earlier release.
+  ///
+  /// @param cluster 0 if the cluster has no identity yet
+  public static NodeIdentity member(NodeId self, long disk, long cluster) {
+    Roster empty = new Roster(cluster, Roster.NONE.disks());
+    return new NodeIdentity(
+        disk, 0, true, empty.with(self, new Roster.Disk(cluster == 0 ? 0 : 1, true, disk)));
+  }
+
+  public boolean isReleased() {
+    return disk == 0;
+  }
+
+  /// Whether the node has not yet committed itself to any cluster.
+  boolean isBlank() {
+    return !isConfirmed && !roster.hasIdentity();
+  }
+
+  NodeIdentity with(Roster other) {
+    return new NodeIdentity(disk, vote, isConfirmed, other);
+  }
+}

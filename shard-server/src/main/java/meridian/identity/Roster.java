@@ -1,0 +1,90 @@
+package meridian.identity;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.model.NodeId;
+
+/// A cluster's identity, and the disk that each of its servers votes with. Servers exchange their
+/// rosters in greetings and merge them, so the roster is available while the directory is not.
+///
+/// @param cluster random; 0 in a cluster of an earlier release until its upgrade is finished
+public record Roster(long cluster, SortedMap<NodeId, Disk> disks) {
+  public static final Roster NONE = new Roster(0, new TreeMap<>());
+
+  /// One server's disk.
+  ///
+  /// @param generation 0 for a disk that is older than the cluster's identity, 1 for a server's
+  ///   first disk otherwise, and higher for each replacement
+  /// @param isConfirmed false while the disk only claims the server's number
+  /// @param id random, drawn when the data directory is created
+  public record Disk(int generation, boolean isConfirmed, long id) {
+    /// Supersedes every disk, and no disk supersedes it.
+    public static final Disk RETIRED = new Disk(Integer.MAX_VALUE, true, 0);
+
+    private static final Comparator<Disk> ORDER =
+        Comparator.comparingInt(Disk::generation).thenComparing(Disk::isConfirmed);
+
+    boolean supersedes(Disk other) {
+      return ORDER.compare(this, other) > 0;
+    }
+  }
+
+  public Roster {
+    disks = Collections.unmodifiableSortedMap(new TreeMap<>(disks));
+  }
+
+  public boolean hasIdentity() {
+    return cluster != 0;
+  }
+
+  public Optional<Disk> disk(NodeId server) {
+    return Optional.ofNullable(disks.get(server));
+  }
+
+  public boolean isRetired(NodeId server) {
+    return Disk.RETIRED.equals(disks.get(server));
+  }
+
+  /// Whether a server's number belongs to a different disk, or to none any more.
+  boolean excludes(NodeId server, long disk) {
+    return disk(server).filter(recorded -> recorded.id() != disk).isPresent() || isRetired(server);
+  }
+
+  Roster with(NodeId server, Disk disk) {
+    SortedMap<NodeId, Disk> changed = new TreeMap<>(disks);
+    changed.put(server, disk);
+    return new Roster(cluster, changed);
+  }
+
+  Roster without(NodeId server) {
+    SortedMap<NodeId, Disk> changed = new TreeMap<>(disks);
+    changed.remove(server);
+    return new Roster(cluster, changed);
+  }
+
+  /// Adds what another roster knows. Of two equal claims the one that is recorded here stays, so
+  /// two disks cannot both be confirmed for one generation.
+  Roster merged(Roster other) {
+    SortedMap<NodeId, Disk> all = new TreeMap<>(disks);
+    other.disks.forEach(
+        (server, disk) ->
+            all.merge(server, disk, (ours, theirs) -> theirs.supersedes(ours) ? theirs : ours));
+    return new Roster(cluster, all);
+  }
+
+  /// Whether both rosters come from the same cluster of an earlier release. A disk of generation 0
+  /// has only ever served in one cluster, so one in common proves it.
+  boolean sharesAncestor(Roster other) {
+    return disks.entrySet().stream()
+        .filter(entry -> entry.getValue().generation() == 0)
+        .anyMatch(entry -> entry.getValue().equals(other.disks.get(entry.getKey())));
+  }
+
+  /// The identity, for messages.
+  public String name() {
+    return hasIdentity() ? "%016x".formatted(cluster) : "no identity";
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.runtime.grpc;
+
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import meridian.identity.Greeting;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.runtime.NodeClaims;
+import meridian.tls.Certificates;
+
+/// The first frame of a stream between nodes, and the checks that come before the gatekeeper's:
+/// certificate, protocol and cluster file.
+///
+/// @param us without a greeting, a proof and a callee
+record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeClaims claims) {
+  /// Every release refuses with these words, and they are all that the refused node is told.
+  static final String OTHER_FILE = "were started with different cluster files";
+
+  /// @param callee the server that is dialled, or `NodeId.NONE` in an answer
+  PeerFrame.Hello hello(Greeting greeting, NodeId callee) {
+    String proof =
+        certificates
+            .flatMap(ours -> ours.current().own())
+            .map(own -> claims.proof(own.chain().getFirst()))
+            .orElse("");
+    return new PeerFrame.Hello(
+        us.protocol(), us.node(), us.cluster(), us.region(), greeting, proof, us.life(), callee);
+  }
+
+  /// What is wrong with a node that opens a stream or answers on one, if anything.
+  ///
+  /// @param shown its certificate, over TLS
+  Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+    return complaintAboutCertificate(them.node(), them.region(), shown)
+        .map(what -> refusal(them.node().toString(), what))
+        .or(() -> complaintAbout(them))
+        .or(
+            () ->
+                shown
+                    .flatMap(its -> claims.complaint(them.node(), them.region(), its, them.proof()))
+                    .map(what -> refusal(them.node().toString(), what)));
+  }
+
+  /// What is wrong with the certificate of a server that asks to join, if anything.
+  ///
+  /// @param number that it asks for, or `NodeId.NONE`
+  Optional<String> complaintAboutJoining(
+      NodeId number, RegionId region, Optional<X509Certificate> shown) {
+    return complaintAboutCertificate(number, region, shown)
+        .map(what -> refusal(number.isServer() ? number.toString() : "the new server", what));
+  }
+
+  private static String refusal(String node, String what) {
+    return "%s cannot take part: its certificate %s".formatted(node, what);
+  }
+
+  private Optional<String> complaintAboutCertificate(
+      NodeId node, RegionId region, Optional<X509Certificate> shown) {
+    return certificates.flatMap(
+        ours ->
+            ours.membership()
+                .complaintAboutNode(shown.orElseThrow(), region.name(), node.number()));
+  }
+
+  private Optional<String> complaintAbout(PeerFrame.Hello them) {
+    if (them.protocol() != us.protocol()) {
+      return Optional.of(
+          "%s speaks version %d of the protocol and %s version %d: run the same release on both"
+              .formatted(us.node(), us.protocol(), them.node(), them.protocol()));
+    } else if (them.cluster() != us.cluster()) {
+      return Optional.of(
+          "%s and %s %s (%016x and %016x): give both the same"
+              .formatted(us.node(), them.node(), OTHER_FILE, us.cluster(), them.cluster()));
+    } else if (them.node().equals(us.node())) {
+      return Optional.of(us.node() + " is there already: give each node a number of its own");
+    } else if (them.node().equals(NodeId.NONE)) {
+      return Optional.of("a node's number is not 0");
+    }
+    return Optional.empty();
+  }
+}

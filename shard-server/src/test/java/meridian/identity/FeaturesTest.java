@@ -1,0 +1,119 @@
+package meridian.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import meridian.identity.World.Run;
+import meridian.identity.World.Volume;
+import meridian.model.NodeId;
+import meridian.storage.Feature;
+import org.junit.jupiter.api.Test;
+
+/// How the servers of a cluster come to use what earlier releases do not know.
+class FeaturesTest {
+  private static final NodeId N2 = new NodeId(2);
+  private static final NodeId N3 = new NodeId(3);
+  private static final NodeId COORDINATOR = new NodeId(70_000);
+  private static final Greeting KNOWS_NOTHING =
+      new Greeting(new TreeSet<>(), new TreeSet<>(), false, NodeIdentity.RELEASED);
+
+  private final World world = new World(3, 1);
+
+  /// Of the last release without identities.
+  static Greeting released(boolean isNew, String... inUse) {
+    return new Greeting(
+        Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.IDENTITIES))),
+        new TreeSet<>(List.of(inUse)),
+        isNew,
+        NodeIdentity.RELEASED);
+  }
+
+  private static boolean usesPrograms(Run run) {
+    boolean uses = run.gate().greeting().uses(Feature.PROGRAMS);
+    assertEquals(uses, run.volume().noted.contains(Feature.PROGRAMS), "durable before it is told");
+    return uses;
+  }
+
+  @Test
+  void aNewClusterUsesAllAtOnceEvenIfAServerWasRestartedWhileItWaited() {
+    Run first = world.restart(world.startEmpty(1));
+    Run second = world.startEmpty(2);
+    world.meet(first, second);
+    assertFalse(usesPrograms(first), "n3 was not heard");
+    world.meet(first, second, world.startEmpty(3));
+    assertTrue(usesPrograms(first) && usesPrograms(second));
+  }
+
+  /// A server whose disk was replaced is new, and its cluster is not.
+  @Test
+  void aClusterThatIsUpgradedWaitsForItsOperator() {
+    Run first = world.startEmpty(1);
+    Run second = world.start(2, Volume.released());
+    world.meet(first, second);
+    assertEquals(Verdict.ADMIT, first.greetedBy(N3, KNOWS_NOTHING));
+    assertTrue(first.gate().finishUpgrade().orElseThrow().contains("n3 does not know 'programs'"));
+    world.meet(first, second, world.start(3, Volume.released()));
+    assertFalse(usesPrograms(first));
+    assertEquals(Optional.empty(), first.gate().finishUpgrade());
+    world.settle();
+    assertTrue(usesPrograms(first) && usesPrograms(second));
+  }
+
+  @Test
+  void whatPeersKnowSurvivesARestart() {
+    List<Run> all = world.found();
+    world.stop(all.get(2));
+    Run first = world.restart(all.getFirst());
+    assertEquals(Optional.empty(), first.gate().begin(Feature.CONFIGURATIONS, List.of()));
+  }
+
+  @Test
+  void aServerThatWasNeverHeardIsNamedAndCountsUnlessItIsReplaced() {
+    Run first = world.start(1, Volume.released());
+    world.meet(first, world.start(2, Volume.released()));
+    String why = first.gate().begin(Feature.CONFIGURATIONS, List.of()).orElseThrow();
+    assertTrue(why.contains("not heard from n3") && why.contains("--replaces n3"), why);
+    assertTrue(first.gate().begin(Feature.CONFIGURATIONS, List.of(N2)).isPresent());
+    assertEquals(Optional.empty(), first.gate().begin(Feature.CONFIGURATIONS, List.of(N3)));
+  }
+
+  /// N8, in a cluster that has no identity yet.
+  @Test
+  void anEmptyDiskDoesNotTakeAnOldNumberOnceMembersHaveChanged() {
+    Run empty = world.startEmpty(1);
+    assertInstanceOf(Verdict.Wait.class, empty.greetedBy(N2, released(false)));
+    empty.greetedBy(N3, released(false, "configurations"));
+    assertEquals(Optional.of(Dismissal.Reason.EMPTY_DISK), empty.dismissed());
+    assertEquals(List.of(), List.copyOf(empty.volume().noted));
+
+    Run withData = world.start(1, Volume.released());
+    assertEquals(Verdict.ADMIT, withData.greetedBy(N3, released(false, "configurations")));
+  }
+
+  @Test
+  void aServerThatLacksWhatIsInUseIsRefused() {
+    Run first = world.start(1, Volume.released());
+    assertEquals(Verdict.ADMIT, first.greetedBy(N2, KNOWS_NOTHING));
+    first.greetedBy(N3, released(false, "programs"));
+    assertTrue(usesPrograms(first));
+    assertTrue(first.greetedBy(N2, KNOWS_NOTHING).toString().contains("upgrade it"));
+    assertEquals(Verdict.ADMIT, first.greetedBy(COORDINATOR, KNOWS_NOTHING));
+    assertTrue(first.greetedBy(N2, released(false, "x")).toString().contains("release does not"));
+  }
+
+  /// It cannot say which cluster its users are from.
+  @Test
+  void aCoordinatorWithoutIdentitiesIsAdmittedUnlessThereAreUsers() {
+    Run first = world.found().getFirst();
+    assertEquals(Verdict.ADMIT, first.greetedBy(COORDINATOR, released(false)));
+    assertInstanceOf(Verdict.Refuse.class, first.greetedBy(COORDINATOR, released(false, "users")));
+    first.gate().begin(Feature.USERS, List.of());
+    assertInstanceOf(Verdict.Refuse.class, first.greetedBy(COORDINATOR, released(false)));
+  }
+}

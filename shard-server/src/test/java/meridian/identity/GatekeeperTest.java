@@ -1,0 +1,242 @@
+package meridian.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.identity.Dismissal.Reason;
+import meridian.identity.World.Run;
+import meridian.identity.World.Volume;
+import meridian.model.NodeId;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+import org.junit.jupiter.api.Test;
+
+/// Which peers a node admits, case by case.
+class GatekeeperTest {
+  private static final String OTHER_CLUSTER = "belong to different clusters";
+
+  private final World world = new World(3, 1);
+
+  private List<Run> releasedCluster() {
+    List<Run> all = List.of(1, 2, 3).stream().map(n -> world.start(n, Volume.released())).toList();
+    world.meet(all);
+    return all;
+  }
+
+  private void stopAll() {
+    world.stop(world.running.toArray(Run[]::new));
+  }
+
+  @Test
+  void twoClustersFromOneFileHaveDifferentIdentities() {
+    long first = world.found().getFirst().cluster();
+    stopAll();
+    assertNotEquals(first, world.found().getFirst().cluster());
+  }
+
+  @Test
+  void fourOfFiveFoundAClusterAndTheFifthComesLater() {
+    World five = new World(5, 1);
+    List<Run> four = List.of(2, 3, 4, 5).stream().map(five::startEmpty).toList();
+    five.meet(four);
+    assertTrue(five.talk(four.get(0), four.get(3)));
+    Run late = five.startEmpty(1);
+    five.meet(late, four.get(0), four.get(1), four.get(2));
+    assertTrue(five.talk(late, four.get(0)));
+  }
+
+  @Test
+  void anEmptyDiskIsRefusedAtEveryStartEvenIfItsFirstMetNoPeer() {
+    List<Run> all = world.found();
+    world.stop(all.get(1));
+    all.get(0).gate().begin(Feature.CONFIGURATIONS, List.of());
+    world.settle();
+    world.stop(all.get(2), all.get(0));
+    // n2 has missed the change, and is all that the empty disk meets at first.
+    Run stale = world.restart(all.get(1));
+    Run empty = world.startEmpty(3);
+    for (int start = 0; start < 2; start++) {
+      empty = world.restart(empty);
+      world.meet(stale, empty);
+      assertFalse(world.talk(stale, empty));
+      assertEquals(Optional.of("it is waiting for [n1]"), empty.gate().obstacle());
+    }
+    Run informed = world.restart(all.get(0));
+    for (int start = 0; start < 2; start++) {
+      empty = world.restart(empty);
+      world.meet(informed, empty);
+      assertEquals(Optional.of(Reason.EMPTY_DISK), empty.dismissed());
+    }
+    world.stop(empty);
+    Run remounted = world.restart(all.get(2));
+    world.meet(informed, stale, remounted);
+    assertTrue(world.talk(informed, remounted), "the refused disk has displaced nothing");
+  }
+
+  @Test
+  void anEmptyDiskReplacesALostOneInAnUnchangedClusterAndThatOneIsRefused() {
+    List<Run> all = world.found();
+    world.stop(all.get(2));
+    Run empty = world.startEmpty(3);
+    world.meet(all.get(0), all.get(1), empty);
+    assertTrue(world.talk(all.get(0), empty));
+    world.stop(empty);
+
+    Run old = world.restart(all.get(2));
+    Run first = world.restart(all.get(0));
+    world.meet(first, old);
+    assertTrue(world.refusal(first, old).contains("another one has replaced"));
+    assertEquals(Optional.of(Reason.SUPERSEDED), world.restart(old).dismissed());
+  }
+
+  @Test
+  void aSecondDiskWaitsForEveryFounder() {
+    World five = new World(5, 1);
+    List<Run> all = five.found();
+    five.stop(all.get(3), all.get(4));
+    Run empty = five.startEmpty(5);
+    five.meet(all.get(0), all.get(1), all.get(2), empty);
+    assertFalse(empty.identity().isConfirmed());
+    five.meet(five.restart(all.get(3)), empty);
+    assertTrue(five.talk(all.get(0), empty));
+  }
+
+  @Test
+  void anEmptyDiskDoesNotStandInForTheOnlyReplicaOfAShard() {
+    world.hasSoleReplicas = true;
+    List<Run> all = world.found();
+    world.stop(all.get(2));
+    Run empty = world.startEmpty(3);
+    world.meet(all.get(0), all.get(1), empty);
+    assertEquals(Optional.of(Reason.SHARD_LOST), empty.dismissed());
+  }
+
+  @Test
+  void disksThatAreWipedOneAfterAnotherDoNotInheritTheIdentity() {
+    List<Run> old = world.found();
+    world.stop(old.get(0), old.get(1));
+    Run first = world.startEmpty(1);
+    Run second = world.startEmpty(2);
+    world.meet(first, second, old.get(2));
+    assertEquals(
+        Optional.of("a majority of the servers has lost its disks"), first.gate().obstacle());
+    world.stop(old.get(2));
+    world.meet(first, second, world.startEmpty(3));
+    assertTrue(world.talk(first, second));
+    assertNotEquals(old.get(2).cluster(), first.cluster());
+  }
+
+  @Test
+  void noServerOfALostClusterIsAdmittedOrChangesTheNewOne() {
+    for (boolean hadIdentity : List.of(true, false)) {
+      List<Run> lost = hadIdentity ? world.found() : releasedCluster();
+      lost.getFirst().gate().begin(Feature.USERS, List.of());
+      Run joined = world.join(4, lost.getFirst());
+      world.meet(lost.getFirst(), lost.get(2), joined);
+      stopAll();
+      List<Run> fresh = world.found();
+      world.stop(fresh.get(2));
+      Greeting before = fresh.getFirst().gate().greeting();
+      for (Run returning : List.of(joined, lost.get(2))) {
+        Run old = world.restart(returning);
+        world.meet(fresh.get(0), fresh.get(1), old);
+        assertTrue(world.refusal(fresh.getFirst(), old).contains(OTHER_CLUSTER));
+        assertTrue(world.refusal(old, fresh.getFirst()).contains(OTHER_CLUSTER));
+        assertEquals(Optional.empty(), old.dismissed(), "it may hold the only copy of its data");
+      }
+      assertInstanceOf(
+          Verdict.Refuse.class,
+          fresh.getFirst().greetedBy(new NodeId(5), FeaturesTest.released(false, "users")));
+      assertEquals(before, fresh.getFirst().gate().greeting());
+      stopAll();
+    }
+  }
+
+  @Test
+  void aCoordinatorThatOutlivesItsClusterIsRefusedAndStops() {
+    for (boolean hadIdentity : List.of(true, false)) {
+      List<Run> lost = hadIdentity ? world.found() : releasedCluster();
+      Run coordinator = world.startCoordinator();
+      world.meet(lost.getFirst(), coordinator);
+      assertTrue(world.talk(lost.getFirst(), coordinator));
+      world.stop(lost.toArray(Run[]::new));
+      List<Run> fresh = world.found();
+      world.meet(fresh.get(0), coordinator);
+      assertTrue(world.refusal(fresh.get(0), coordinator).contains(OTHER_CLUSTER));
+      assertEquals(Optional.empty(), coordinator.dismissed(), "one server may be the odd one");
+      world.meet(fresh.get(1), coordinator);
+      assertEquals(Optional.of(Reason.OTHER_CLUSTER), coordinator.dismissed());
+      stopAll();
+    }
+  }
+
+  @Test
+  void aReleasedClusterGetsItsIdentityWhenTheUpgradeIsFinished() {
+    List<Run> all = releasedCluster();
+    Run coordinator = world.startCoordinator();
+    world.meet(all.get(1), coordinator);
+    assertEquals(List.of(), List.copyOf(all.getFirst().volume().noted), "it can still go back");
+
+    world.stop(all.get(2));
+    assertTrue(all.getFirst().gate().finishUpgrade().orElseThrow().contains("not heard from n3"));
+    Run third = world.restart(all.get(2));
+    world.meet(all.get(0), all.get(1), third);
+    // n2 admits a server of which n1 has not heard yet.
+    Run joined = world.join(4, all.get(1));
+    assertEquals(Optional.empty(), all.getFirst().gate().finishUpgrade());
+    world.stop(third);
+    world.settle();
+
+    third = world.restart(third);
+    world.meet(all.get(0), all.get(1), third, joined);
+    assertNotEquals(0, all.getFirst().cluster());
+    for (Run run : List.of(all.get(1), third, joined, coordinator)) {
+      assertEquals(all.getFirst().cluster(), run.cluster());
+    }
+    assertTrue(world.talk(third, joined) && world.talk(all.get(1), coordinator));
+  }
+
+  @Test
+  void anEmptyDiskWorksWithServersOfTheEarlierRelease() {
+    Run empty = world.startEmpty(1);
+    Greeting released = FeaturesTest.released(true);
+    assertInstanceOf(Verdict.Wait.class, empty.greetedBy(new NodeId(2), released));
+    assertEquals(Verdict.ADMIT, empty.greetedBy(new NodeId(3), released));
+    assertFalse(empty.volume().noted.contains(Feature.IDENTITIES));
+    assertTrue(empty.volume().noted.contains(Feature.PROGRAMS), "all three are new");
+  }
+
+  @Test
+  void aRetiredServerIsRefusedAndStopsEvenIfItWasDownMeanwhile() {
+    for (boolean hasIdentity : List.of(true, false)) {
+      List<Run> all = hasIdentity ? world.found() : releasedCluster();
+      world.stop(all.get(2));
+      all.getFirst().gate().retired(List.of(new NodeId(3)));
+      world.settle();
+      Run retired = world.restart(all.get(2));
+      Run second = world.restart(all.get(1));
+      world.meet(second, retired);
+      assertEquals("n3 is retired: stop it", world.refusal(second, retired));
+      assertEquals(Optional.of(Reason.RETIRED), world.restart(retired).dismissed());
+      stopAll();
+    }
+  }
+
+  @Test
+  void aRosterThatIsMissingOrDamagedIsReported() {
+    Volume volume = world.found().getFirst().volume();
+    String text = volume.roster.orElseThrow().encode();
+    for (int length = 0; length < text.length(); length++) {
+      String cut = text.substring(0, length);
+      assertThrows(StoreUnusable.class, () -> Memory.decode(cut), cut);
+    }
+    volume.roster = Optional.empty();
+    assertThrows(StoreUnusable.class, () -> world.start(1, volume));
+  }
+}
