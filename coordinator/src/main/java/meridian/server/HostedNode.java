@@ -93,7 +93,7 @@ public final class HostedNode {
     this.stores = stores;
     this.logDamages = logDamages;
     this.stored = stored;
-    this.upkeep = stored.map(disk -> new Upkeep(this, new Survey(this, disk, overseer.traffic())));
+    this.upkeep = stored.map(disk -> new Upkeep(map.stewardship(disk, overseer.traffic())));
     upkeep.ifPresent(Upkeep::start);
   }
 

@@ -13,10 +13,6 @@ final class Upkeep implements AutoCloseable {
   private final List<Thread> threads;
   private volatile boolean isClosed;
 
-  Upkeep(HostedNode node, Survey survey) {
-    this(node.map().stewardship(survey.stored(), survey.traffic()));
-  }
-
   Upkeep(List<Chore> chores) {
     this.threads =
         chores.stream()
