@@ -39,9 +39,19 @@ public record ClusterMap(
   }
 
   /// @param disk drawn at random by a node that has joined; 0 for those of the cluster file
-  public record Node(NodeId id, RegionId region, HostPort address, long disk, State state) {
+  /// @param replaces the server whose place it has taken, or `NodeId.NONE`; see [Succession]
+  public record Node(
+      NodeId id, RegionId region, HostPort address, long disk, State state, NodeId replaces) {
+    public Node(NodeId id, RegionId region, HostPort address, long disk, State state) {
+      this(id, region, address, disk, state, NodeId.NONE);
+    }
+
     public Node in(State other) {
-      return new Node(id, region, address, disk, other);
+      return new Node(id, region, address, disk, other, replaces);
+    }
+
+    public Node at(HostPort other) {
+      return new Node(id, region, other, disk, state, replaces);
     }
   }
 
@@ -109,7 +119,7 @@ public record ClusterMap(
         node.disk() == 0
             ? node(node.id()).map(Node::address).orElse(node.address())
             : node.address();
-    return with(new Node(node.id(), node.region(), address, node.disk(), node.state()));
+    return with(node.at(address));
   }
 
   /// The same, which does something else by itself.
@@ -163,17 +173,20 @@ public record ClusterMap(
   /// @param wanted its number, or `NodeId.NONE` for the next
   public ClusterMap joined(RegionId region, HostPort address, long disk, NodeId wanted)
       throws Refused {
+    return joined(region, address, disk, wanted, NodeId.NONE);
+  }
+
+  /// @param replaces a server that is draining or retired, and whose address the new one may have
+  ClusterMap joined(RegionId region, HostPort address, long disk, NodeId wanted, NodeId replaces)
+      throws Refused {
     if (ofDisk(disk).isPresent()) {
       return this;
     }
-    Optional<Node> there =
-        nodes.values().stream()
-            .filter(node -> node.state() != State.RETIRED && node.address().equals(address))
-            .findFirst();
+    Optional<NodeId> there = Succession.at(this, address).filter(id -> !id.equals(replaces));
     if (there.isPresent()) {
       throw new Refused(
-          "%s is at %s: give the new server another address, or retire %s first"
-              .formatted(there.get().id(), address, there.get().id()));
+          "%1$s is at %2$s: give the new server another address, or add --replaces %1$s if that is lost"
+              .formatted(there.get(), address));
     }
     if (nodes.containsKey(wanted)) {
       throw new Refused(
@@ -183,7 +196,7 @@ public record ClusterMap(
     if (number > NodeId.SERVER_MAX) {
       throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " numbers of nodes");
     }
-    return with(new Node(new NodeId(number), region, address, disk, State.IN));
+    return with(new Node(new NodeId(number), region, address, disk, State.IN, replaces));
   }
 
   /// The node that has joined with a disk.

@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.Key;
+import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardMap;
 import meridian.wire.BadMessage;
@@ -34,6 +35,15 @@ public final class MapJson {
 
   static Optional<Key> key(JsonObject json, String field) {
     return Optional.ofNullable(json.getString(field)).map(MapJson::key);
+  }
+
+  /// Adds to a server's JSON which server it replaces, if any.
+  public static JsonObject putReplaces(JsonObject json, ClusterMap.Node node) {
+    return node.replaces().isServer() ? json.put("replaces", node.replaces().number()) : json;
+  }
+
+  public static NodeId replaces(JsonObject node) {
+    return new NodeId(node.getLong("replaces", 0L));
   }
 
   public static JsonObject encode(Policy policy) {

@@ -145,7 +145,7 @@ public final class MapRows implements Watched.Rows<ClusterMap> {
 
   private static Value encode(ClusterMap.Node node) {
     return Value.utf8(
-        new JsonObject()
+        MapJson.putReplaces(new JsonObject(), node)
             .put("id", node.id().number())
             .put("region", node.region().name())
             .put("host", node.address().host())
@@ -162,7 +162,8 @@ public final class MapRows implements Watched.Rows<ClusterMap> {
         new RegionId(json.getString("region")),
         new HostPort(json.getString("host"), json.getInteger("port")),
         json.getLong("disk"),
-        ClusterMap.State.valueOf(json.getString("state").toUpperCase(Locale.ROOT)));
+        ClusterMap.State.valueOf(json.getString("state").toUpperCase(Locale.ROOT)),
+        MapJson.replaces(json));
   }
 
   private static Value encode(ClusterMap.Shard shard) {

@@ -3,6 +3,7 @@ package meridian.server;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import meridian.identity.Dismissal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,8 +42,8 @@ public final class CoordinatorCommand implements Callable<Integer> {
     try {
       NodeConfig config = NodeConfig.coordinator(flags.told(Map.of("region", region)));
       return Launch.run(config, flags.printConfig(), spec);
-    } catch (BadConfig bad) {
-      return ExitCode.report(bad, spec.commandLine().getErr());
+    } catch (BadConfig | Dismissal failure) {
+      return ExitCode.report(failure, spec.commandLine().getErr());
     }
   }
 }

@@ -75,6 +75,7 @@ public final class HostedNode {
   private final Optional<StoredBytes> stored;
 
   private HostedNode(
+      Vertx vertx,
       NodeConfig config,
       NodeServer server,
       Overseer overseer,
@@ -90,6 +91,9 @@ public final class HostedNode {
     people.begin(server, overseer);
     this.map = map;
     map.begin(server, () -> overseer.view().replicas(), this::tellAll);
+    if (config.node().isPresent()) {
+      server.admission(new Admissions(vertx, config.cluster(), server, map));
+    }
     this.stores = stores;
     this.logDamages = logDamages;
     this.stored = stored;
@@ -187,6 +191,7 @@ public final class HostedNode {
             fatal);
     connections.of = Optional.of(server);
     return new HostedNode(
+        vertx,
         config,
         server,
         overseer,
@@ -258,7 +263,7 @@ public final class HostedNode {
             wan,
             fatal);
     return new HostedNode(
-        config, server, overseer, people, map, List.of(), List.of(), Optional.empty());
+        vertx, config, server, overseer, people, map, List.of(), List.of(), Optional.empty());
   }
 
   private static Coordinator coordinator(

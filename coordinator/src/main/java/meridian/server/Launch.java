@@ -12,6 +12,7 @@ final class Launch {
   /// Shows the configuration, or runs the node until it is told to stop.
   ///
   /// @return what to end with
+  /// @throws Dismissal if its cluster does not admit it
   static int run(NodeConfig config, boolean printConfig, CommandSpec spec)
       throws InterruptedException {
     var out = spec.commandLine().getOut();
@@ -23,7 +24,7 @@ final class Launch {
     try {
       new Process(config, out).run();
       return ExitCode.OK;
-    } catch (IOException | StoreUnusable | Dismissal failure) {
+    } catch (IOException | StoreUnusable failure) {
       return ExitCode.report(failure, spec.commandLine().getErr());
     }
   }

@@ -12,6 +12,7 @@ import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
 import meridian.runtime.Cluster;
+import meridian.runtime.NodeAdmission.Replaces;
 import meridian.runtime.RegionMatrix;
 import meridian.shard.Tuning;
 
@@ -31,6 +32,7 @@ import meridian.shard.Tuning;
 /// rtt: [oregon-taiwan=80ms]   # if not as measured
 /// join: 10.0.0.1:7101         # a new server: any running one, instead of cluster and node
 /// region: oregon              # where a new server stands
+/// replaces: n3                # the lost server whose place an empty data directory takes; or auto
 /// clock-fault: offset.txt     # for tests, on loopback: how wrong the wall clock is
 /// rights:
 ///   stale-after: 1m           # who does not hear that long who the users are lets nobody in
@@ -97,14 +99,9 @@ public record NodeConfig(
   }
 
   private static NodeConfig read(Overlay told, boolean isServer) throws BadConfig {
-    List<String> keys = new ArrayList<>(SHARED);
-    keys.addAll(
-        isServer
-            ? List.of("node", "data", CLOCK_FAULT, Joined.JOIN, Joined.REGION)
-            : List.of("region"));
     List<String> complaints = new ArrayList<>();
-    Section top = new Section(told.merged(keys), complaints);
-    Optional<NodeConfig> config = new Reading(top, complaints).config(isServer);
+    Section top = top(told, isServer, complaints);
+    Optional<NodeConfig> config = new Reading(top, complaints).config(isServer, false);
     top.end();
     if (config.isEmpty() || !complaints.isEmpty()) {
       throw new BadConfig(complaints);
@@ -112,15 +109,57 @@ public record NodeConfig(
     return config.get();
   }
 
+  private static Section top(Overlay told, boolean isServer, List<String> complaints)
+      throws BadConfig {
+    List<String> keys = new ArrayList<>(SHARED);
+    keys.addAll(
+        isServer
+            ? List.of("node", "data", CLOCK_FAULT, Joining.JOIN, Joining.REGION, Joining.REPLACES)
+            : List.of("region"));
+    return new Section(told.merged(keys), complaints);
+  }
+
+  /// Checks all that a server was told and that does not depend on the cluster it will join.
+  static void checkBeforeJoining(Overlay told) throws BadConfig {
+    List<String> complaints = new ArrayList<>();
+    Section top = top(told, true, complaints);
+    var _ = new Reading(top, complaints).config(true, true);
+    top.end();
+    if (!complaints.isEmpty()) {
+      throw new BadConfig(complaints);
+    }
+  }
+
+  /// Whether a server was told to start under its number in the cluster file, and to replace itself
+  /// if its disk turns out to be lost.
+  static boolean isSelfReplacingFounder(Overlay told) throws BadConfig {
+    List<String> complaints = new ArrayList<>();
+    Section top = top(told, true, complaints);
+    Reading reading = new Reading(top, complaints);
+    return top.has("cluster")
+        && reading
+            .self(reading.cluster())
+            .filter(self -> reading.replacesItself(self.id()))
+            .isPresent();
+  }
+
   /// One walk through the keys.
   private record Reading(Section top, List<String> complaints) {
-    Optional<NodeConfig> config(boolean isServer) {
+    Optional<NodeConfig> config(boolean isServer, boolean isJoining) {
       Optional<Path> data =
           isServer ? top.path("data", "a server wants a data directory") : Optional.empty();
       Optional<Joined> joined = data.flatMap(Joined::of);
-      Optional<ClusterFile> cluster = joined.isPresent() ? cluster(joined.get()) : cluster();
+      if (isJoining) {
+        skipJoiningKeys();
+        top.raw("cluster");
+        top.raw("node");
+      }
+      Optional<ClusterFile> cluster =
+          isJoining ? Optional.empty() : joined.isPresent() ? cluster(joined.get()) : cluster();
       Optional<Cluster.Member> self =
-          joined.map(Joined::self).or(() -> isServer ? self(cluster) : Optional.empty());
+          joined
+              .map(Joined::self)
+              .or(() -> isServer && !isJoining ? founder(cluster) : Optional.empty());
       Optional<String> region =
           isServer
               ? self.map(member -> member.region().name())
@@ -163,10 +202,10 @@ public record NodeConfig(
     /// A server that has joined was told the cluster file, and what it said to join is of no use
     /// any more. A file that was changed since goes first.
     private Optional<ClusterFile> cluster(Joined joined) {
-      top.text(Joined.JOIN, "");
-      top.text(Joined.REGION, "");
+      skipJoiningKeys();
       long number = joined.node().number();
-      if (top.number("node", number, 1, NodeId.SERVER_MAX) != number) {
+      long told = top.number("node", number, 1, NodeId.SERVER_MAX);
+      if (told != number && told != joined.replaces().number()) {
         top.complain(
             "node", "this data directory has joined as node " + number + ": say that, or nothing");
       }
@@ -190,6 +229,32 @@ public record NodeConfig(
                   "cluster",
                   "want the cluster file, or what would stand in it; a new server can --join instead")
               .flatMap(file -> ClusterFile.read(file, complaints));
+    }
+
+    private void skipJoiningKeys() {
+      top.text(Joining.JOIN, "");
+      top.text(Joining.REGION, "");
+      var _ = Joining.replaces(top);
+    }
+
+    private boolean replacesItself(NodeId self) {
+      Replaces replaces = Joining.replaces(top);
+      return replaces instanceof Replaces.AtAddress || replaces.equals(new Replaces.Server(self));
+    }
+
+    private Optional<Cluster.Member> founder(Optional<ClusterFile> cluster) {
+      Optional<Cluster.Member> self = self(cluster);
+      if (top.has(Joining.REPLACES)) {
+        var _ = Joining.servers(top);
+        top.text(Joining.REGION, "");
+        if (self.filter(member -> replacesItself(member.id())).isEmpty()) {
+          top.text(Joining.REPLACES, "");
+          top.complain(
+              Joining.REPLACES,
+              "a server of the cluster file can replace only itself: name it or say auto, or use --join without --node");
+        }
+      }
+      return self;
     }
 
     private Optional<Cluster.Member> self(Optional<ClusterFile> cluster) {

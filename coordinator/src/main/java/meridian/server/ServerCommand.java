@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import meridian.identity.Dismissal;
 import meridian.storage.StoreUnusable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,6 +53,15 @@ public final class ServerCommand implements Callable<Integer> {
               + " --region, --listen and --data, and gets the next number or that of --node.")
   private Optional<String> join = Optional.empty();
 
+  @Option(
+      names = "--replaces",
+      paramLabel = "NODE",
+      description =
+          "The lost server, such as n3, whose replicas this one takes over; or 'auto' for the server"
+              + " that had this address. It applies only to an empty data directory, so it can stay"
+              + " in a unit file. With --cluster and --node, the server replaces itself if it must.")
+  private Optional<String> replaces = Optional.empty();
+
   @Option(names = "--region", paramLabel = "NAME", description = "Where a new server stands.")
   private Optional<String> region = Optional.empty();
 
@@ -74,14 +84,29 @@ public final class ServerCommand implements Callable<Integer> {
                   data,
                   "clock-fault",
                   clockFault,
-                  Joined.JOIN,
+                  Joining.JOIN,
                   join,
-                  Joined.REGION,
-                  region));
-      Joined.joinIfTold(told);
+                  Joining.REGION,
+                  region,
+                  Joining.REPLACES,
+                  replaces));
+      Joining.joinIfTold(told);
       NodeConfig config = NodeConfig.server(told);
-      return Launch.run(config, flags.printConfig(), spec);
-    } catch (BadConfig | IOException | StoreUnusable failure) {
+      try {
+        return Launch.run(config, flags.printConfig(), spec);
+      } catch (Dismissal dismissal) {
+        if (dismissal.reason() != Dismissal.Reason.EMPTY_DISK
+            || !NodeConfig.isSelfReplacingFounder(told)) {
+          throw dismissal;
+        }
+      }
+      spec.commandLine()
+          .getOut()
+          .printf("meridian: %s has lost its disk, and joins under a new number%n", config.title())
+          .flush();
+      Joining.replaceFounder(told, config);
+      return Launch.run(NodeConfig.server(told), false, spec);
+    } catch (BadConfig | IOException | StoreUnusable | Dismissal failure) {
       return ExitCode.report(failure, spec.commandLine().getErr());
     }
   }

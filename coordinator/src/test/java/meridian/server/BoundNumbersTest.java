@@ -59,7 +59,7 @@ class BoundNumbersTest {
         Files.writeString(
             folder.resolve(name + ".yaml"), "{data: %1$s, tls: %1$s, %2$s}".formatted(name, more));
     Overlay told = new Overlay(Optional.of(file), Map.of(), Map.of());
-    Joined.joinIfTold(told);
+    Joining.joinIfTold(told);
     NodeConfig config = NodeConfig.server(told);
     running.add(HostedNode.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT));
     running.getLast().join(config.cluster().cluster());

@@ -144,6 +144,7 @@ final class PeerDialler {
 
     private Optional<String> complaintAbout(PeerFrame.Hello them) {
       if (!them.node().equals(member.id())) {
+        peers.found(them, member, stream.certificate());
         return Optional.of(
             "%s should be at %s:%d, but %s is"
                 .formatted(member.id(), member.host(), member.port(), them.node()));

@@ -213,6 +213,16 @@ final class Peers {
     dialler.dial();
   }
 
+  /// Another server has answered at an address. A node that has no map yet knows only the servers
+  /// of the cluster file, and their successors may be all that is left.
+  void found(PeerFrame.Hello them, Cluster.Member at, Optional<X509Certificate> shown) {
+    if (them.node().isServer()
+        && !diallers.containsKey(them.node())
+        && handshake.complaintAbout(them, shown).isEmpty()) {
+      dial(new Cluster.Member(them.node(), them.region(), at.host(), at.port()));
+    }
+  }
+
   /// Refuses these servers from now on, and stops if this node is among them.
   void retired(Collection<NodeId> gone) {
     tell(gatekeeper -> gatekeeper.retired(gone));
@@ -315,6 +325,9 @@ final class Peers {
       if (!isTwin && !them.callee().equals(NodeId.NONE) && !them.callee().equals(us.node())) {
         // This server has the address of one that it replaces. The stream must not displace the
         // one that is meant for it.
+        if (handshake.complaintAbout(them, stream.certificate()).isEmpty()) {
+          stream.offer(PeerFrame.ofHello(hello(NodeId.NONE)));
+        }
         stream.refuse(
             GrpcStatus.FAILED_PRECONDITION,
             "%s should be at this address, but %s is".formatted(them.callee(), us.node()));

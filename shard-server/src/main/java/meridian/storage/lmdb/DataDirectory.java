@@ -117,6 +117,38 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /// Frees a directory for a node of any number, if no node has stored anything in it: a start that
+  /// was refused leaves it so.
+  ///
+  /// @throws StoreUnusable if it holds data or other files, or is in use; nothing has changed then
+  public static void clearUnused(Path where) {
+    try {
+      Path path = made(where);
+      if (IN_USE.contains(path)) {
+        throw inUse(path, "this process");
+      }
+      try (var _ = lock(path)) {
+        List<String> strange = strangeFiles(path);
+        boolean hasFormat = Files.exists(path.resolve(FORMAT_FILE));
+        if (STORES.stream().anyMatch(store -> new LmdbFile(path.resolve(store)).isUsed())
+            || (hasFormat && !strange.isEmpty())) {
+          throw new StoreUnusable(
+              path
+                  + " holds the data of a server. Start that with --cluster and --node, or name an"
+                  + " empty directory for the new one.");
+        } else if (!strange.isEmpty()) {
+          throw notEmpty(path, strange);
+        }
+        Files.deleteIfExists(path.resolve("ROSTER"));
+        Files.deleteIfExists(path.resolve(FORMAT_FILE));
+        sync(path);
+      }
+    } catch (IOException failure) {
+      throw new StoreUnusable(
+          where + " cannot be used (" + failure + "). Check its disk.", failure);
+    }
+  }
+
   /// Keeps a small file beside the stores, also before there are any. It is there whole or not at
   /// all, whenever the machine stops.
   ///
@@ -355,20 +387,9 @@ public final class DataDirectory implements AutoCloseable {
   /// The format comes last: it says that the rest is there, so that a log that is gone later is
   /// taken for lost and not for new.
   private static void make(Path path, Identity identity) throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      List<String> strange =
-          files
-              .map(file -> file.getFileName().toString())
-              .filter(name -> !FIRST_FILES.contains(name) && !name.equals("lost+found"))
-              .sorted()
-              .toList();
-      if (!strange.isEmpty()) {
-        throw new StoreUnusable(
-            path
-                + " is no data directory, and not empty either: it has "
-                + strange
-                + ". Name an empty directory, or the one that this node had before.");
-      }
+    List<String> strange = strangeFiles(path);
+    if (!strange.isEmpty()) {
+      throw notEmpty(path, strange);
     }
     if (new LmdbFile(path.resolve(LOG_FOLDER)).isUsed()) {
       throw new StoreUnusable(
@@ -380,6 +401,26 @@ public final class DataDirectory implements AutoCloseable {
     write(path, IDENTITY_FILE, identityText(identity));
     makeStores(path);
     write(path, FORMAT_FILE, FORMAT + "\n");
+  }
+
+  /// The files that a first start does not leave, but for the format.
+  private static List<String> strangeFiles(Path path) throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> !FIRST_FILES.contains(name))
+          .filter(name -> !name.equals("lost+found") && !name.equals(FORMAT_FILE))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static StoreUnusable notEmpty(Path path, List<String> strange) {
+    return new StoreUnusable(
+        path
+            + " is no data directory, and not empty either: it has "
+            + strange
+            + ". Name an empty directory, or the one that this node had before.");
   }
 
   private static void makeStores(Path path) throws IOException {

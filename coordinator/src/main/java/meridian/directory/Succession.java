@@ -1,0 +1,82 @@
+package meridian.directory;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.directory.ClusterMap.Node;
+import meridian.directory.ClusterMap.State;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.net.HostPort;
+
+/// How a new server takes the place of a lost one. One change of the map adds the new server and
+/// drains the lost one. The steward then moves the replicas, and retires the lost server when it
+/// has none. Until then the lost server may return with its disk: it may hold the only copy of a
+/// commit.
+public final class Succession {
+  private Succession() {}
+
+  /// A server that asks to join.
+  ///
+  /// @param number that it asks for, or `NodeId.NONE` for the next
+  public record Candidate(RegionId region, HostPort address, long disk, NodeId number) {}
+
+  /// The map with a new server in the place of `lost`, or of the server that has replaced `lost`
+  /// since. So one command line serves for each loss of the same machine's disk.
+  public static ClusterMap replacing(
+      ClusterMap map, NodeId lost, Candidate candidate, Predicate<NodeId> isUp) throws Refused {
+    if (map.ofDisk(candidate.disk()).isPresent()) {
+      return map; // the answer to an earlier request was lost
+    }
+    Node last =
+        map.node(holder(map, lost))
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        "there is no %s to replace: `meridian admin nodes` lists the servers"
+                            .formatted(lost)));
+    if (isUp.test(last.id())) {
+      throw new Refused(
+          "%s%s is running: stop it first, or join without --replaces and drain it"
+              .formatted(
+                  last.id(), last.id().equals(lost) ? "" : ", which has replaced " + lost + ","));
+    }
+    ClusterMap drained = last.state() == State.IN ? map.with(last.in(State.DRAINING)) : map;
+    return drained.joined(
+        candidate.region(), candidate.address(), candidate.disk(), candidate.number(), last.id());
+  }
+
+  /// The server at an address that is neither retired nor being replaced.
+  public static Optional<NodeId> at(ClusterMap map, HostPort address) {
+    return map.nodes().values().stream()
+        .filter(node -> node.state() != State.RETIRED && node.address().equals(address))
+        .map(Node::id)
+        .filter(id -> successor(map, id).isEmpty())
+        .findFirst();
+  }
+
+  /// The server that is in a server's place now: itself, unless it was replaced.
+  public static NodeId holder(ClusterMap map, NodeId server) {
+    return successor(map, server).map(next -> holder(map, next)).orElse(server);
+  }
+
+  /// `admin undrain` ends a replacement.
+  private static Optional<NodeId> successor(ClusterMap map, NodeId server) {
+    if (map.node(server).filter(node -> node.state() != State.IN).isEmpty()) {
+      return Optional.empty();
+    }
+    return map.nodes().values().stream()
+        .filter(node -> node.replaces().equals(server))
+        .map(Node::id)
+        .reduce((earlier, later) -> later);
+  }
+
+  /// The replaced servers that are ready to be retired.
+  public static List<NodeId> finished(ClusterMap map) {
+    return map.nodes().values().stream()
+        .filter(node -> node.state() == State.DRAINING)
+        .map(Node::id)
+        .filter(id -> successor(map, id).isPresent() && map.replicasOf(id) == 0)
+        .toList();
+  }
+}

@@ -1,0 +1,193 @@
+package meridian.server;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.net.HostPort;
+import meridian.runtime.Cluster;
+import meridian.runtime.NodeAdmission;
+import meridian.runtime.NodeAdmission.Replaces;
+import meridian.runtime.grpc.JoinCall;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.lmdb.DataDirectory;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+import meridian.tls.TlsFiles;
+
+/// A server's request to join a running cluster. It may be repeated after a crash at any point: the
+/// data directory's key is stored first, and the cluster gives one key one number.
+///
+/// @param servers whom to ask
+/// @param number that it asks for, or `NodeId.NONE` for the next
+/// @param address where the others reach it
+record Joining(
+    List<HostPort> servers,
+    NodeId number,
+    RegionId region,
+    HostPort address,
+    Replaces replaces,
+    Path data,
+    Optional<Credentials> credentials) {
+  static final String JOIN = "join";
+  static final String REGION = "region";
+  static final String REPLACES = "replaces";
+
+  private static final List<String> KEYS =
+      List.of(
+          JOIN, REGION, REPLACES, "cluster", "node", "data", "listen", "health", TlsConfig.FILES);
+
+  /// Has a server join, if it was told to and has not yet. A founder that may replace itself does
+  /// not join here: it first tries to start under its own number.
+  ///
+  /// @throws BadConfig if it was told something wrong
+  /// @throws IOException if a port is taken, or no server lets it in
+  static void joinIfTold(Overlay told) throws BadConfig, IOException {
+    List<String> complaints = new ArrayList<>();
+    Section top = new Section(told.merged(KEYS), complaints);
+    if (!top.has(JOIN)) {
+      return;
+    }
+    Optional<Path> data = top.path("data", "a server wants a data directory");
+    if (data.flatMap(Joined::of).isPresent() || NodeConfig.isSelfReplacingFounder(told)) {
+      return;
+    }
+    List<HostPort> servers = servers(top);
+    Replaces replaces = replaces(top);
+    NodeId number =
+        top.number("node", 1, NodeId.SERVER_MAX)
+            .map(NodeId::new)
+            .filter(own -> !replaces.equals(new Replaces.Server(own)))
+            .orElse(NodeId.NONE);
+    Optional<String> region = top.required(REGION, "a new server wants the region it stands in");
+    Optional<HostPort> listen = top.address("listen");
+    if (listen.isEmpty()) {
+      top.complain("listen", "a new server wants HOST:PORT, where the others reach it");
+    } else if (listen.get().isAnyAddress() || listen.get().port() == 0) {
+      top.complain("listen", "want the address by which the others reach this server");
+    }
+    TlsFiles files = TlsFiles.parse(top.joined(TlsConfig.FILES), top.folder(TlsConfig.FILES));
+    if (!complaints.isEmpty()) {
+      throw new BadConfig(complaints);
+    }
+    // A server that joined and then failed to start would stay in the map.
+    NodeConfig.checkBeforeJoining(told);
+    for (HostPort port : Stream.concat(listen.stream(), top.address("health").stream()).toList()) {
+      checkFree(port);
+    }
+    new Joining(
+            servers,
+            number,
+            new RegionId(region.orElseThrow()),
+            listen.orElseThrow(),
+            replaces,
+            data.orElseThrow(),
+            files.isNone() ? Optional.empty() : Optional.of(Certificates.open(files).current()))
+        .join();
+  }
+
+  /// Has a founder whose empty disk was refused join in its own place.
+  static void replaceFounder(Overlay told, NodeConfig config) throws BadConfig, IOException {
+    Section top = new Section(told.merged(KEYS), new ArrayList<>());
+    Cluster.Member self = config.node().flatMap(config.cluster()::node).orElseThrow();
+    List<HostPort> others =
+        config.cluster().nodes().stream()
+            .filter(founder -> !founder.equals(self))
+            .map(Cluster.Member::address)
+            .toList();
+    new Joining(
+            Stream.concat(servers(top).stream(), others.stream()).distinct().toList(),
+            NodeId.NONE,
+            self.region(),
+            self.address(),
+            new Replaces.Server(self.id()),
+            config.data().orElseThrow(),
+            config.tls().certificates().map(Certificates::current))
+        .join();
+  }
+
+  static List<HostPort> servers(Section top) {
+    try {
+      return top.has(JOIN)
+          ? Stream.of(top.text(JOIN, "").split(",", -1))
+              .map(String::strip)
+              .map(HostPort::parse)
+              .toList()
+          : List.of();
+    } catch (IllegalArgumentException wrong) {
+      top.complain(JOIN, String.valueOf(wrong.getMessage()));
+      return List.of();
+    }
+  }
+
+  static Replaces replaces(Section top) {
+    if (!top.has(REPLACES)) {
+      return Replaces.NONE;
+    }
+    String told = top.text(REPLACES, "");
+    if (told.equals("auto")) {
+      return new Replaces.AtAddress();
+    }
+    NodeId server = told.matches("n\\d{1,5}") ? MapFile.node(told) : NodeId.NONE;
+    if (!server.isServer()) {
+      top.complain(
+          REPLACES, "'%s' is not a server: want a name such as n3, or auto".formatted(told));
+      return Replaces.NONE;
+    }
+    return new Replaces.Server(server);
+  }
+
+  private static void checkFree(HostPort address) throws IOException {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(address.host(), address.port()));
+    } catch (IOException taken) {
+      throw HostedNode.cannotListen(address, taken);
+    }
+  }
+
+  private void join() throws IOException {
+    Logging.toStandardError();
+    DataDirectory.clearUnused(data);
+    long disk = Joined.prepare(data);
+    NodeAdmission.Welcome welcome =
+        ask(new NodeAdmission.Request(region, address.host(), address.port(), disk, replaces));
+    Joined.complete(this, welcome);
+  }
+
+  /// Asks one server after the other, until one lets it in.
+  private NodeAdmission.Welcome ask(NodeAdmission.Request wanted) throws IOException {
+    List<String> refusals = new ArrayList<>();
+    Vertx vertx = NodeServer.vertx(1);
+    try {
+      for (HostPort server : servers) {
+        try {
+          return JoinCall.ask(vertx, server, wanted, number, credentials)
+              .toCompletionStage()
+              .toCompletableFuture()
+              .join();
+        } catch (CompletionException refused) {
+          String why =
+              Optional.ofNullable(refused.getCause())
+                  .map(Throwable::getMessage)
+                  .orElse("it gives no reason");
+          refusals.add("%s does not let this server join: %s".formatted(server, why));
+        }
+      }
+    } finally {
+      vertx.close();
+    }
+    throw new IOException(
+        refusals.isEmpty()
+            ? "there is no server to ask: name one with --join"
+            : String.join("; ", refusals));
+  }
+}
