@@ -54,6 +54,10 @@ public final class Leader {
 
     final Lag lag = new Lag();
 
+    /// Whether it last asked for entries that are cut. It then gets the state, perhaps from another
+    /// replica, and will want the log from the slot of that state on.
+    boolean needsSnapshot;
+
     /// On its disk, by its word.
     Room room = Room.ENOUGH;
 
@@ -238,9 +242,10 @@ public final class Leader {
   /// The last slot that may be cut without leaving behind a follower who is up and needs the log.
   public long cutThroughMax(Now now) {
     long since = now.monotonicMicros() - timing.suspectMicros();
+    long first = acceptor.log().slotFirst();
     return followers.values().stream()
-        .filter(f -> f.heardMicros >= since && f.wanted >= acceptor.log().slotFirst())
-        .mapToLong(f -> f.wanted - 1)
+        .filter(f -> f.heardMicros >= since && (f.needsSnapshot || f.wanted >= first))
+        .mapToLong(f -> (f.needsSnapshot ? first : f.wanted) - 1)
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -287,6 +292,7 @@ public final class Leader {
     follower.match = Math.max(follower.match, slot);
     follower.lag.acknowledged(follower.match, acceptor.log().slotLast(), now);
     if (slot > 0) {
+      follower.needsSnapshot = false;
       follower.wanted = Math.max(follower.wanted, follower.match + 1);
       follower.next = Math.max(follower.next, follower.wanted);
     }
@@ -299,7 +305,8 @@ public final class Leader {
   boolean behind(NodeId from, long slotWanted, long probeSeen, Now now) {
     Progress follower = heard(from, probeSeen, now);
     long wanted = Math.min(slotWanted, acceptor.log().slotLast() + 1);
-    if (wanted < acceptor.log().slotFirst()) {
+    follower.needsSnapshot = wanted < acceptor.log().slotFirst();
+    if (follower.needsSnapshot) {
       boolean due = now.monotonicMicros() - follower.resentMicros > timing.resendMicros();
       if (due) {
         follower.resentMicros = now.monotonicMicros();

@@ -76,6 +76,19 @@ class LeaderTest {
     assertEquals(4, leader.cutThroughMax(later));
   }
 
+  /// M5: B fetches the state from a nearer replica, which the leader does not see. Without the log
+  /// that follows that state, B would need another transfer, and so on for ever.
+  @Test
+  void theLogIsKeptForAFollowerThatGetsTheState() {
+    var of = new Fixture(FIVE.subList(0, 3));
+    of.leader.selfAccepted(5);
+    of.leader.accepted(Entries.C, 5, 0, NOW);
+    of.acceptor.cut(3, new Effects());
+    assertEquals(5, of.leader.cutThroughMax(NOW));
+    assertTrue(of.leader.behind(Entries.B, 1, 0, new Now(1_000_000, 1_000_000)));
+    assertEquals(3, of.leader.cutThroughMax(NOW));
+  }
+
   /// B1, P2: entries of earlier ballots are chosen together with the barrier, never by themselves.
   @Test
   void aSlotIsChosenWhenAMajorityHoldsTheLogUpToItAndOnlyFromTheBarrierOn() {
