@@ -33,6 +33,7 @@ final class Driver {
   private static final long STEP_MICROS_MAX = 60;
   private static final long INPUTS_MAX = 64;
   private static final long RETRY_FULL_MICROS = 100_000;
+  private static final long REPEAT_ROOM_MICROS = 1_000_000;
 
   private final World world;
   private final Machine machine;
@@ -61,6 +62,7 @@ final class Driver {
   private boolean refused;
 
   private Room told = Room.ENOUGH;
+  private long toldMicros;
   private boolean paused;
   private boolean ended;
   private Optional<CrashPoint> doom = Optional.empty();
@@ -231,8 +233,11 @@ final class Driver {
 
   private void tellRoom() {
     Room room = refused ? Room.NONE : machine.disk().room();
-    if (told != room) {
+    // As in production: a replica that was opened since must hear it too.
+    boolean isDue = room != Room.ENOUGH && world.nowMicros() - toldMicros >= REPEAT_ROOM_MICROS;
+    if (told != room || isDue) {
       told = room;
+      toldMicros = world.nowMicros();
       arrive(new Input.RoomLeft(room));
     }
   }

@@ -70,6 +70,7 @@ public final class FaultPlan {
   /// The servers whose stored state is damaged or lost in this plan.
   private final SortedSet<NodeId> spoilt = new TreeSet<>();
 
+  private int spoiltMax = 2;
   private boolean losesDisks = true;
 
   /// @param rotting whether what is on the disks may be damaged or lost
@@ -105,6 +106,7 @@ public final class FaultPlan {
     }
     if (rotting && losesDisks && !diskLost && chance.percent(DISK_LOST_PERCENT)) {
       diskLost = true;
+      spoiltMax = 1; // a third replica may lag, and lack what the second has damaged
       Fault lost =
           new Fault.LostDisk(spoil(chance.pick(targets.servers())), chance.between(0, SECONDS));
       plan.add(new Strike(chance.between(fromMicros, toMicros), lost));
@@ -173,6 +175,15 @@ public final class FaultPlan {
     return plan;
   }
 
+  /// Damage to stored state, more often than `between` draws it.
+  public List<Strike> ofRot(long fromMicros, long toMicros) {
+    List<Strike> plan = new ArrayList<>();
+    for (long left = rotting ? chance.between(1, 6) : 0; left > 0; left--) {
+      plan.add(new Strike(chance.between(fromMicros, toMicros), draw(Kind.ROT)));
+    }
+    return plan;
+  }
+
   /// How the network is throughout a run, faults aside.
   public Rule weather(List<NodeId> everyone) {
     long lossPpm = chance.pick(List.of(0L, 0L, 1_000L, 10_000L));
@@ -227,7 +238,7 @@ public final class FaultPlan {
   /// Chooses whose stored state is damaged: the wanted server's, unless two others are damaged
   /// already. No store keeps a version whose three copies are all gone.
   private NodeId spoil(NodeId wanted) {
-    if (spoilt.size() < 2) {
+    if (spoilt.size() < spoiltMax) {
       spoilt.add(wanted);
     }
     return spoilt.contains(wanted) ? wanted : spoilt.last();

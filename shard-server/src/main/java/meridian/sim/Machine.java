@@ -38,6 +38,8 @@ public final class Machine {
   /// Whether some of the log was damaged since the last start.
   private boolean isLogDamaged;
 
+  private boolean isDestroyed;
+
   /// How many times slower than usual steps are.
   private long slowness = 1;
 
@@ -75,9 +77,9 @@ public final class Machine {
     return driver.map(Driver::node);
   }
 
-  /// Starts the process; does nothing if one is up.
+  /// Starts the process; does nothing if one is up, or if the machine is destroyed.
   public void boot() {
-    if (isUp()) {
+    if (isUp() || isDestroyed) {
       return;
     }
     lives++;
@@ -106,6 +108,17 @@ public final class Machine {
           note("crash", lives);
           world.observers().forEach(observer -> observer.crashed(id));
         });
+  }
+
+  /// Ends the process for good: the machine never starts again.
+  public void destroy() {
+    crash();
+    isDestroyed = true;
+    note("destroyed", lives);
+  }
+
+  public boolean isDestroyed() {
+    return isDestroyed;
   }
 
   /// Ends the process, and takes its disk away for an empty one.

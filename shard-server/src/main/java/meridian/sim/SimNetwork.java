@@ -12,6 +12,7 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.node.Stamp;
+import meridian.txn.ClientMessage;
 
 /// A network that keeps no promise: it may lose a message, deliver it late, twice, or after one
 /// that was sent later. How much of that it does is a matter of the rules in force.
@@ -19,6 +20,13 @@ public final class SimNetwork {
   /// How long light takes between two machines.
   public interface Delays {
     long oneWayMicros(NodeId from, NodeId to);
+  }
+
+  /// Decides about single messages between two machines, beside the rules.
+  public interface Tampering {
+    /// How much later than otherwise each copy of a message arrives, in microseconds. With no copy
+    /// the message is lost.
+    List<Long> delays(NodeId from, NodeId to, Message message);
   }
 
   /// What happens to messages from some machines to others; several rules add up.
@@ -78,6 +86,8 @@ public final class SimNetwork {
   /// When the last message from one machine to another arrives, where order is kept.
   private Optional<SortedMap<NodeId, SortedMap<NodeId, Long>>> lastArrivals = Optional.empty();
 
+  private Tampering tampering = (from, to, message) -> List.of(0L);
+
   SimNetwork(World world, Wire wire, Delays delays) {
     this.world = world;
     this.wire = wire;
@@ -90,6 +100,11 @@ public final class SimNetwork {
   /// follows it. For measurements; a network that keeps order hides faults.
   public void keepOrder() {
     lastArrivals = Optional.of(new TreeMap<>());
+  }
+
+  /// From here on every message between two machines passes through it.
+  public void tamper(Tampering with) {
+    tampering = with;
   }
 
   /// Puts a rule in force.
@@ -131,10 +146,13 @@ public final class SimNetwork {
       world.tally().count("lost");
       return;
     }
-    deliverAfter(delay(from, to, inForce), from, to, stamp, bytes);
-    if (happens(inForce, Rule::duplicatePpm)) {
-      world.tally().count("duplicated");
-      deliverAfter(delay(from, to, inForce), from, to, stamp, bytes);
+    for (long late : tampering.delays(from, to, message)) {
+      deliverAfter(late + delay(from, to, inForce), from, to, stamp, bytes);
+      // A client's stream delivers a request at most once, and refusals rely on that (rule C6).
+      if (happens(inForce, Rule::duplicatePpm) && !(message instanceof ClientMessage.Request)) {
+        world.tally().count("duplicated");
+        deliverAfter(late + delay(from, to, inForce), from, to, stamp, bytes);
+      }
     }
   }
 

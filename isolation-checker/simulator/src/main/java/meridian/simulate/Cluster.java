@@ -190,12 +190,6 @@ final class Cluster {
     return replicas;
   }
 
-  /// Whether what is on the disks may be damaged, or lost: a node whose disk is lost cannot come
-  /// back under its number once members have changed (rule N8).
-  boolean canRot() {
-    return !plan.changesMembers();
-  }
-
   /// How far a clock may be put forward or back at once, if somebody vouches for them.
   OptionalLong clockFaultMicrosMax() {
     return plan.clocks().isKnown()
@@ -289,7 +283,8 @@ final class Cluster {
                 world::nowMicros,
                 plan.thinkMicrosMax(),
                 plan.mixesLevels(),
-                plan.clocks().isKnown()),
+                plan.clocks().isKnown(),
+                plan.has(Ingredient.IMPATIENT_CLIENTS)),
             boot.chance().split("client"),
             number == 0);
     clients.put(boot.id(), client);

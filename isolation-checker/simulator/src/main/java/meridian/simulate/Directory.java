@@ -2,6 +2,7 @@ package meridian.simulate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import meridian.model.Cessions;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -21,9 +22,13 @@ final class Directory {
   private final Plan plan;
   private final ChosenLog chosen;
   private final Chance chance;
+  private final Predicate<NodeId> isKeptStale;
   private ShardMap map;
 
-  Directory(World world, Plan plan, ChosenLog chosen, Chance chance) {
+  /// @param isKeptStale whether new maps are withheld from a node
+  Directory(
+      World world, Plan plan, ChosenLog chosen, Chance chance, Predicate<NodeId> isKeptStale) {
+    this.isKeptStale = isKeptStale;
     this.world = world;
     this.plan = plan;
     this.chosen = chosen;
@@ -55,11 +60,11 @@ final class Directory {
     List<NodeId> nodes = new ArrayList<>(plan.servers());
     nodes.addAll(plan.serversCoordinate() ? List.of() : plan.coordinators());
     for (NodeId node : nodes) {
-      if (chance.percent(70)) {
-        world.after(chance.between(0, 2 * SECONDS), () -> world.machine(node).arrive(told));
+      if (chance.percent(70) && !isKeptStale.test(node)) {
+        world.after(chance.skewed(3 * SECONDS), () -> world.machine(node).arrive(told));
       }
     }
-    world.after(chance.between(SECONDS / 2, 3 * SECONDS), this::tell);
+    world.after(chance.between(SECONDS / 4, 2 * SECONDS), this::tell);
   }
 
   private List<NodeId> members(ShardId shard) {

@@ -141,6 +141,7 @@ public final class Outcomes implements Observer {
 
   private final SortedMap<TxnId, Txn> txns = new TreeMap<>();
 
+  private final List<Set<TxnId>> requests = new ArrayList<>();
   private final FastQuorums fastVotes;
   private boolean hasCessions;
 
@@ -286,6 +287,25 @@ public final class Outcomes implements Observer {
                     || !txn.decided.keySet().containsAll(txn.fast.keySet()))
         .map(Txn::toString)
         .toList();
+  }
+
+  /// A client makes one request under some ids, one for each attempt; it adds them as it goes.
+  void takesEffectOnce(Set<TxnId> attempts) {
+    requests.add(attempts);
+  }
+
+  /// A client has told its application that a request did not happen.
+  void takesNoEffect(Set<TxnId> attempts) {
+    attempts.forEach(id -> checkClient(id, false));
+  }
+
+  /// A request of which several attempts have committed, if there is one.
+  Optional<String> repeated() {
+    return requests.stream()
+        .map(attempts -> attempts.stream().map(this::txn).filter(Txn::isCommitted).toList())
+        .filter(committed -> committed.size() > 1)
+        .map(committed -> "one request has taken effect several times: " + committed)
+        .findFirst();
   }
 
   /// Checks that what a client takes for its result is what happened.

@@ -1,8 +1,10 @@
 package meridian.simulate;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.model.Key;
@@ -29,7 +31,8 @@ import meridian.sim.SimNetwork;
 /// @param mixesLevels whether transactions ask for different levels of isolation
 /// @param clocks how wrong clocks may be, if the present is read by them
 /// @param oneKeyShards whether there is one key in each shard, and everybody wants it
-/// @param changesMembers whether groups change their members
+/// @param mix the kinds of operations and faults that there are
+/// @param isSwarm whether it is a short run with tiny limits
 record Plan(
     List<NodeId> servers,
     List<NodeId> coordinators,
@@ -41,7 +44,8 @@ record Plan(
     boolean mixesLevels,
     ClockBound clocks,
     boolean oneKeyShards,
-    boolean changesMembers) {
+    Set<Ingredient> mix,
+    boolean isSwarm) {
   private static final long COORDINATORS_FROM = 70_000;
   private static final long CLIENTS_FROM = 80_000;
   private static final int SERVERS_MAX = 5;
@@ -56,8 +60,13 @@ record Plan(
   /// @param electorate how many replicas a shard has and how many members an electorate, if that is
   ///   not to be drawn; with no members there is no fast path
   static Plan draw(
-      Chance chance, Optional<Integer> servers, Optional<Simulation.Electors> electorate) {
-    int regions = servers.orElseGet(() -> chance.percent(75) ? 3 : SERVERS_MAX);
+      Chance chance,
+      Optional<Integer> servers,
+      Optional<Simulation.Electors> electorate,
+      Set<Ingredient> wanted) {
+    List<Integer> sizes =
+        wanted.contains(Ingredient.MEMBER_CHANGES) ? List.of(4, 4, 5) : List.of(3, 3, 3, 3, 5);
+    int regions = servers.orElseGet(() -> chance.pick(sizes));
     List<NodeId> serverIds = ids(1, regions);
     List<NodeId> clients = ids(CLIENTS_FROM, (int) chance.between(5, 9));
     long[][] delays = delays(chance, regions);
@@ -71,6 +80,12 @@ record Plan(
             .over(chance.split("distances").flip() ? distances : Distances.UNKNOWN);
     ClockBound clocks =
         clocks(chance.split("clock bound"), layout.knownEverywhereMicros(distances));
+    Set<Ingredient> mix = EnumSet.noneOf(Ingredient.class);
+    mix.addAll(wanted);
+    if (regions <= layout.map().shards().getFirst().replicas().size()) {
+      // No server could take the place of a lost one.
+      mix.remove(Ingredient.LOST_SERVER);
+    }
     return new Plan(
         serverIds,
         chance.split("coordinators").percent(30) ? serverIds : ids(COORDINATORS_FROM, regions),
@@ -88,8 +103,21 @@ record Plan(
         chance.percent(60),
         clocks,
         chance.split("keys").percent(15),
-        regions > layout.map().shards().getFirst().replicas().size()
-            && chance.split("members").percent(70));
+        mix,
+        false);
+  }
+
+  boolean has(Ingredient ingredient) {
+    return mix.contains(ingredient);
+  }
+
+  /// Whether shards split or merge.
+  boolean reshards() {
+    return has(Ingredient.SPLITS) || has(Ingredient.MERGES);
+  }
+
+  boolean changesMap() {
+    return reshards() || has(Ingredient.MEMBER_CHANGES);
   }
 
   /// The same for clients of SQL, which are all strict, with shards that begin within their tables.
@@ -113,7 +141,8 @@ record Plan(
         false,
         clocks,
         false,
-        changesMembers);
+        mix,
+        isSwarm);
   }
 
   /// In one run of four somebody vouches for the clocks. Now and then timestamps are closed too
@@ -243,7 +272,7 @@ record Plan(
     }
     return coordinators.contains(id)
         ? coordinators.indexOf(id)
-        : clients.indexOf(id) % servers.size();
+        : Math.floorMod(clients.indexOf(id), servers.size());
   }
 
   SimNetwork.Delays delays() {

@@ -18,6 +18,7 @@ final class SeedRunner {
   static final class Totals {
     private final long beganNanos = System.nanoTime();
     private final SortedMap<String, Long> counts = new TreeMap<>();
+    private final Coverage coverage = new Coverage();
     private long runs;
     private long simulatedMicros;
     private long commits;
@@ -29,6 +30,7 @@ final class SeedRunner {
 
     private synchronized void add(Summary summary) {
       runs++;
+      coverage.add(summary.counts());
       simulatedMicros += summary.simulatedMicros();
       commits += summary.commits();
       aborts += summary.aborts();
@@ -75,13 +77,14 @@ final class SeedRunner {
           });
       return String.format(
           Locale.ROOT,
-          "%s%n  %.0f s simulated, %d messages, %d aborts, %d unknown%nfaults:%s%ntrace: %s",
+          "%s%n  %.0f s simulated, %d messages, %d aborts, %d unknown%nfaults:%s%n%s%ntrace: %s",
           line(),
           simulatedMicros / MICROS_PER_SECOND,
           counts.getOrDefault("messages", 0L),
           aborts,
           unknowns,
           faults,
+          coverage.report(),
           last.map(Summary::trace).orElse("none"));
     }
   }

@@ -22,11 +22,18 @@ import meridian.sim.World;
 final class ShardChanges {
   private static final long LOOK_MICROS = 200_000;
 
+  /// Each shard costs time, also while it is idle or waits to be dissolved.
+  private static final int SHARDS_MAX = 12;
+
   private final World world;
   private final Plan plan;
   private final ChosenLog chosen;
   private final Directory directory;
   private final Chance chance;
+  private boolean isPlanning;
+
+  /// How many looks out of a hundred plan a cession, if none is under way.
+  private final int eagerness;
 
   ShardChanges(World world, Plan plan, ChosenLog chosen, Directory directory) {
     this.world = world;
@@ -34,24 +41,38 @@ final class ShardChanges {
     this.chosen = chosen;
     this.directory = directory;
     this.chance = world.chance("changes of shards");
+    this.eagerness = plan.isSwarm() ? chance.pick(List.of(15, 100)) : 15;
   }
 
-  /// Plans cessions until a time, and notes for ever what shards have done.
-  void look(long untilMicros) {
+  void begin() {
+    isPlanning = true;
+    look();
+  }
+
+  /// Plans nothing further.
+  void end() {
+    isPlanning = false;
+  }
+
+  /// Notes what shards have done, and plans the next cession.
+  private void look() {
     world.machines().stream()
         .flatMap(machine -> machine.node().stream())
         .flatMap(node -> Replicas.shards(node).stream())
         .forEach(this::note);
     ShardMap map = directory.map();
-    if (map.cessions().plan().isEmpty() && world.nowMicros() < untilMicros) {
-      ShardMap planned = map.planning(next(map));
-      directory.change(planned.all(), planned.cessions());
-      Input told = new Input.Mapped(directory.map(), directory.shards().getFirst().replicas());
-      plan.servers().stream()
-          .filter(any -> chance.percent(80))
-          .forEach(server -> world.machine(server).arrive(told));
+    if (isPlanning && map.cessions().plan().isEmpty() && chance.percent(eagerness)) {
+      next(map).ifPresent(next -> announce(map.planning(next)));
     }
-    world.after(LOOK_MICROS, () -> look(untilMicros));
+    world.after(LOOK_MICROS, this::look);
+  }
+
+  private void announce(ShardMap planned) {
+    directory.change(planned.all(), planned.cessions());
+    Input told = new Input.Mapped(directory.map(), directory.shards().getFirst().replicas());
+    plan.servers().stream()
+        .filter(any -> chance.percent(80))
+        .forEach(server -> world.machine(server).arrive(told));
   }
 
   private void note(ShardReplica replica) {
@@ -71,7 +92,7 @@ final class ShardChanges {
     }
   }
 
-  private Cessions.Plan next(ShardMap map) {
+  private Optional<Cessions.Plan> next(ShardMap map) {
     Key at = Key.utf8((char) chance.between('a', 'z') + chance.pick(List.of("", "/list/5", "~")));
     ShardMap.Shard from = map.owner(at);
     Optional<ShardId> after =
@@ -79,14 +100,18 @@ final class ShardChanges {
             .end()
             .map(end -> map.owner(end).id())
             .filter(id -> id.compareTo(from.id()) > 0);
-    if (after.isPresent() && chance.percent(60)) {
-      return new Cessions.Plan(from.id(), after.get(), from.range(), List.of());
+    boolean maySplit = plan.has(Ingredient.SPLITS) && map.all().size() < SHARDS_MAX;
+    if (plan.has(Ingredient.MERGES) && after.isPresent() && (!maySplit || chance.percent(60))) {
+      return Optional.of(new Cessions.Plan(from.id(), after.get(), from.range(), List.of()));
+    }
+    if (!maySplit) {
+      return Optional.empty();
     }
     List<NodeId> founders = new ArrayList<>(plan.servers());
     Collections.shuffle(founders, chance);
     founders = founders.subList(0, from.replicas().size());
     chosen.founded(map.nextId(), Configuration.founding(founders));
-    return new Cessions.Plan(
-        from.id(), map.nextId(), new KeyRange(at, from.range().end()), founders);
+    return Optional.of(
+        new Cessions.Plan(from.id(), map.nextId(), new KeyRange(at, from.range().end()), founders));
   }
 }

@@ -4,11 +4,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import meridian.model.Invariant;
 import meridian.model.Isolation;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.node.Effects;
@@ -34,6 +37,7 @@ import meridian.txn.TxnBuffer;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
+import meridian.txn.Underway;
 
 /// A client process: the production session, driven by a workload, one transaction after the other.
 final class SimClient implements Node {
@@ -51,7 +55,8 @@ final class SimClient implements Node {
       LongSupplier trueMicros,
       long thinkMicrosMax,
       boolean mixesLevels,
-      boolean readsByClock) {}
+      boolean readsByClock,
+      boolean isImpatient) {}
 
   /// What one client has seen, for another to go on from.
   static final class Tokens {
@@ -62,9 +67,10 @@ final class SimClient implements Node {
   private static final long TIMEOUT_MICROS_MAX = 8_000_000;
   private static final long AGE_MICROS_MAX = 5_000_000;
 
-  /// From here on what is read of the past was there, for what the workloads start from was
-  /// committed before.
-  private static final long PAST_FROM_MICROS = 11_000_000;
+  private static final long SHORT_TIMEOUT_MICROS_MAX = 600_000;
+
+  /// Reads of the past stay this far after the setup: timestamps may be ahead of the clocks.
+  private static final long SETUP_MARGIN_MICROS = 2_000_000;
 
   private final Session session;
   private final SqlClient sql;
@@ -86,6 +92,11 @@ final class SimClient implements Node {
   private long nowMicros;
   private long restUntilMicros;
 
+  /// What it waits for, and when it stops waiting, as an interrupted thread does.
+  private Underway underway = () -> {};
+
+  private long interruptMicros = Long.MAX_VALUE;
+
   /// The attempt that has not ended, if one is under way.
   private Optional<Trial> open = Optional.empty();
 
@@ -96,6 +107,11 @@ final class SimClient implements Node {
   private Optional<SentTrial> openProgram = Optional.empty();
 
   private record SentTrial(Sent sent, long invokedMicros) {}
+
+  private final SortedSet<TxnId> knownIds = new TreeSet<>();
+
+  /// The ids under which the script that is running has asked for changes.
+  private SortedSet<TxnId> sentIds = new TreeSet<>();
 
   /// What this client has seen, by its own account: nothing older may be read in its session.
   private Timestamp floor = Timestamp.ZERO;
@@ -151,9 +167,27 @@ final class SimClient implements Node {
       for (Output output : outputs) {
         switch (output) {
           case Output.Open open -> session.onUp(open.endpoint());
-          case Output.Send send -> out.send(coordinators.get(send.endpoint()), send.request());
+          case Output.Send send -> {
+            note(send.request());
+            out.send(coordinators.get(send.endpoint()), send.request());
+          }
         }
       }
+    }
+  }
+
+  private void note(ClientMessage.Request request) {
+    switch (request) {
+      case ClientMessage.Commit m when !m.writes().isEmpty() -> note(m.txn());
+      case ClientMessage.Execute m -> note(m.txn());
+      default -> {}
+    }
+  }
+
+  /// A commit of an earlier script may still be sent again.
+  private void note(TxnId txn) {
+    if (knownIds.add(txn)) {
+      sentIds.add(txn);
     }
   }
 
@@ -183,6 +217,11 @@ final class SimClient implements Node {
   }
 
   private void work() {
+    if (busy && nowMicros >= interruptMicros) {
+      interruptMicros = Long.MAX_VALUE;
+      underway.letGo();
+      return;
+    }
     if (busy || nowMicros < restUntilMicros) {
       return;
     }
@@ -203,12 +242,19 @@ final class SimClient implements Node {
       execute(statements, isErrand);
       return;
     }
-    TxnOptions plain = TxnOptions.within(chance.between(TIMEOUT_MICROS_MIN, TIMEOUT_MICROS_MAX));
-    boolean isStrict =
-        isErrand
-            || !setting.mixesLevels()
-            || setting.trueMicros().getAsLong() < PAST_FROM_MICROS
-            || chance.flip();
+    sentIds = new TreeSet<>();
+    setting.outcomes().takesEffectOnce(sentIds);
+    boolean isImpatient = setting.isImpatient() && !isErrand && chance.percent(30);
+    TxnOptions plain =
+        TxnOptions.within(
+            isImpatient
+                ? chance.between(1, SHORT_TIMEOUT_MICROS_MAX)
+                : chance.between(TIMEOUT_MICROS_MIN, TIMEOUT_MICROS_MAX));
+    interruptMicros =
+        setting.isImpatient() && !isErrand && chance.percent(10)
+            ? nowMicros + chance.between(1, SHORT_TIMEOUT_MICROS_MAX)
+            : Long.MAX_VALUE;
+    boolean isStrict = isErrand || !setting.mixesLevels() || ageMicrosMax() <= 0 || chance.flip();
     TxnOptions options = isStrict ? plain : weaker(plain, script);
     if (isStrict && script.isSingleRead()) {
       options = options.reading(TxnOptions.Reads.STRICT);
@@ -226,8 +272,19 @@ final class SimClient implements Node {
       execute(sent, plain, isErrand);
       return;
     }
-    session.transact(
-        options, new Recorded(script, options), result -> ended(script, isErrand, result));
+    underway =
+        session.transact(
+            session.memory(),
+            options,
+            new Recorded(script, options),
+            result -> ended(script, isErrand, result));
+  }
+
+  /// How far back the workloads' data is known to be there.
+  private long ageMicrosMax() {
+    long nowTrue = setting.trueMicros().getAsLong();
+    long sinceSetup = nowTrue - setting.stage().workingSinceMicros().orElse(nowTrue);
+    return Math.min(AGE_MICROS_MAX, sinceSetup - SETUP_MARGIN_MICROS);
   }
 
   private void execute(Workload.Sql script, boolean isErrand) {
@@ -243,14 +300,16 @@ final class SimClient implements Node {
   private void execute(Sent sent, TxnOptions options, boolean isErrand) {
     long invokedMicros = setting.trueMicros().getAsLong();
     openProgram = Optional.of(new SentTrial(sent, invokedMicros));
-    session.execute(
-        options,
-        ProgramCall.of(sent.program(), Map.of()),
-        result -> {
-          openProgram = Optional.empty();
-          record(sent, invokedMicros, result);
-          ended(sent, isErrand, result.transaction());
-        });
+    underway =
+        session.execute(
+            session.memory(),
+            options,
+            ProgramCall.of(sent.program(), Map.of()),
+            result -> {
+              openProgram = Optional.empty();
+              record(sent, invokedMicros, result);
+              ended(sent, isErrand, result.transaction());
+            });
   }
 
   private void record(Sent sent, long invokedMicros, ProgramResult result) {
@@ -291,7 +350,7 @@ final class SimClient implements Node {
   private TxnOptions weaker(TxnOptions plain, Script script) {
     if (script.isReadOnly() && chance.flip()) {
       return plain.readingAsOf(
-          new Moment.Recent(chance.between(0, AGE_MICROS_MAX), chance.percent(80)));
+          new Moment.Recent(chance.between(0, ageMicrosMax()), chance.percent(80)));
     }
     return plain.at(
         chance.pick(List.copyOf(EnumSet.range(Isolation.SERIALIZABLE, script.weakest()))));
@@ -325,7 +384,25 @@ final class SimClient implements Node {
   }
 
   private void ended(Script script, boolean isErrand, TxnResult result) {
+    if (setting.isImpatient() && result.end() instanceof TxnEnd.Unknown(Outcome.Token token)) {
+      resolve(token);
+    }
+    if (result.end() instanceof TxnEnd.Aborted) {
+      setting.outcomes().takesNoEffect(sentIds);
+    }
     ended(script, isErrand, result.end() instanceof TxnEnd.Committed);
+  }
+
+  /// Asks for an outcome by its token, while the commit may still be under way.
+  private void resolve(Outcome.Token token) {
+    session.resolve(
+        token,
+        TIMEOUT_MICROS_MIN,
+        outcome -> {
+          if (!(outcome instanceof Outcome.Unknown)) {
+            setting.outcomes().checkClient(token.txn(), outcome instanceof Outcome.Committed);
+          }
+        });
   }
 
   private void ended(Script script, boolean isErrand, boolean isCommitted) {

@@ -60,8 +60,18 @@ public final class SimulateCommand implements Callable<Integer> {
       description = "How many servers, 3 to 9; drawn from the seed by default.")
   private Optional<Integer> nodes = Optional.empty();
 
-  @Option(names = "--reshard", description = "Split and merge shards all the while.")
+  @Option(
+      names = "--reshard",
+      description = "Split and merge shards in every run; drawn from the seed by default.")
   private boolean reshards;
+
+  @Option(
+      names = "--swarm",
+      description = {
+        "Run short seeds with tiny limits, each with a few kinds of faults and operations.",
+        "Example: meridian simulate --swarm --minutes 10"
+      })
+  private boolean isSwarm;
 
   @Option(
       names = "--electorate",
@@ -136,7 +146,7 @@ public final class SimulateCommand implements Callable<Integer> {
       out.flush();
     }
     LongFunction<Simulation.Options> options =
-        number -> new Simulation.Options(number, workload, nodes, sizes, reshards);
+        number -> new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm);
     if (range.first() == range.last()) {
       return runOne(options.apply(range.first()), out);
     }

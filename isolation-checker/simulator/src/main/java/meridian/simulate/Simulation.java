@@ -2,17 +2,18 @@ package meridian.simulate;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.sim.Chance;
 import meridian.sim.FaultPlan;
-import meridian.sim.Nemesis;
-import meridian.sim.SimNetwork.Rule;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.simulate.Stage.Act;
@@ -22,37 +23,43 @@ import meridian.simulate.Stage.Act;
 /// knows, and checked by everything in this package. A run is a function of its options.
 ///
 /// ```
-///   0 s      set up           the workloads put what they need
-///   4 s      work and faults
-///   46 s     heal             all is put right; the clients work on
-///   52 s     stop             what is under way ends; whatever is left undecided is recovered
-///   64 s     look             one client reads everything
-///            judge
+///   set up    the workloads put what they need
+///   work      amid faults, splits, merges and member changes: 42 s, or 4 to 10 s in a swarm run
+///   heal      all is put right; the clients work on for some seconds
+///   stop      every change ends; whatever is left undecided is recovered
+///   look      every coordinator answers, one client reads everything, replicas are compared
+///   judge
 /// ```
 ///
-/// Where the faults leave the clients too little to do for a run to prove anything, both go on for
-/// longer, and what follows comes later.
+/// Where the faults leave the clients of a full run too little to do for it to prove anything, both
+/// go on for longer.
 public final class Simulation {
   /// @param workload one by its name, or all of them at once
   /// @param servers how many, if the seed is not to say
   /// @param electors how large groups and electorates are, if the seed is not to say
-  /// @param reshards whether shards split and merge
+  /// @param reshards whether shards split and merge, whatever the seed says
+  /// @param isSwarm whether it is a short run with tiny limits
   public record Options(
       long seed,
       String workload,
       Optional<Integer> servers,
       Optional<Electors> electors,
-      boolean reshards) {
+      boolean reshards,
+      boolean isSwarm) {
     public static final String ALL = "all";
 
-    /// With the shards that the cluster begins with.
+    /// A full run.
     public Options(
         long seed, String workload, Optional<Integer> servers, Optional<Electors> electors) {
-      this(seed, workload, servers, electors, false);
+      this(seed, workload, servers, electors, false, false);
     }
 
     public static Options of(long seed) {
       return new Options(seed, ALL, Optional.empty(), Optional.empty());
+    }
+
+    public static Options swarm(long seed) {
+      return new Options(seed, ALL, Optional.empty(), Optional.empty(), false, true);
     }
 
     /// The command that runs just this.
@@ -62,7 +69,8 @@ public final class Simulation {
           + (workload.equals(ALL) ? "" : " --workload " + workload)
           + servers.map(count -> " --nodes " + count).orElse("")
           + electors.map(sizes -> " --electorate " + sizes).orElse("")
-          + (reshards ? " --reshard" : "");
+          + (reshards ? " --reshard" : "")
+          + (isSwarm ? " --swarm" : "");
     }
   }
 
@@ -100,16 +108,16 @@ public final class Simulation {
   private static final int SERVERS_MIN = 3;
   private static final long MILLIS = 1_000;
   private static final long SECONDS = 1_000_000;
-  private static final long FAULTS_FROM = 4 * SECONDS;
-  private static final long HEAL_AT = 46 * SECONDS;
+  private static final long SETUP_AT_MOST = 8 * SECONDS;
+  private static final long FAULTS = 42 * SECONDS;
   private static final long HEAL_AT_MOST = 166 * SECONDS;
 
   /// How much longer it goes on at a time where there were too few commits.
   private static final long LONGER = 10 * SECONDS;
 
   private static final long CALM = 6 * SECONDS;
+  private static final long CHANGES_AT_MOST = 30 * SECONDS;
   private static final long RECOVERY = 12 * SECONDS;
-  private static final long LOOK_AT_MOST = 26 * SECONDS;
   private static final long SETTLE = 5 * SECONDS;
 
   /// For looking through all keys for damage.
@@ -130,6 +138,8 @@ public final class Simulation {
   private final Stage stage;
   private final History history = new History();
   private final Cluster cluster;
+  private final Troubles troubles;
+  private final Changes changes;
   private final Handovers handovers = new Handovers();
 
   private Simulation(Options options, Trace trace) {
@@ -139,14 +149,29 @@ public final class Simulation {
         options
             .servers()
             .or(() -> options.electors().map(sizes -> Math.max(SERVERS_MIN, sizes.replicas())));
-    Plan drawn = Plan.draw(chance, servers, options.electors());
+    Plan full = Plan.draw(chance, servers, options.electors(), mix(options, chance));
+    Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
     this.plan = isSql() ? drawn.forTables(Tables.cuts()) : drawn;
-    this.workloads = workloads(options.workload(), plan);
+    List<Workload> all = workloads(options.workload(), plan);
+    this.workloads = plan.isSwarm() ? List.of(chance.split("workload").pick(all)) : all;
     this.stage = new Stage(workloads);
     this.world = new World(options.seed(), new Cluster.ProductionWire(), plan.delays(), trace);
     this.cluster = new Cluster(world, plan, workloads, stage, history);
     world.observe(handovers);
     world.observe(new Claims(cluster.chosenLog()));
+    this.troubles = new Troubles(world, plan, cluster);
+    this.changes = new Changes(world, plan, cluster.chosenLog(), troubles::withholdsMapsFrom);
+  }
+
+  private static Set<Ingredient> mix(Options options, Chance chance) {
+    Set<Ingredient> mix = Ingredient.draw(chance.split("mix"));
+    if (!options.isSwarm()) {
+      mix.add(Ingredient.RANDOM_FAULTS);
+    }
+    if (options.reshards()) {
+      mix.addAll(List.of(Ingredient.SPLITS, Ingredient.MERGES));
+    }
+    return mix;
   }
 
   private boolean isSql() {
@@ -202,99 +227,104 @@ public final class Simulation {
   }
 
   private Summary run() {
-    FaultPlan faults =
-        new FaultPlan(
-            world.chance("faults"),
-            cluster.targets(),
-            cluster.canRot(),
-            cluster.clockFaultMicrosMax());
-    if (options.reshards()) {
-      faults.keepDisks();
-    }
-    Rule weather = faults.weather(plan.everyone());
-    Nemesis nemesis = new Nemesis(world, cluster::rot);
-    nemesis.unleash(faults.between(FAULTS_FROM, HEAL_AT));
-    nemesis.unleash(faults.ofTime(world.chance("time of all servers")));
-    nemesis.unleash(faults.ofRoom(world.chance("room on disks")));
     cluster.boot();
-    Chance operator = world.chance("changes of members");
-    Directory directory = new Directory(world, plan, cluster.chosenLog(), operator);
-    MemberChanges changes =
-        new MemberChanges(world, plan, cluster.chosenLog(), directory, operator);
-    if (plan.changesMembers()) {
-      changes.begin(FAULTS_FROM, HEAL_AT);
-    }
-    if (options.reshards()) {
-      var shards = new ShardChanges(world, plan, cluster.chosenLog(), directory);
-      world.at(2 * FAULTS_FROM, () -> shards.look(HEAL_AT));
-    }
-    boolean isChanging = plan.changesMembers() || options.reshards();
-    if (isChanging) {
-      world.at(FAULTS_FROM, directory::tell);
-    }
-
-    world.runUntil(FAULTS_FROM);
-    world.network().add(weather);
     // Regions may be far apart and clients in a hurry, so that it takes some attempts.
-    world.runUntil(2 * FAULTS_FROM);
-    require(stage.act() == Act.WORK, "the store was not set up within eight seconds");
-    world.runUntil(HEAL_AT);
-    while (commits() < COMMITS_MIN && world.nowMicros() < HEAL_AT_MOST) {
-      long until = world.nowMicros() + LONGER;
-      nemesis.unleash(faults.between(world.nowMicros(), until));
-      world.runUntil(until);
+    await(SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
+    stage.workingSince(world.nowMicros());
+    workAmidFaults();
+    // With tiny limits, busy clients can outrun a state transfer: they stop after a while.
+    long calmUntil = world.nowMicros() + CALM;
+    while (world.nowMicros() < calmUntil && (!plan.isSwarm() || changes.unfinished().isPresent())) {
+      runFor(100 * MILLIS);
     }
-    nemesis.heal();
-    world.network().remove(weather);
-    runFor(CALM);
     stage.stop();
-    runFor(RECOVERY);
-    judgeQuiet();
+    await(CHANGES_AT_MOST, changes::unfinished);
+    await(RECOVERY, this::unquiet);
+    await(RECOVERY, new Availability(world, plan, changes.map())::unanswered);
     stage.finish(workloads);
-    long overAtMost = world.nowMicros() + LOOK_AT_MOST;
     while (stage.act() != Act.OVER) {
-      require(world.nowMicros() < overAtMost, "the store could not be read after healing");
-      runFor(SECONDS);
+      Optional<Workload.Script> read = stage.errand();
+      await(
+          RECOVERY,
+          () -> Optional.of("the store cannot be read").filter(any -> stage.errand().equals(read)));
     }
+    awaitEqualReplicas();
+    await(RECOVERY, this::unquiet);
+    if (plan.changesMap() && !plan.isSwarm() && !plan.has(Ingredient.SINGLE_REPLICAS)) {
+      loseServer();
+    }
+    return judge();
+  }
+
+  /// A group begins only while all its members are up (rule M4).
+  private boolean isSetUp() {
+    return stage.act() == Act.WORK
+        && plan.servers().stream()
+            .flatMap(server -> Replicas.shards(world.machine(server).node().orElseThrow()).stream())
+            .allMatch(replica -> replica.ledger().slot() > 0);
+  }
+
+  private void workAmidFaults() {
+    troubles.begin();
+    changes.begin();
+    strikeFor(plan.isSwarm() ? world.chance("length").between(4, 10) * SECONDS : FAULTS);
+    while (!plan.isSwarm() && commits() < COMMITS_MIN && world.nowMicros() < HEAL_AT_MOST) {
+      strikeFor(LONGER);
+    }
+    changes.end();
+    troubles.heal();
+  }
+
+  private void strikeFor(long micros) {
+    troubles.strikeUntil(world.nowMicros() + micros);
+    runFor(micros);
+  }
+
+  private void awaitEqualReplicas() {
+    Replicas replicas = cluster.replicas();
     long settledAt = world.nowMicros() + SETTLE;
     long scrubbedAtMost = world.nowMicros() + SCRUB_AT_MOST;
-    boolean level = cluster.replicas().look();
-    while (world.nowMicros() < settledAt && !(level && cluster.replicas().undecided().isEmpty())) {
+    boolean level = replicas.look();
+    while (world.nowMicros() < settledAt && !(level && replicas.undecided().isEmpty())) {
       runFor(20 * MILLIS);
-      level = cluster.replicas().look();
-      if (world.nowMicros() < scrubbedAtMost && !cluster.replicas().areScrubbed()) {
+      level = replicas.look();
+      if (world.nowMicros() < scrubbedAtMost && !replicas.areScrubbed()) {
         settledAt = world.nowMicros() + SETTLE;
       }
     }
     require(
         level,
         "a replica lags behind, or is damaged, in a store that is left in peace: "
-            + cluster.replicas().notLevel());
-    world.tally().count("fault: change of members", changes.count());
-    require(
-        directory.map().cessions().plan().isEmpty(), "a cession does not end: " + directory.map());
-    cluster.replicas().undecided().ifPresent(what -> fail("a lock without an owner: " + what));
-    if (isChanging) {
-      loseServer(directory);
-    }
-    return judge();
+            + replicas.notLevel());
+    replicas.undecided().ifPresent(what -> fail("a lock without an owner: " + what));
   }
 
   /// After all changes, each shard survives the loss of any server.
-  private void loseServer(Directory directory) {
+  private void loseServer() {
     NodeId lost = world.chance("server that is lost").pick(plan.servers());
     world.machine(lost).crash();
     runFor(SECONDS);
     SortedMap<ShardId, Long> before = new TreeMap<>();
-    directory
-        .map()
-        .shards()
-        .forEach(shard -> before.put(shard.id(), cluster.chosenLog().chosenThrough(shard.id())));
-    for (long until = world.nowMicros() + RECOVERY; !before.isEmpty(); runFor(SECONDS / 2)) {
-      require(world.nowMicros() < until, before.keySet() + " choose nothing without " + lost);
-      before
-          .entrySet()
-          .removeIf(shard -> cluster.chosenLog().chosenThrough(shard.getKey()) > shard.getValue());
+    for (ShardMap.Shard shard : changes.map().shards()) {
+      before.put(shard.id(), cluster.chosenLog().chosenThrough(shard.id()));
+    }
+    await(
+        RECOVERY,
+        () ->
+            before.entrySet().stream()
+                .filter(at -> cluster.chosenLog().chosenThrough(at.getKey()) <= at.getValue())
+                .map(at -> at.getKey() + " chooses nothing without " + lost)
+                .findFirst());
+  }
+
+  /// Runs until nothing is amiss. The run fails if something still is after a while.
+  private void await(long microsMax, Supplier<Optional<String>> amiss) {
+    long untilMicros = world.nowMicros() + microsMax;
+    for (Optional<String> what = amiss.get(); what.isPresent(); what = amiss.get()) {
+      require(
+          world.nowMicros() < untilMicros,
+          "after " + microsMax / SECONDS + " s without faults: " + what.get());
+      runFor(100 * MILLIS);
     }
   }
 
@@ -306,24 +336,28 @@ public final class Simulation {
     return history.count(History.End.COMMITTED);
   }
 
-  /// Nobody is left waiting, and every transaction was resolved, once the network is whole.
-  private void judgeQuiet() {
-    require(cluster.clientsIdle(), "a client still waits for an answer");
-    List<String> unresolved = cluster.outcomes().unresolved();
-    require(unresolved.isEmpty(), "left undecided: " + unresolved);
+  /// A client that waits, or a transaction that is not resolved, if there is one.
+  private Optional<String> unquiet() {
+    return cluster.clientsIdle()
+        ? cluster.outcomes().unresolved().stream().findFirst().map(txn -> "left undecided: " + txn)
+        : Optional.of("a client still waits for an answer");
   }
 
   private Summary judge() {
     for (Workload workload : workloads) {
       workload.complaint().ifPresent(what -> fail(workload.name() + ": " + what));
     }
+    cluster.outcomes().repeated().ifPresent(this::fail);
     history.complaint().ifPresent(this::fail);
     cluster.promises().complaint().ifPresent(this::fail);
     cluster.clocks().complaint().ifPresent(this::fail);
     world.tally().count("snapshots read", cluster.promises().snapshots());
     world.tally().count("reads of the present by the clock", cluster.promises().presents());
     world.tally().count("leaders handed over", handovers.asked());
-    judgeNotIdle();
+    world.tally().count("fault: change of members", changes.memberChanges());
+    if (!plan.isSwarm()) {
+      judgeNotIdle();
+    }
     return new Summary(
         options.seed(),
         options.workload(),

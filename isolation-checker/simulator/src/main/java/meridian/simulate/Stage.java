@@ -3,6 +3,7 @@ package meridian.simulate;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.simulate.Workload.Script;
 
 /// How far a run has come: first the workloads are set up, then all clients work, then they stop,
@@ -18,6 +19,7 @@ final class Stage {
   }
 
   private Act act = Act.SETUP;
+  private OptionalLong workingSinceMicros = OptionalLong.empty();
 
   /// What is to be done one after the other, each until it has committed: setting up, or looking.
   private final ArrayDeque<Script> errands = new ArrayDeque<>();
@@ -25,6 +27,15 @@ final class Stage {
   Stage(List<Workload> workloads) {
     workloads.forEach(workload -> errands.addAll(workload.setup()));
     proceed();
+  }
+
+  /// Since when the setup has been complete, by the true time; from then on the past can be read.
+  OptionalLong workingSinceMicros() {
+    return workingSinceMicros;
+  }
+
+  void workingSince(long micros) {
+    workingSinceMicros = OptionalLong.of(micros);
   }
 
   Act act() {

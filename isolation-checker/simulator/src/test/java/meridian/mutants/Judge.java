@@ -9,10 +9,19 @@ import meridian.simulate.SimulationFailed;
 public final class Judge {
   private Judge() {}
 
-  /// What a seed finds wrong; nothing if all is well.
+  /// What the full run of a seed finds wrong; nothing if all is well.
   public static Optional<String> seed(Long seed) {
+    return run(Simulation.Options.of(seed));
+  }
+
+  /// The same of its swarm run.
+  public static Optional<String> swarm(Long seed) {
+    return run(Simulation.Options.swarm(seed));
+  }
+
+  private static Optional<String> run(Simulation.Options options) {
     try {
-      Simulation.run(Simulation.Options.of(seed), Optional.empty());
+      Simulation.run(options, Optional.empty());
       return Optional.empty();
     } catch (SimulationFailed failed) {
       return Optional.of(String.valueOf(failed.getMessage()));

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 ///
 /// Every build runs the test that each mutant names, and hunts a few by random seeds; with
 /// `-Dmeridian.mutants=all` the whole bank is hunted by seeds, with `-Dmeridian.mutants=NAME,...`
-/// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500.
+/// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500. The runs are swarm runs,
+/// or full ones with `-Dmeridian.mutants.full`.
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
   private static final String SAMPLE = "sample";
@@ -52,12 +53,13 @@ class MutantHuntTest {
   @Test
   void randomSeedsCatchMutants() throws Exception {
     String wanted = System.getProperty("meridian.mutants", SAMPLE);
+    boolean isSwarm = !Boolean.getBoolean("meridian.mutants.full");
     long seedsMax = Long.getLong("meridian.mutants.seeds", SEEDS_MAX);
     List<MutantHunt.Result> results =
         sideBySide(
             chosen(wanted),
             mutant -> {
-              MutantHunt.Result result = MutantHunt.bySeeds(mutant, seedsMax);
+              MutantHunt.Result result = MutantHunt.bySeeds(mutant, seedsMax, isSwarm);
               System.out.println(result); // A hunt of all takes long: let it be watched.
               return result;
             });

@@ -1,0 +1,128 @@
+package meridian.simulate;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import meridian.model.NodeId;
+import meridian.sim.Chance;
+import meridian.sim.CrashPoint;
+import meridian.sim.Fault;
+import meridian.sim.Machine;
+import meridian.sim.Nemesis;
+import meridian.sim.SimNetwork;
+import meridian.sim.World;
+
+/// Aims faults at steps of the protocol, as FoundationDB's `BUGGIFY` does: each run arms some
+/// marks, each with one kind of fault, which strikes the machine that reaches the mark. A window of
+/// one sync is hit as easily as one of a second.
+final class Ambush {
+  private static final long MILLIS = 1_000;
+  private static final long SECONDS = 1_000_000;
+
+  private enum Kind {
+    CRASH,
+    RESTART_ALL_SERVERS,
+    ISOLATE,
+    PAUSE,
+    HOLD_OUTBOUND,
+    HOLD_INBOUND,
+    /// The run's one server that is lost for good, if it has one; otherwise a crash.
+    DESTROY
+  }
+
+  /// The fault that waits at a mark.
+  private static final class Trap {
+    final Kind kind;
+
+    /// Some faults follow the step at once, others a little later.
+    final long delayMicrosMax;
+
+    /// So that frequent marks leave the cluster time to work.
+    long restsUntilMicros;
+
+    Trap(Kind kind, long delayMicrosMax) {
+      this.kind = kind;
+      this.delayMicrosMax = delayMicrosMax;
+    }
+  }
+
+  private final World world;
+  private final Plan plan;
+  private final Nemesis nemesis;
+  private final Interference interference;
+  private final Chance chance;
+  private final Map<Mark, Trap> traps = new EnumMap<>(Mark.class);
+  private boolean isActive;
+
+  Ambush(World world, Plan plan, Nemesis nemesis, Interference interference) {
+    this.world = world;
+    this.plan = plan;
+    this.nemesis = nemesis;
+    this.interference = interference;
+    this.chance = world.chance("ambush");
+    for (Mark mark : Mark.values()) {
+      Chance own = chance.split(mark.name());
+      if (plan.has(Ingredient.AIMED_FAULTS) && own.percent(plan.isSwarm() ? 20 : 8)) {
+        Kind kind = own.pick(List.of(Kind.values()));
+        traps.put(mark, new Trap(kind, own.pick(List.of(0L, 0L, 20 * MILLIS, 500 * MILLIS))));
+      }
+    }
+  }
+
+  void begin() {
+    isActive = true;
+  }
+
+  void end() {
+    isActive = false;
+  }
+
+  /// A machine has reached a mark. It is in the middle of a step, so the fault follows as an event.
+  void reached(Mark mark, NodeId machine) {
+    Trap trap = traps.get(mark);
+    if (isActive && trap != null && world.nowMicros() >= trap.restsUntilMicros && chance.flip()) {
+      trap.restsUntilMicros =
+          world.nowMicros() + chance.between(SECONDS, (plan.isSwarm() ? 6 : 20) * SECONDS);
+      world.after(chance.between(0, trap.delayMicrosMax), () -> strike(trap.kind, machine));
+    }
+  }
+
+  private void strike(Kind kind, NodeId machine) {
+    if (!isActive) {
+      return;
+    }
+    world.tally().count("fault: aimed at a step");
+    long micros = 10 * MILLIS + chance.skewed(5 * SECONDS);
+    List<NodeId> one = List.of(machine);
+    switch (kind) {
+      case CRASH -> nemesis.begin(new Fault.Crash(machine, CrashPoint.NOW, micros));
+      case RESTART_ALL_SERVERS -> nemesis.begin(new Fault.Standstill(plan.servers(), micros / 8));
+      case ISOLATE ->
+          nemesis.begin(
+              new Fault.Links("partition", SimNetwork.Rule.apart(one, plan.everyone(), 0), micros));
+      case PAUSE -> nemesis.begin(new Fault.Pause(machine, micros));
+      case HOLD_OUTBOUND -> interference.hold(one, plan.everyone(), micros);
+      case HOLD_INBOUND -> interference.hold(plan.everyone(), one, micros);
+      case DESTROY -> {
+        if (!destroy(machine)) {
+          strike(Kind.CRASH, machine);
+        }
+      }
+    }
+  }
+
+  /// Destroys a server, if the run is to lose one and has not yet.
+  ///
+  /// @return whether it did
+  boolean destroy(NodeId machine) {
+    boolean may =
+        plan.has(Ingredient.LOST_SERVER)
+            && plan.servers().contains(machine)
+            && world.machines().stream().noneMatch(Machine::isDestroyed);
+    if (may) {
+      world.tally().count("fault: lost server");
+      world.machine(machine).destroy();
+    }
+    return may;
+  }
+}

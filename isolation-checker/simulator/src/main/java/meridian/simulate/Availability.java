@@ -1,0 +1,69 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.sim.Observer;
+import meridian.sim.World;
+import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
+
+/// Checks that every coordinator of a healed cluster answers a strict read of every shard. Clients
+/// would not notice one that does not: they turn to another.
+final class Availability implements Observer {
+  /// No machine has this number, so that replies are seen here and go nowhere.
+  private static final NodeId ASKER = new NodeId(99_999);
+
+  private static final long TIMEOUT_MICROS = 3_000_000;
+
+  private record Question(NodeId coordinator, Key key) {}
+
+  private final World world;
+  private final SortedMap<Long, Question> open = new TreeMap<>();
+
+  Availability(World world, Plan plan, ShardMap map) {
+    this.world = world;
+    for (NodeId coordinator : plan.coordinators()) {
+      for (ShardMap.Shard shard : map.shards()) {
+        if (!world.machine(coordinator).isDestroyed()) {
+          open.put(open.size() + 1L, new Question(coordinator, shard.range().start()));
+        }
+      }
+    }
+    world.observe(this);
+    ask();
+  }
+
+  private void ask() {
+    open.forEach(
+        (id, question) -> {
+          List<Reading.Range> ranges = List.of(Reading.Range.point(question.key()));
+          var read = new ClientMessage.Read(id, ranges, Reading.Mode.STRICT, TIMEOUT_MICROS);
+          world
+              .machine(question.coordinator())
+              .arrive(new Input.Deliver(ASKER, Timestamp.ZERO, read));
+        });
+    world.after(TIMEOUT_MICROS, this::ask);
+  }
+
+  @Override
+  public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
+    if (to.equals(ASKER) && message instanceof ClientMessage.ReadDone done) {
+      open.remove(done.id());
+    }
+  }
+
+  /// A read that has no answer yet, if there is one.
+  Optional<String> unanswered() {
+    return open.values().stream()
+        .findFirst()
+        .map(question -> question.coordinator() + " answers no read of " + question.key());
+  }
+}

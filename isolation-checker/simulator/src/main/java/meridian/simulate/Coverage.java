@@ -1,0 +1,59 @@
+package meridian.simulate;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Which marks the runs of a campaign have reached, and which pairs of them within one run.
+final class Coverage {
+  private static final int PAIRS_SHOWN_MAX = 20;
+
+  /// For each mark, all that were reached in a run together with it.
+  private final Map<Mark, Set<Mark>> together = new EnumMap<>(Mark.class);
+
+  /// @param counts of one run
+  void add(Map<String, Long> counts) {
+    List<Mark> reached =
+        Stream.of(Mark.values()).filter(mark -> counts.containsKey(mark.label())).toList();
+    for (Mark mark : reached) {
+      together.computeIfAbsent(mark, first -> EnumSet.noneOf(Mark.class)).addAll(reached);
+    }
+  }
+
+  List<Mark> missedMarks() {
+    return Stream.of(Mark.values()).filter(mark -> !together.containsKey(mark)).toList();
+  }
+
+  /// Pairs of which each mark was reached, but never both in one run.
+  List<String> missedPairs() {
+    List<String> missed = new ArrayList<>();
+    together.forEach(
+        (mark, with) ->
+            together.keySet().stream()
+                .filter(other -> other.compareTo(mark) > 0 && !with.contains(other))
+                .forEach(other -> missed.add(mark + " + " + other)));
+    return missed;
+  }
+
+  String report() {
+    List<String> pairs = missedPairs();
+    int reached = together.size();
+    int possible = reached * (reached - 1) / 2;
+    var text =
+        new StringBuilder(
+            "coverage: %d of %d marks, and %d of their %d pairs"
+                .formatted(reached, Mark.values().length, possible - pairs.size(), possible));
+    missedMarks().forEach(mark -> text.append("\n  never reached: ").append(mark));
+    pairs.stream()
+        .limit(PAIRS_SHOWN_MAX)
+        .forEach(pair -> text.append("\n  never in one run: ").append(pair));
+    if (pairs.size() > PAIRS_SHOWN_MAX) {
+      text.append("\n  and ").append(pairs.size() - PAIRS_SHOWN_MAX).append(" more pairs");
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,60 @@
+package meridian.simulate;
+
+import java.util.EnumSet;
+import java.util.List;
+import meridian.sim.Chance;
+
+/// A kind of operation or fault that a run may have. Each run has a random subset, because kinds
+/// that are always mixed hide each other's bugs ("Swarm Testing", Groce et al., ISSTA 2012).
+enum Ingredient {
+  SPLITS(50),
+  MERGES(50),
+  MEMBER_CHANGES(50),
+  /// Groups may shrink to one replica.
+  SINGLE_REPLICAS(15),
+  /// A server is lost with its disk, and is replaced in all its groups.
+  LOST_SERVER(40),
+  /// Stored versions and logs are damaged. A disk may come back empty while the map never changes.
+  DISK_DAMAGE(50),
+  FULL_DISKS(15),
+  /// Crashes, partitions, pauses and wrong clocks at random times.
+  RANDOM_FAULTS(40),
+  /// Faults right at steps of the protocol.
+  AIMED_FAULTS(75),
+  /// A server is away for so long that it needs a state transfer.
+  ABSENCES(30),
+  /// A coordinator hears of no new map.
+  STALE_MAPS(50),
+  /// Links hold messages back and then deliver them all, and copies arrive seconds late.
+  LATE_MESSAGES(50),
+  /// A client's stream breaks after a commit has left, so that two coordinators get it.
+  BROKEN_STREAMS(50),
+  /// Clients have short timeouts, stop waiting, and ask for outcomes by token.
+  IMPATIENT_CLIENTS(35);
+
+  private final int percent;
+
+  Ingredient(int percent) {
+    this.percent = percent;
+  }
+
+  /// Draws a subset in which no shard can lose a majority of its data.
+  static EnumSet<Ingredient> draw(Chance chance) {
+    EnumSet<Ingredient> mix = EnumSet.noneOf(Ingredient.class);
+    for (Ingredient ingredient : values()) {
+      if (chance.split(ingredient.name()).percent(ingredient.percent)) {
+        mix.add(ingredient);
+      }
+    }
+    if (!mix.contains(MEMBER_CHANGES)) {
+      mix.removeAll(List.of(SINGLE_REPLICAS, LOST_SERVER));
+    }
+    if (mix.contains(SINGLE_REPLICAS)) {
+      mix.removeAll(List.of(LOST_SERVER, DISK_DAMAGE));
+    }
+    if (mix.contains(LOST_SERVER)) {
+      mix.remove(DISK_DAMAGE);
+    }
+    return mix;
+  }
+}

@@ -1,0 +1,137 @@
+package meridian.simulate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.SequencerMessage;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.sim.Chance;
+import meridian.sim.SimNetwork;
+import meridian.sim.World;
+import meridian.txn.ClientMessage;
+
+/// Faults of single messages: links that hold them back, late copies, maps that do not arrive, and
+/// clients' streams that break right after a commit has left.
+final class Interference implements SimNetwork.Tampering {
+  private static final long MILLIS = 1_000;
+  private static final long SECONDS = 1_000_000;
+  private static final List<Long> ON_TIME = List.of(0L);
+
+  /// What some machines send to others arrives no earlier than at a time.
+  private record Hold(List<NodeId> from, List<NodeId> to, long untilMicros) {}
+
+  private final World world;
+  private final Plan plan;
+  private final Chance chance;
+  private final List<Hold> holds = new ArrayList<>();
+  private final long requestCopyPpm;
+  private final long copyPpm;
+  private final int breakPercent;
+
+  /// Coordinators that hear of no new map, each until a time.
+  private final SortedMap<NodeId, Long> staleUntilMicros = new TreeMap<>();
+
+  private boolean isActive;
+
+  Interference(World world, Plan plan) {
+    this.world = world;
+    this.plan = plan;
+    this.chance = world.chance("interference");
+    boolean isLate = plan.has(Ingredient.LATE_MESSAGES);
+    this.requestCopyPpm = isLate ? chance.pick(List.of(20_000L, 300_000L)) : 0;
+    this.copyPpm = isLate ? chance.pick(List.of(0L, 2_000L, 20_000L)) : 0;
+    this.breakPercent = plan.has(Ingredient.BROKEN_STREAMS) ? chance.pick(List.of(5, 20, 50)) : 0;
+  }
+
+  void begin() {
+    isActive = true;
+    strike();
+  }
+
+  /// No further message is touched. Those under way still arrive late.
+  void end() {
+    isActive = false;
+  }
+
+  private void strike() {
+    if (!isActive) {
+      return;
+    }
+    if (plan.has(Ingredient.LATE_MESSAGES) && chance.percent(30)) {
+      List<NodeId> one = List.of(chance.pick(plan.everyone()));
+      boolean isOutbound = chance.flip();
+      hold(
+          isOutbound ? one : plan.everyone(),
+          isOutbound ? plan.everyone() : one,
+          100 * MILLIS + chance.skewed(8 * SECONDS));
+    }
+    if (plan.has(Ingredient.STALE_MAPS) && chance.percent(60)) {
+      world.tally().count("fault: stale map");
+      staleUntilMicros.put(
+          chance.pick(plan.coordinators()), world.nowMicros() + chance.between(0, 5 * SECONDS));
+    }
+    world.after(chance.between(0, 2 * SECONDS), this::strike);
+  }
+
+  /// Holds back for a while what some machines send to others.
+  void hold(List<NodeId> from, List<NodeId> to, long micros) {
+    world.tally().count("fault: held messages");
+    holds.removeIf(hold -> hold.untilMicros() <= world.nowMicros());
+    holds.add(new Hold(from, to, world.nowMicros() + micros));
+  }
+
+  /// Whether new maps are kept from a node.
+  boolean withholdsMapsFrom(NodeId node) {
+    return isActive && staleUntilMicros.getOrDefault(node, 0L) > world.nowMicros();
+  }
+
+  @Override
+  public List<Long> delays(NodeId from, NodeId to, Message message) {
+    if (!isActive) {
+      return ON_TIME;
+    }
+    if (message instanceof CoordinatorMessage.MapReply && withholdsMapsFrom(to)) {
+      return List.of();
+    }
+    boolean isCommit =
+        message instanceof ClientMessage.Commit || message instanceof ClientMessage.Execute;
+    long held = heldMicros(from, to);
+    if (isCommit && chance.perMillion(requestCopyPpm)) {
+      // The client sends it again, while the stream that it has given up still has the first copy.
+      breakStream(from, to);
+      return List.of(held + chance.skewed(10 * SECONDS));
+    }
+    if (isCommit && chance.percent(breakPercent)) {
+      breakStream(from, to);
+    }
+    long ppm = message instanceof SequencerMessage.HandOn ? requestCopyPpm : copyPpm;
+    if (!(message instanceof ClientMessage.Request) && chance.perMillion(ppm)) {
+      world.tally().count("fault: late copy");
+      return List.of(held, held + chance.skewed(10 * SECONDS));
+    }
+    return held == 0 ? ON_TIME : List.of(held);
+  }
+
+  private long heldMicros(NodeId from, NodeId to) {
+    long micros = 0;
+    for (Hold hold : holds) {
+      if (hold.untilMicros() > world.nowMicros() + micros
+          && hold.from().contains(from)
+          && hold.to().contains(to)) {
+        micros = hold.untilMicros() - world.nowMicros();
+      }
+    }
+    return micros;
+  }
+
+  private void breakStream(NodeId client, NodeId coordinator) {
+    world.tally().count("fault: broken stream");
+    Input lost = new Input.Deliver(coordinator, Timestamp.ZERO, new SimClient.StreamLost());
+    world.after(chance.skewed(100 * MILLIS), () -> world.machine(client).arrive(lost));
+  }
+}

@@ -1,0 +1,50 @@
+package meridian.simulate;
+
+import java.util.Locale;
+
+/// A step of the protocol that runs must reach sometimes. Faults are aimed at marks, and a campaign
+/// reports those that it never reached. [Marks] recognizes them from outside, so that production
+/// code has no hooks.
+enum Mark {
+  VOTE_REQUESTED,
+  BATCH_SENT,
+  DECISION_SENT,
+  PROGRAM_HANDED_ON,
+  ID_AT_TWO_COORDINATORS,
+  ID_IN_TWO_DIVISIONS,
+  OUTCOME_UNKNOWN,
+  OUTCOME_FORGOTTEN,
+  ORPHAN_QUERIED,
+  STALE_VOTE_REPORTED,
+  READ_TOO_OLD,
+  PROMISE_GIVEN,
+  LOG_FETCHED,
+  LOG_TRUNCATED,
+  LEADERSHIP_HANDED_OVER,
+  CONFIGURATION_PROPOSED,
+  CONFIGURATION_BEGUN,
+  REPLICA_LEFT,
+  CESSION_PLANNED,
+  KEYS_COPIED,
+  CESSION_PROPOSED,
+  HEIR_TOLD,
+  OLD_MAP_CORRECTED,
+  SHARD_DISSOLVED,
+  SNAPSHOT_OFFERED,
+  SNAPSHOT_PIECE_SENT,
+  STATE_FLUSHED_IN_PIECES,
+  STATE_ERASED,
+  VERSION_REPAIRED,
+  OUTCOME_REPAIRED,
+  LOG_REPAIRED;
+
+  /// Under which a run counts it.
+  String label() {
+    return "mark: " + this;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+}

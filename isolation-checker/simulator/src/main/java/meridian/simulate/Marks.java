@@ -1,0 +1,142 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.commit.SequencerMessage;
+import meridian.commit.TxnStatus;
+import meridian.ledger.StateMessage;
+import meridian.log.Command;
+import meridian.log.Configuration;
+import meridian.log.LogEntry;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.Outcome;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.participant.Participant;
+import meridian.paxos.PaxosMessage;
+import meridian.sim.Observer;
+import meridian.sim.World;
+import meridian.storage.LogWrite;
+import meridian.storage.StateFlush;
+import meridian.txn.ClientMessage;
+
+/// Recognizes [Mark]s in what machines send and store, and counts them.
+final class Marks implements Observer {
+  private final World world;
+  private final BiConsumer<Mark, NodeId> listener;
+
+  /// The first coordinator that each transaction was sent to, and its first division.
+  private final SortedMap<TxnId, NodeId> coordinators = new TreeMap<>();
+
+  private final SortedMap<TxnId, List<ShardId>> divisions = new TreeMap<>();
+
+  /// @param listener told of each mark, and of the machine that has reached it
+  Marks(World world, BiConsumer<Mark, NodeId> listener) {
+    this.world = world;
+    this.listener = listener;
+  }
+
+  private void reached(Mark mark, NodeId machine) {
+    world.tally().count(mark.label());
+    listener.accept(mark, machine);
+  }
+
+  @Override
+  public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
+    switch (message) {
+      case ClientMessage.Commit m -> requested(m.txn(), to);
+      case ClientMessage.Execute m -> requested(m.txn(), to);
+      case ParticipantMessage.PrepareTxn m -> voteRequested(m.part(), from);
+      case PaxosMessage.Accept m ->
+          m.entries().forEach(entry -> of(entry).ifPresent(mark -> reached(mark, from)));
+      default -> of(message).ifPresent(mark -> reached(mark, from));
+    }
+  }
+
+  private void requested(TxnId txn, NodeId coordinator) {
+    if (!coordinators.computeIfAbsent(txn, first -> coordinator).equals(coordinator)) {
+      reached(Mark.ID_AT_TWO_COORDINATORS, coordinator);
+    }
+  }
+
+  private void voteRequested(TxnPart part, NodeId coordinator) {
+    reached(part.isOfClient() ? Mark.VOTE_REQUESTED : Mark.BATCH_SENT, coordinator);
+    divided(part.txn(), part.participants(), coordinator);
+    part.programs().forEach(program -> divided(program.txn(), program.participants(), coordinator));
+  }
+
+  private void divided(TxnId txn, List<ShardId> participants, NodeId coordinator) {
+    if (!divisions.computeIfAbsent(txn, first -> participants).equals(participants)) {
+      reached(Mark.ID_IN_TWO_DIVISIONS, coordinator);
+    }
+  }
+
+  private static Optional<Mark> of(LogEntry entry) {
+    return switch (entry.command()) {
+      case Command.Configure _ -> Optional.of(Mark.CONFIGURATION_PROPOSED);
+      case Command.Barrier b when b.ballot().configuration() > 0 && entry.slot() > 1 ->
+          Optional.of(Mark.CONFIGURATION_BEGUN);
+      case Command.Remap(ShardMap map) ->
+          Optional.of(
+              map.cessions().plan().isPresent() ? Mark.CESSION_PLANNED : Mark.CESSION_PROPOSED);
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<Mark> of(Message message) {
+    return switch (message) {
+      case ParticipantMessage.Decided _ -> Optional.of(Mark.DECISION_SENT);
+      case SequencerMessage.HandOn _ -> Optional.of(Mark.PROGRAM_HANDED_ON);
+      case ClientMessage.Ended m when m.outcome() instanceof Outcome.Unknown ->
+          Optional.of(Mark.OUTCOME_UNKNOWN);
+      case CoordinatorMessage.Status m when m.status() instanceof TxnStatus.Forgotten ->
+          Optional.of(Mark.OUTCOME_FORGOTTEN);
+      case ParticipantMessage.QueryOrFence m when !m.asker().equals(Participant.COORDINATOR) ->
+          Optional.of(m.asker().equals(m.shard()) ? Mark.STALE_VOTE_REPORTED : Mark.ORPHAN_QUERIED);
+      case CoordinatorMessage.ReadTooOld _ -> Optional.of(Mark.READ_TOO_OLD);
+      case PaxosMessage.Promise _ -> Optional.of(Mark.PROMISE_GIVEN);
+      case PaxosMessage.LogSuffix _ -> Optional.of(Mark.LOG_FETCHED);
+      case PaxosMessage.TakeOver _ -> Optional.of(Mark.LEADERSHIP_HANDED_OVER);
+      case ParticipantMessage.CopyKeys _ -> Optional.of(Mark.KEYS_COPIED);
+      case ParticipantMessage.KeysCeded _ -> Optional.of(Mark.HEIR_TOLD);
+      case CoordinatorMessage.MapReply _ -> Optional.of(Mark.OLD_MAP_CORRECTED);
+      case StateMessage.SnapshotOffer _ -> Optional.of(Mark.SNAPSHOT_OFFERED);
+      case StateMessage.SnapshotChunk _ -> Optional.of(Mark.SNAPSHOT_PIECE_SENT);
+      case StateMessage.RepairRow _ -> Optional.of(Mark.VERSION_REPAIRED);
+      case StateMessage.OutcomeRepair _ -> Optional.of(Mark.OUTCOME_REPAIRED);
+      default -> Optional.empty();
+    };
+  }
+
+  @Override
+  public void durable(NodeId machine, List<LogWrite> batch) {
+    for (LogWrite write : batch) {
+      switch (write) {
+        case LogWrite.Truncate _ -> reached(Mark.LOG_TRUNCATED, machine);
+        case LogWrite.Left _ -> reached(Mark.REPLICA_LEFT, machine);
+        case LogWrite.Repaired _ -> reached(Mark.LOG_REPAIRED, machine);
+        case LogWrite.Configured w when w.configuration().equals(Configuration.DISSOLVED) ->
+            reached(Mark.SHARD_DISSOLVED, machine);
+        default -> {}
+      }
+    }
+  }
+
+  @Override
+  public void flushed(NodeId machine, StateFlush flush) {
+    if (flush.erases()) {
+      reached(Mark.STATE_ERASED, machine);
+    } else if (flush.tables().wholeFromSlot() > flush.tables().slot()) {
+      reached(Mark.STATE_FLUSHED_IN_PIECES, machine);
+    }
+  }
+}

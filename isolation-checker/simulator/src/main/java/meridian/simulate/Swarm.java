@@ -1,0 +1,65 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import meridian.participant.Settings;
+import meridian.shard.Tuning;
+import meridian.sim.Chance;
+
+/// Shrinks a plan to a swarm run: few shards and keys, tiny limits and busy clients, so that
+/// flushes, transfers, collection and forgetting all happen within seconds.
+final class Swarm {
+  private static final long MILLIS = 1_000;
+  private static final long SECONDS = 1_000_000;
+
+  private Swarm() {}
+
+  static Plan of(Plan full, Chance chance) {
+    return new Plan(
+        full.servers(),
+        full.coordinators(),
+        full.clients().subList(0, (int) chance.between(2, 5)),
+        full.delaysMicros(),
+        full.layout(),
+        tuning(full.tuning(), roundTripMicrosMax(full), chance),
+        chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
+        full.mixesLevels(),
+        full.clocks(),
+        full.oneKeyShards(),
+        full.mix(),
+        true);
+  }
+
+  private static long roundTripMicrosMax(Plan plan) {
+    return 2 * Stream.of(plan.delaysMicros()).flatMapToLong(LongStream::of).max().orElseThrow();
+  }
+
+  /// Limits grow with the distances, or no transaction could end within them.
+  private static Tuning tuning(Tuning full, long roundTripMicros, Chance chance) {
+    Settings usual = full.settings();
+    long txnMillisMax = chance.pick(List.of(1_000L, 3_000L)) + 15 * roundTripMicros / MILLIS;
+    Settings settings =
+        new Settings(
+            chance.pick(List.of(100 * MILLIS + 3 * roundTripMicros, usual.orphanMicros())),
+            chance.pick(List.of(2_000 + txnMillisMax, 2_000 + txnMillisMax, usual.outcomeMillis())),
+            chance.pick(List.of(300 * MILLIS, SECONDS)),
+            usual.closedLagMillis(),
+            usual.closeMicros(),
+            chance.pick(List.of(1_500L, 1_500L, usual.snapshotMillis())),
+            usual.aheadMillisMax(),
+            chance.pick(List.of(2, usual.waitersMax())),
+            chance.pick(List.of(8 + (int) (roundTripMicros / (10 * MILLIS)), usual.unappliedMax())),
+            txnMillisMax);
+    return new Tuning(
+        full.timing(),
+        settings,
+        chance.pick(List.of(1L << 11, 1L << 20)),
+        chance.pick(List.of(5L, 20L, 200L)),
+        chance.pick(List.of(100 * MILLIS, 500 * MILLIS, 3 * SECONDS)),
+        chance.pick(List.of(0L, 0L, 10L, 500L)),
+        full.clockOffsetMillisMax(),
+        full.fastPath(),
+        full.placement());
+  }
+}

@@ -1,0 +1,100 @@
+package meridian.simulate;
+
+import java.util.List;
+import meridian.model.NodeId;
+import meridian.node.Room;
+import meridian.sim.Chance;
+import meridian.sim.CrashPoint;
+import meridian.sim.Fault;
+import meridian.sim.FaultPlan;
+import meridian.sim.Nemesis;
+import meridian.sim.SimNetwork;
+import meridian.sim.World;
+
+/// All the faults of a run, from when they begin until the cluster is healed.
+final class Troubles {
+  private static final long SECONDS = 1_000_000;
+
+  private final World world;
+  private final Plan plan;
+  private final Chance chance;
+  private final FaultPlan faults;
+  private final SimNetwork.Rule weather;
+  private final Nemesis nemesis;
+  private final Interference interference;
+  private final Ambush ambush;
+
+  Troubles(World world, Plan plan, Cluster cluster) {
+    this.world = world;
+    this.plan = plan;
+    this.chance = world.chance("troubles");
+    this.faults =
+        new FaultPlan(
+            world.chance("faults"),
+            cluster.targets(),
+            plan.has(Ingredient.DISK_DAMAGE),
+            cluster.clockFaultMicrosMax());
+    if (plan.changesMap()) {
+      faults.keepDisks();
+    }
+    this.weather = faults.weather(plan.everyone());
+    this.nemesis = new Nemesis(world, cluster::rot);
+    this.interference = new Interference(world, plan);
+    this.ambush = new Ambush(world, plan, nemesis, interference);
+    world.network().tamper(interference);
+    world.observe(new Marks(world, ambush::reached));
+    if (!plan.isSwarm()) {
+      nemesis.unleash(faults.ofTime(world.chance("time of all servers")));
+      nemesis.unleash(faults.ofRoom(world.chance("room on disks")));
+    }
+  }
+
+  /// Whether new maps are kept from a node.
+  boolean withholdsMapsFrom(NodeId node) {
+    return interference.withholdsMapsFrom(node);
+  }
+
+  void begin() {
+    world.network().add(weather);
+    interference.begin();
+    ambush.begin();
+  }
+
+  /// Schedules the faults that begin from now until a time.
+  void strikeUntil(long toMicros) {
+    long fromMicros = world.nowMicros();
+    if (plan.has(Ingredient.RANDOM_FAULTS)) {
+      nemesis.unleash(faults.between(fromMicros, toMicros));
+    }
+    nemesis.unleash(faults.ofRot(fromMicros, toMicros));
+    NodeId server = chance.pick(plan.servers());
+    long micros = chance.between(2 * SECONDS, 6 * SECONDS);
+    if (plan.has(Ingredient.ABSENCES)) {
+      strike(new Fault.Crash(server, CrashPoint.NOW, micros), (fromMicros + toMicros) / 2);
+    }
+    if (plan.has(Ingredient.FULL_DISKS)) {
+      Room left = chance.pick(List.of(Room.SCARCE, Room.LAST, Room.NONE));
+      for (NodeId full : chance.flip() ? plan.servers() : List.of(chance.pick(plan.servers()))) {
+        strike(new Fault.FullDisk(full, left, micros), toMicros);
+      }
+    }
+    // In the other runs the loss is left to the ambush.
+    if (chance.flip()) {
+      NodeId lost = chance.pick(plan.servers());
+      world.at(chance.between(fromMicros, toMicros), () -> ambush.destroy(lost));
+    }
+  }
+
+  private void strike(Fault fault, long beforeMicros) {
+    nemesis.unleash(
+        List.of(new Nemesis.Strike(chance.between(world.nowMicros(), beforeMicros), fault)));
+  }
+
+  /// Puts everything right, except that a lost server stays lost.
+  void heal() {
+    ambush.end();
+    interference.end();
+    nemesis.heal();
+    world.network().remove(weather);
+  }
+}

@@ -1,0 +1,53 @@
+package meridian.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Short runs with tiny limits. More seeds by `meridian simulate --swarm --minutes 10`.
+class SwarmTest {
+  private static Summary run(long seed) {
+    return Simulation.run(Simulation.Options.swarm(seed), Optional.empty());
+  }
+
+  /// A run judges itself, and throws if anything was wrong.
+  @Test
+  void aFewSeedsKeepEveryPromiseAndReachMostMarks() {
+    var coverage = new Coverage();
+    for (long seed = 1; seed <= 40; seed++) {
+      coverage.add(run(seed).counts());
+    }
+    assertTrue(coverage.missedMarks().size() <= 4, coverage::report);
+  }
+
+  @Test
+  void oneSeedIsOneRun() {
+    assertEquals(run(9).trace(), run(9).trace());
+  }
+
+  @Test
+  void coverageNamesMarksAndPairsThatWereNeverReached() {
+    var coverage = new Coverage();
+    coverage.add(Map.of(Mark.HEIR_TOLD.label(), 1L, Mark.KEYS_COPIED.label(), 2L));
+    coverage.add(Map.of(Mark.HEIR_TOLD.label(), 1L, Mark.STATE_ERASED.label(), 1L));
+    assertEquals(List.of("keys copied + state erased"), coverage.missedPairs());
+    assertEquals(Mark.values().length - 3, coverage.missedMarks().size());
+    assertTrue(coverage.report().contains("never reached: batch sent"), coverage::report);
+  }
+
+  /// The operator once looked for five members among four servers for ever.
+  @Test
+  void membersChangeAmongFourServers() {
+    long changes = 0;
+    for (long seed = 1; seed <= 6; seed++) {
+      var options =
+          new Simulation.Options(seed, "registers", Optional.of(4), Optional.empty(), false, true);
+      changes += Simulation.run(options, Optional.empty()).counts().get("fault: change of members");
+    }
+    assertTrue(changes > 0);
+  }
+}
