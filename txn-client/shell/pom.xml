@@ -25,6 +25,10 @@
       <artifactId>meridian-sql</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

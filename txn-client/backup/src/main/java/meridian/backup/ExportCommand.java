@@ -48,6 +48,12 @@ public final class ExportCommand extends TextCommand {
       defaultValue = "")
   private String prefix = "";
 
+  @Option(
+      names = "--guard-formulas",
+      description =
+          "For a spreadsheet: puts ' before CSV cells that begin with = + - @. An import keeps it.")
+  private boolean guardsFormulas;
+
   public ExportCommand() {
     super("");
   }
@@ -55,6 +61,9 @@ public final class ExportCommand extends TextCommand {
   @Override
   void run(PrintWriter err) throws IOException {
     TextFormat as = format(file);
+    if (guardsFormulas && as != TextFormat.CSV) {
+      throw new BackupException(Exit.USAGE, "--guard-formulas needs --format csv");
+    }
     Key start = Keys.parse(prefix);
     if (file.isEmpty()) {
       // System.out would not tell of a full disk.
@@ -77,7 +86,12 @@ public final class ExportCommand extends TextCommand {
         throw failure;
       }
       Files.move(part, to, StandardCopyOption.ATOMIC_MOVE);
+      Folders.syncParent(to);
     }
+  }
+
+  private RowPrinter printer(TextFormat as, OutputStream to) throws IOException {
+    return guardsFormulas ? new Csv.Printer(to, true) : as.printer(to);
   }
 
   private static void refuseExisting(Path file) {
@@ -99,7 +113,7 @@ public final class ExportCommand extends TextCommand {
                 moment.reads(),
                 new Pace(0, () -> moment.ask(keys), database::isServerQuiet),
                 progress);
-        RowPrinter printer = as.printer(new BufferedOutputStream(to))) {
+        RowPrinter printer = printer(as, new BufferedOutputStream(to))) {
       for (var row = rows.next(); row.isPresent(); row = rows.next()) {
         printer.print(TextRow.of(row.get().key(), row.get().value().orElseThrow()));
       }

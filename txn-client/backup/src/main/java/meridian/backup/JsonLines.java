@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
+import meridian.backup.RowParser.Parsed;
 
 /// Rows as JSON, an object a line.
 final class JsonLines {
@@ -77,9 +78,13 @@ final class JsonLines {
       return Optional.of(line.length > LINE_BYTES_MAX ? tooLong() : parsed(line));
     }
 
-    /// Windows ends lines with two characters.
     private static boolean isBlank(byte[] line) {
-      return line.length == 0 || (line.length == 1 && line[0] == '\r');
+      for (byte b : line) {
+        if (b != ' ' && b != '\t' && b != '\r') {
+          return false;
+        }
+      }
+      return true;
     }
 
     private static Parsed tooLong() {

@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +39,7 @@ final class ManifestFile implements Closeable {
       throw new BackupException(
           Exit.OCCUPIED, folder + " is a file: name a new or an empty folder");
     }
-    Files.createDirectories(folder);
+    Folders.create(folder);
     Path path = folder.resolve(NAME);
     try (Stream<Path> files = Files.list(folder)) {
       if (Files.notExists(path) && files.findAny().isPresent()) {
@@ -111,7 +110,7 @@ final class ManifestFile implements Closeable {
             .map(part -> folder.resolve(part.file()))
             .collect(Collectors.toSet());
     try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(folder, "[0-9][0-9][0-9][0-9][0-9][0-9].gz")) {
+        Files.newDirectoryStream(folder, "[0-9][0-9][0-9][0-9][0-9][0-9].{gz,zst}")) {
       for (Path file : files) {
         if (!told.contains(file)) {
           Files.delete(file);
@@ -125,14 +124,7 @@ final class ManifestFile implements Closeable {
     file.position(file.size());
     new NamedOutput(folder.resolve(NAME), Channels.newOutputStream(file)).write(line);
     file.force(true);
-    syncFolder();
-  }
-
-  /// The names of new files, too, are to be there after a loss of power.
-  private void syncFolder() throws IOException {
-    try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-      names.force(true);
-    }
+    Folders.sync(folder); // for the names of new files
   }
 
   /// Through the channel that has the lock: to open the file once more, and close it, would end

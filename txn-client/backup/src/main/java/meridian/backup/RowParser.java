@@ -18,6 +18,6 @@ interface RowParser extends Closeable {
   /// @throws BackupException if nothing more can be read after this
   Optional<Parsed> next() throws IOException;
 
-  /// The number of that row: of its line, as long as no row has several.
+  /// The line at which that row begins.
   long number();
 }

@@ -28,7 +28,7 @@ enum TextFormat {
   CSV {
     @Override
     RowPrinter printer(OutputStream to) throws IOException {
-      return new Csv.Printer(to);
+      return new Csv.Printer(to, false);
     }
 
     @Override

@@ -198,9 +198,11 @@ class BackupTest {
     Files.writeString(
         copy.resolve(MANIFEST), String.join("\n", lines.get(0), lines.get(4), lines.get(2)) + "\n");
     Files.writeString(copy.resolve("000900.gz"), "half");
+    Files.writeString(copy.resolve("000901.zst"), "half");
     Stores.backUp(SOURCE, copy);
     assertEquals(ROWS, rows(Backup.open(copy)));
     assertTrue(Files.notExists(copy.resolve("000900.gz")), "nobody knows what that was");
+    assertTrue(Files.notExists(copy.resolve("000901.zst")));
   }
 
   @Test

@@ -126,11 +126,12 @@ class TextTest {
   void filesAreReadAsSpreadsheetsAndWindowsSaveThem(TextFormat format) throws IOException {
     List<String> files =
         switch (format) {
-          case JSONL -> List.of("\uFEFF{\"key\":\"a\",\"value\":\"1,5\"}\r\n\r\n");
+          case JSONL -> List.of("\uFEFF{\"key\":\"a\",\"value\":\"1,5\"}\r\n \r\n");
           case CSV ->
               List.of(
                   "\uFEFFkey;value\r\na;1,5\r\n\r\n",
                   "key\tvalue\r\na\t1,5",
+                  "KEY, Value\na, \"1,5\"\n,\n  \n",
                   "\"key\",\"value\"\n\na,\"1,5\"\n");
         };
     for (String file : files) {
@@ -139,6 +140,23 @@ class TextTest {
           read(format, file.getBytes(StandardCharsets.UTF_8), false),
           file);
     }
+  }
+
+  @Test
+  void aKeyKeepsItsLeadingSpaces() throws IOException {
+    byte[] text = "key,value\r\na,1\r\n a,2\r\n".getBytes(StandardCharsets.UTF_8);
+    assertEquals(
+        Map.of(Key.utf8("a"), Value.utf8("1"), Key.utf8(" a"), Value.utf8("2")),
+        read(TextFormat.CSV, text, false));
+  }
+
+  @Test
+  void formulasAreGuardedOnRequest() throws IOException {
+    var text = new ByteArrayOutputStream();
+    try (var printer = new Csv.Printer(text, true)) {
+      printer.print(new TextRow("@a", "=1+1", ""));
+    }
+    assertTrue(text.toString(StandardCharsets.UTF_8).endsWith("\"'@a\",\"'=1+1\",\"\"\n"));
   }
 
   @Test

@@ -2,13 +2,17 @@ package meridian.shell;
 
 import java.io.PrintWriter;
 import java.util.stream.Collectors;
+import meridian.csv.Formulas;
 
 /// The rows of each command that has any, below a line of names, as RFC 4180 has it.
 final class CsvPrinter implements Printer {
   private final PrintWriter out;
   private final PrintWriter err;
 
-  CsvPrinter(PrintWriter out, PrintWriter err) {
+  private final boolean guardsFormulas;
+
+  CsvPrinter(PrintWriter out, PrintWriter err, boolean guardsFormulas) {
+    this.guardsFormulas = guardsFormulas;
     this.out = out;
     this.err = err;
   }
@@ -24,7 +28,7 @@ final class CsvPrinter implements Printer {
               row ->
                   out.println(
                       row.stream()
-                          .map(cell -> cell.map(CsvPrinter::field).orElse(""))
+                          .map(cell -> cell.map(this::field).orElse(""))
                           .collect(Collectors.joining(","))));
     }
     out.flush();
@@ -37,7 +41,10 @@ final class CsvPrinter implements Printer {
   }
 
   /// An empty text is told from no value by its quotes.
-  private static String field(String text) {
+  private String field(String text) {
+    if (guardsFormulas) {
+      return Formulas.field(text);
+    }
     boolean needsQuotes =
         text.isEmpty()
             || text.chars().anyMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r');

@@ -13,7 +13,9 @@ public enum Format {
   /// The rows only, with a line of column names.
   CSV,
   /// The values only, as they are.
-  RAW;
+  RAW,
+  /// CSV whose cells a spreadsheet does not run as formulas.
+  SPREADSHEET;
 
   /// All of them, as they are asked for.
   static String names() {

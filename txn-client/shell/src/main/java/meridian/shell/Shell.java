@@ -209,7 +209,8 @@ final class Shell implements AutoCloseable {
     return switch (format) {
       case TABLE -> new TablePrinter(out, err, costs, style);
       case JSON -> new JsonPrinter(out);
-      case CSV -> new CsvPrinter(out, err);
+      case CSV -> new CsvPrinter(out, err, false);
+      case SPREADSHEET -> new CsvPrinter(out, err, true);
       case RAW -> new RawPrinter(out, err);
     };
   }

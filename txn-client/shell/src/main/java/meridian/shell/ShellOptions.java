@@ -20,7 +20,8 @@ public final class ShellOptions {
   @Option(
       names = {"-o", "--format"},
       paramLabel = "FORMAT",
-      description = "How to print results: table, json, csv, or raw for values only.",
+      description =
+          "How to print results: table, json, csv, spreadsheet for CSV without formulas, or raw for values only.",
       converter = FormatReader.class,
       defaultValue = "table")
   private Format format = Format.TABLE;

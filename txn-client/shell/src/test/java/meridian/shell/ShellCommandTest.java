@@ -49,6 +49,8 @@ class ShellCommandTest {
       assertEquals(Exit.USAGE, run("-c", address, "-e", "nonsense", "-e", "put c 1"));
       assertEquals(Exit.FAILED, run("-c", address, "-e", "put a text; add a 1"));
       assertEquals(Exit.OK, run("-c", address, "-o", "csv", "-e", "get c"));
+      assertEquals(Exit.OK, run("-c", address, "-o", "spreadsheet", "-e", "put f '=1'; get f"));
+      assertTrue(out.toString().contains("\"'=1\""), out.toString());
     }
   }
 

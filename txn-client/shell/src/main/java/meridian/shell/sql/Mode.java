@@ -12,6 +12,8 @@ enum Mode {
   TABLE,
   /// As RFC 4180 has it, below a line of names.
   CSV,
+  /// CSV whose texts a spreadsheet does not run as formulas.
+  SPREADSHEET,
   /// One array of objects.
   JSON,
   /// An object a line.

@@ -56,7 +56,7 @@ abstract sealed class RowPrinter permits TablePrinter, TextPrinter, JsonPrinter 
     return switch (mode) {
       case TABLE -> new TablePrinter(out, false);
       case MARKDOWN -> new TablePrinter(out, true);
-      case CSV, LINE -> new TextPrinter(out, mode, isForPeople);
+      case CSV, SPREADSHEET, LINE -> new TextPrinter(out, mode, isForPeople);
       case JSON, JSONL -> new JsonPrinter(out, mode == Mode.JSON);
     };
   }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -33,6 +34,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -104,13 +106,14 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "Runs the statements of a file and ends; may be given again.")
+      description = "Runs the statements of a file and ends; -c and -f run in the order given.")
   private List<Path> files = List.of();
 
   @Option(
       names = {"-o", "--format"},
       paramLabel = "FORMAT",
-      description = "How to print rows: table, csv, json, jsonl, line or markdown.",
+      description =
+          "How to print rows: table, csv, json, jsonl, line, markdown, or spreadsheet for CSV without formulas.",
       defaultValue = "table")
   private String format = "table";
 
@@ -229,12 +232,18 @@ public final class SqlCommand implements Callable<Integer> {
 
   private int runGiven(SqlShell shell) {
     int code = Exit.OK;
-    for (String statement : statements) {
-      code = code == Exit.OK || keepsGoing ? Math.max(code, shell.run(statement)) : code;
-    }
-    for (Path file : files) {
-      if (code == Exit.OK || keepsGoing) {
-        code = Math.max(code, shell.run(".read '" + file.toString().replace("'", "''") + "'"));
+    Iterator<String> texts = statements.iterator();
+    Iterator<Path> paths = files.iterator();
+    // In the order of the command line, in which an option occurs once for each use.
+    for (ArgSpec given : spec.commandLine().getParseResult().matchedArgs()) {
+      if (code != Exit.OK && !keepsGoing) {
+        break;
+      }
+      if (given.equals(spec.findOption("-c"))) {
+        code = Math.max(code, shell.run(texts.next()));
+      } else if (given.equals(spec.findOption("-f"))) {
+        String file = paths.next().toString().replace("'", "''");
+        code = Math.max(code, shell.run(".read '" + file + "'"));
       }
     }
     return code;

@@ -3,12 +3,16 @@ package meridian.shell.sql;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import meridian.csv.Formulas;
+import org.h2.table.Column;
 
 /// Lines of text: CSV, or a column a line.
 final class TextPrinter extends RowPrinter {
   private final PrintWriter out;
   private final boolean isCsv;
+  private final boolean guardsFormulas;
 
   /// Whether a person reads it at a terminal.
   private final boolean isForPeople;
@@ -17,21 +21,25 @@ final class TextPrinter extends RowPrinter {
 
   TextPrinter(PrintWriter out, Mode mode, boolean isForPeople) {
     this.out = out;
-    this.isCsv = mode == Mode.CSV;
+    this.isCsv = mode != Mode.LINE;
+    this.guardsFormulas = mode == Mode.SPREADSHEET;
     this.isForPeople = isForPeople;
   }
 
   @Override
   void begin(List<Column> columns) {
     if (isCsv) {
-      out.println(line(columns.stream().map(column -> Optional.of(column.name())).toList()));
+      out.println(
+          columns.stream()
+              .map(column -> field(column.name(), false))
+              .collect(Collectors.joining(",")));
     }
   }
 
   @Override
   void row(List<Column> columns, List<Optional<String>> cells) {
     if (isCsv) {
-      out.println(line(cells));
+      out.println(line(columns, cells));
       return;
     }
     if (hasRows) {
@@ -52,15 +60,21 @@ final class TextPrinter extends RowPrinter {
   @Override
   void end(List<Column> columns) {}
 
-  private String line(List<Optional<String>> cells) {
-    return cells.stream()
-        .map(cell -> cell.map(this::field).orElse(""))
-        .collect(Collectors.joining(","));
+  private String line(List<Column> columns, List<Optional<String>> cells) {
+    var line = new StringJoiner(",");
+    for (int i = 0; i < cells.size(); i++) {
+      boolean isNumber = columns.get(i).isNumber();
+      line.add(cells.get(i).map(cell -> field(cell, isNumber)).orElse(""));
+    }
+    return line.toString();
   }
 
   /// An empty text is told from NULL by its quotes.
-  private String field(String text) {
+  private String field(String text, boolean isNumber) {
     String shown = isForPeople ? harmless(text) : text;
+    if (guardsFormulas && !isNumber) {
+      return Formulas.field(shown);
+    }
     boolean needsQuotes =
         shown.isEmpty()
             || shown.chars().anyMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r')

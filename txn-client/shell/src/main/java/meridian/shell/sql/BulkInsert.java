@@ -1,0 +1,76 @@
+package meridian.shell.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.h2.SchemaText;
+
+/// Inserts many rows of texts with one statement, which has an array for each column. A statement
+/// for each row would cost more than the row.
+final class BulkInsert implements AutoCloseable {
+  /// A batch ends at these sizes, well below the limits of a transaction.
+  static final int ROWS_MAX = 5_000;
+
+  static final long CHARS_MAX = 2_000_000;
+
+  private final List<Fields> columns;
+  private final PreparedStatement insert;
+
+  /// @param hasSemicolons whether the rows come from a file with that separator
+  BulkInsert(
+      Connection connection, String table, List<ColumnDefinition> targets, boolean hasSemicolons)
+      throws SQLException {
+    this.columns = targets.stream().map(column -> new Fields(column, hasSemicolons)).toList();
+    var names = new StringJoiner(", ");
+    var values = new StringJoiner(", ");
+    var arrays = new StringJoiner(", ");
+    for (int i = 0; i < targets.size(); i++) {
+      Fields.Kind kind = columns.get(i).kind();
+      names.add(SchemaText.name(targets.get(i).name()));
+      values.add("c" + i + (kind == Fields.Kind.JSON ? " FORMAT JSON" : ""));
+      arrays.add("c" + i + (kind == Fields.Kind.BINARY ? " VARBINARY" : " VARCHAR") + " = ?");
+    }
+    // As with PostgreSQL's COPY, a file's values replace those of an identity column.
+    this.insert =
+        connection.prepareStatement(
+            "INSERT INTO %s(%s) OVERRIDING SYSTEM VALUE SELECT %s FROM TABLE(%s)"
+                .formatted(SchemaText.name(table), names, values, arrays));
+  }
+
+  /// @param rows each with a field for every column; nothing for NULL
+  void execute(List<List<Optional<String>>> rows) throws SQLException {
+    for (int column = 0; column < columns.size(); column++) {
+      var array = new Object[rows.size()];
+      for (int row = 0; row < array.length; row++) {
+        Optional<String> field = rows.get(row).get(column);
+        if (field.isPresent()) {
+          array[row] = columns.get(column).convert(field.get()).orElse(null);
+        }
+      }
+      insert.setObject(column + 1, array);
+    }
+    insert.executeUpdate();
+  }
+
+  /// Whether no row is to blame for an error.
+  static boolean isOfStore(SQLException error) {
+    String state = String.valueOf(error.getSQLState());
+    return state.startsWith("4000")
+        || state.startsWith("08")
+        || state.startsWith("42")
+        || state.equals("57014");
+  }
+
+  static long chars(List<Optional<String>> fields) {
+    return fields.stream().mapToLong(field -> field.orElse("").length()).sum();
+  }
+
+  @Override
+  public void close() throws SQLException {
+    insert.close();
+  }
+}

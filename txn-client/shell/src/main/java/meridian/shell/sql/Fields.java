@@ -1,0 +1,155 @@
+package meridian.shell.sql;
+
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.sql.catalog.ColumnDefinition;
+
+/// Converts the fields of a file for the columns of a table. H2 does the conversion; this class
+/// refuses the texts that H2 would misread.
+final class Fields {
+  private static final Pattern NUMBER =
+      Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,4})?");
+  private static final Pattern NOT_FINITE = Pattern.compile("NaN|[+-]?Infinity");
+  private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
+  private static final Pattern THOUSANDS = Pattern.compile("[+-]?[1-9]\\d{0,2}\\.\\d{3}");
+
+  /// Only a year of four digits shows in which order the parts are.
+  private static final Pattern DATE =
+      Pattern.compile("([+-]?\\d{4,9})([-/])(\\d{1,2})\\2(\\d{1,2})([ T].*)?");
+
+  private static final Pattern COMPACT_DATE = Pattern.compile("\\d{8}([ T].*)?");
+  private static final Pattern HEX = Pattern.compile("(?:\\\\x|0x)(\\p{XDigit}*+)");
+  private static final Pattern TRUTH = Pattern.compile("(?i)true|false|yes|no|[tfyn01]");
+  private static final int SHOWN_CHARS_MAX = 60;
+
+  /// The kinds of columns that are converted differently.
+  enum Kind {
+    TEXT,
+    JSON,
+    BINARY,
+    INTEGER,
+    NUMBER,
+    DATE,
+    BOOLEAN,
+    OTHER;
+
+    static Kind of(ColumnDefinition column) {
+      return switch (column.type().split("[ (]", 2)[0]) {
+        case "CHARACTER" -> TEXT;
+        case "JSON" -> JSON;
+        case "BINARY" -> BINARY;
+        case "SMALLINT", "INTEGER", "BIGINT" -> INTEGER;
+        case "NUMERIC", "DECIMAL", "DECFLOAT", "REAL", "DOUBLE", "FLOAT" -> NUMBER;
+        case "DATE", "TIMESTAMP" -> DATE;
+        case "BOOLEAN" -> BOOLEAN;
+        default -> OTHER;
+      };
+    }
+  }
+
+  private final ColumnDefinition column;
+  private final Kind kind;
+  private final boolean mayGroupThousands;
+
+  /// @param hasSemicolons whether the file comes from a locale in which 1.234 may be an integer
+  Fields(ColumnDefinition column, boolean hasSemicolons) {
+    this.column = column;
+    this.kind = Kind.of(column);
+    // A column with three decimals or more expects such numbers, and loses nothing by them.
+    this.mayGroupThousands =
+        hasSemicolons
+            && (kind == Kind.INTEGER
+                || column.type().matches("(NUMERIC|DECIMAL)\\(\\d+(, [0-2])?\\)"));
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  /// A text or bytes for H2; nothing for NULL.
+  Optional<Object> convert(String field) throws SQLException {
+    String text = field.strip();
+    if (text.isEmpty() && kind != Kind.TEXT && kind != Kind.BINARY) {
+      return Optional.empty(); // some programs quote every field, and only texts can be empty
+    }
+    return Optional.of(
+        switch (kind) {
+          case TEXT, JSON -> field;
+          case BINARY -> bytes(field);
+          case INTEGER -> integer(text);
+          case NUMBER -> NOT_FINITE.matcher(text).matches() ? text : number(text);
+          case DATE -> date(text);
+          case BOOLEAN -> truth(text);
+          case OTHER -> text;
+        });
+  }
+
+  private String integer(String text) throws SQLException {
+    if (INTEGER.matcher(text).matches()) {
+      return text;
+    }
+    BigDecimal number = new BigDecimal(number(text)).stripTrailingZeros();
+    if (number.scale() > 0) {
+      throw invalid(text, "is not an integer", "22018");
+    }
+    return number.toPlainString();
+  }
+
+  private String number(String text) throws SQLException {
+    if (!NUMBER.matcher(text).matches()) {
+      throw invalid(
+          text,
+          "is not a number: write it like -1234.5, without a unit or thousands separators",
+          "22018");
+    }
+    if (mayGroupThousands && THOUSANDS.matcher(text).matches()) {
+      throw invalid(
+          text, "is ambiguous: the point may separate thousands; remove it, or round", "22018");
+    }
+    return text;
+  }
+
+  private String date(String text) throws SQLException {
+    Matcher date = DATE.matcher(text);
+    if (date.matches()) {
+      return date.group(2).equals("-") ? text : date.replaceFirst("$1-$3-$4$5");
+    }
+    if (!COMPACT_DATE.matcher(text).matches()) {
+      throw invalid(text, "is not an unambiguous date: write it like 2024-01-31", "22007");
+    }
+    return text;
+  }
+
+  private String truth(String text) throws SQLException {
+    if (!TRUTH.matcher(text).matches()) {
+      throw invalid(text, "is not a boolean: write true or false", "22018");
+    }
+    return text;
+  }
+
+  /// PostgreSQL writes bytes after `\x`, and this shell after `0x`. Other texts are their UTF-8.
+  private byte[] bytes(String text) throws SQLException {
+    Matcher hex = HEX.matcher(text);
+    if (hex.matches() && text.length() % 2 == 0) {
+      return HexFormat.of().parseHex(hex.group(1));
+    }
+    if (text.contains("\\")) {
+      throw invalid(
+          text, "is ambiguous: write bytes as \\x and pairs of hexadecimal digits", "22P02");
+    }
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private SQLException invalid(String text, String why, String state) {
+    String shown =
+        text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
+    return new SQLDataException(
+        "'%s' in column %s %s".formatted(RowPrinter.harmless(shown), column.name(), why), state);
+  }
+}

@@ -1,0 +1,74 @@
+package meridian.shell.sql;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import meridian.shell.Exit;
+import meridian.shell.ShellError;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.TableDefinition;
+
+/// Matches the names in the first line of a CSV file with the columns of a table.
+///
+/// @param columns those that the file fills
+/// @param positions where the field of each stands in a record
+/// @param ignored the names of the other fields
+record Header(List<ColumnDefinition> columns, List<Integer> positions, List<String> ignored) {
+  /// @throws ShellError if a name may be a misspelling, or occurs twice
+  static Header of(List<String> names, Path file, TableDefinition table) {
+    var columns = new ArrayList<ColumnDefinition>();
+    var positions = new ArrayList<Integer>();
+    var unknown = new ArrayList<String>();
+    var ignored = new ArrayList<String>();
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      Optional<ColumnDefinition> column =
+          table.columns().stream().filter(one -> one.name().equalsIgnoreCase(name)).findFirst();
+      if (column.isEmpty() || isGenerated(column.get())) {
+        (column.isEmpty() ? unknown : ignored).add(RowPrinter.harmless(name));
+      } else if (columns.contains(column.get())) {
+        throw new ShellError(
+            Exit.FAILED, "the first line of %s names column %s twice".formatted(file, name));
+      } else {
+        columns.add(column.get());
+        positions.add(i);
+      }
+    }
+    boolean isComplete =
+        table.columns().stream().allMatch(one -> isGenerated(one) || columns.contains(one));
+    if (!unknown.isEmpty() && !isComplete) {
+      throw new ShellError(
+          Exit.FAILED,
+          "the first line of %s names a column '%s', and %s has %s%s"
+              .formatted(
+                  file,
+                  unknown.getFirst(),
+                  table.name(),
+                  table.columns().stream()
+                      .map(ColumnDefinition::name)
+                      .collect(Collectors.joining(", ")),
+                  columns.isEmpty()
+                      ? "\nhint: the first line must be the header: remove titles above it"
+                      : ""));
+    }
+    ignored.addAll(unknown);
+    return new Header(columns, positions, ignored);
+  }
+
+  static boolean isGenerated(ColumnDefinition column) {
+    return column.filling() instanceof Filling.Generated;
+  }
+
+  /// Whether a record without values can be a row. Otherwise it is an empty row of a spreadsheet.
+  boolean acceptsBlankRows() {
+    return columns.size() == 1 || columns.stream().allMatch(ColumnDefinition::isNullable);
+  }
+
+  /// The fields of the columns.
+  List<Optional<String>> select(List<Optional<String>> fields) {
+    return ignored.isEmpty() ? fields : positions.stream().map(fields::get).toList();
+  }
+}

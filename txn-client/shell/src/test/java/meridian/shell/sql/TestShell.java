@@ -1,0 +1,77 @@
+package meridian.shell.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.sql.SQLException;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.fake.FakeStore;
+import meridian.client.fake.InMemoryTransport;
+import meridian.jdbc.MeridianDriver;
+import meridian.shell.ClusterCommands;
+import meridian.shell.Exit;
+import meridian.shell.Style;
+
+/// An SQL shell on a store in memory.
+final class TestShell implements AutoCloseable {
+  private final Database database =
+      Meridian.connect(
+          new InMemoryTransport(new FakeStore(100, "m"), "oregon"), Options.defaults());
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+  private final SqlShell shell;
+
+  TestShell(boolean keepsGoing) throws SQLException {
+    shell =
+        new SqlShell(
+            MeridianDriver.connect(database),
+            ClusterCommands.NONE,
+            Mode.CSV,
+            new Style(false),
+            false,
+            keepsGoing,
+            new PrintWriter(out),
+            new PrintWriter(err));
+  }
+
+  /// Runs a script, and returns its exit code.
+  int exitCode(String script) throws IOException {
+    out.getBuffer().setLength(0);
+    err.getBuffer().setLength(0);
+    return shell.runScript(new BufferedReader(new StringReader(script)), "");
+  }
+
+  /// Runs a script that has to succeed, and returns its output.
+  String run(String script) throws IOException {
+    assertEquals(Exit.OK, exitCode(script), err::toString);
+    return out.toString();
+  }
+
+  /// Runs a script that has to fail, and returns its errors.
+  String failure(String script) throws IOException {
+    assertNotEquals(Exit.OK, exitCode(script), script);
+    return errors();
+  }
+
+  /// The errors and notices of the last script.
+  String errors() {
+    return err.toString();
+  }
+
+  SqlShell shell() {
+    return shell;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    shell.close();
+    database.close();
+  }
+}
