@@ -10,19 +10,12 @@ import org.h2.tools.SimpleResultSet;
 final class BatchKeys {
   private final SimpleResultSet all = new SimpleResultSet();
   private int columns;
-  private boolean areWanted = true;
-
-  /// The first statement shows whether it was prepared to return any.
-  boolean areWanted() {
-    return areWanted;
-  }
 
   /// Adds those of one statement.
   void add(ResultSet keys) throws SQLException {
     ResultSetMetaData meta = keys.getMetaData();
     if (columns == 0) {
       columns = meta.getColumnCount();
-      areWanted = columns > 0;
       for (int i = 1; i <= columns; i++) {
         all.addColumn(
             meta.getColumnName(i),

@@ -3,21 +3,14 @@ package meridian.jdbc;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import meridian.client.Version;
 import meridian.sql.SqlSession;
-import meridian.sql.h2.Engine;
-import meridian.sql.h2.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// A connection: its transaction is ours, and all the rest H2's.
@@ -28,16 +21,20 @@ final class ConnectionHandler implements InvocationHandler {
   private final String url;
   private final Runnable whenClosed;
   private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final Connection proxy = Proxies.of(Connection.class, this);
+  private final Cancellation cancellation;
+  private Duration networkTimeout = Duration.ZERO;
   private int savepoints;
 
   ConnectionHandler(SqlSession session, String url, Runnable whenClosed) {
     this.session = session;
     this.url = url;
+    this.cancellation = new Cancellation(session);
     this.whenClosed = whenClosed;
   }
 
   Connection proxy() {
-    return Proxies.of(Connection.class, this);
+    return proxy;
   }
 
   @Override
@@ -69,20 +66,30 @@ final class ConnectionHandler implements InvocationHandler {
       throws SQLException {
     switch (method.getName()) {
       case "createStatement" -> {
-        Statement h2 = statement(method, given);
-        return Proxies.of(
-            Statement.class, new StatementHandler(session, self, h2, Optional.empty()));
+        return new StatementHandler(session, this, settings(given, 0), false).proxy();
       }
       case "prepareStatement" -> {
-        String sql = (String) given[0];
-        Plan plan = session.plan(sql); // finds tables that others have made
-        given[0] = plan.kind().isForH2() ? plan.h2Sql() : "VALUES 1";
-        Statement h2 = statement(method, given);
-        return Proxies.of(
-            PreparedStatement.class, new StatementHandler(session, self, h2, Optional.of(sql)));
+        boolean wantsKeys = given.length == 2 && given[1] != null;
+        var statement = new StatementHandler(session, this, settings(given, 1), true);
+        statement.prepare((String) given[0], wantsKeys ? given[1] : Statement.NO_GENERATED_KEYS);
+        return statement.proxy();
+      }
+      case "setNetworkTimeout" -> {
+        if ((Integer) given[1] < 0) {
+          throw new SQLException("a timeout cannot be negative", "22023");
+        }
+        networkTimeout = Duration.ofMillis((Integer) given[1]);
+      }
+      case "getNetworkTimeout" -> {
+        return (int) networkTimeout.toMillis();
       }
       case "prepareCall" -> throw new SQLFeatureNotSupportedException("stored procedures");
-      case "commit" -> session.commit();
+      case "commit" ->
+          cancellable(
+              () -> {
+                session.commit();
+                return true;
+              });
       case "rollback" -> {
         if (given.length == 0) {
           session.rollback();
@@ -112,7 +119,7 @@ final class ConnectionHandler implements InvocationHandler {
       case "setTransactionIsolation" -> {} // no level promises more
       case "getMetaData" -> {
         session.refresh();
-        return metaData(self, session.h2().getMetaData());
+        return Descriptions.ofDatabase(session, self, url);
       }
       default -> {
         return Proxies.pass(method, session.h2(), given);
@@ -121,37 +128,32 @@ final class ConnectionHandler implements InvocationHandler {
     return null;
   }
 
-  private Statement statement(Method method, Object[] given) throws SQLException {
-    int concurrency = method.getName().equals("createStatement") ? 1 : 2;
-    if (given.length > concurrency && given[concurrency].equals(ResultSet.CONCUR_UPDATABLE)) {
+  /// @param type the position of the result set's type among the arguments; its concurrency follows
+  private Statement settings(Object[] given, int type) throws SQLException {
+    if (given.length < type + 2) {
+      return session.h2().createStatement();
+    }
+    if (given[type + 1].equals(ResultSet.CONCUR_UPDATABLE)) {
       throw new SQLFeatureNotSupportedException(
           "rows of a result cannot be changed: use UPDATE, INSERT and DELETE", "0A000");
     }
-    return (Statement) Objects.requireNonNull(Proxies.pass(method, session.h2(), given));
+    return session.h2().createStatement((Integer) given[type], (Integer) given[type + 1]);
   }
 
-  private DatabaseMetaData metaData(Object self, DatabaseMetaData h2) {
-    return Proxies.of(
-        DatabaseMetaData.class,
-        (any, method, arguments) ->
-            switch (method.getName()) {
-              case "getConnection" -> self;
-              case "getURL" -> url;
-              case "getDatabaseProductName" -> "Meridian";
-              case "getDriverName" -> "Meridian JDBC driver";
-              case "getDatabaseProductVersion", "getDriverVersion" -> Version.CURRENT;
-              case "getDefaultTransactionIsolation" -> Connection.TRANSACTION_SERIALIZABLE;
-              case "supportsTransactionIsolationLevel" ->
-                  arguments[0].equals(Connection.TRANSACTION_SERIALIZABLE);
-              case "supportsResultSetConcurrency" ->
-                  arguments[1].equals(ResultSet.CONCUR_READ_ONLY);
-              case "getTables", "getColumns" -> {
-                // H2's own tables only for who asks for them.
-                arguments[1] = arguments[1] == null ? Engine.SCHEMA : arguments[1];
-                yield Proxies.pass(method, h2, arguments);
-              }
-              default -> Proxies.pass(method, h2, arguments);
-            });
+  /// The shorter of a timeout and the network timeout, where zero means none.
+  Duration limit(Duration timeout) {
+    return timeout.isZero() || (!networkTimeout.isZero() && networkTimeout.compareTo(timeout) < 0)
+        ? networkTimeout
+        : timeout;
+  }
+
+  /// Does work that the network timeout may end.
+  <T> T cancellable(SqlSession.Work<T> work) throws SQLException {
+    return cancellation.run(networkTimeout, work);
+  }
+
+  boolean isClosed() {
+    return isClosed.get();
   }
 
   private static Savepoint savepoint(String name, int id) {

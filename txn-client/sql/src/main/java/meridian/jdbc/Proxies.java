@@ -4,7 +4,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -15,22 +14,6 @@ final class Proxies {
   static <T> T of(Class<T> type, InvocationHandler handler) {
     ClassLoader loader = Proxies.class.getClassLoader();
     return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, handler));
-  }
-
-  /// The rows of a statement of ours. H2's own would lead to H2's connection, where changes are
-  /// taken and kept nowhere.
-  static ResultSet rows(ResultSet h2, Object statement) {
-    return of(
-        ResultSet.class,
-        (self, method, arguments) ->
-            switch (method.getName()) {
-              case "getStatement" -> statement;
-              case "equals" -> isSame(self, arguments[0]);
-              case "hashCode" -> System.identityHashCode(self);
-              case "unwrap" -> unwrap(self, arguments[0]);
-              case "isWrapperFor" -> ((Class<?>) arguments[0]).isInstance(self);
-              default -> pass(method, h2, arguments);
-            });
   }
 
   /// Has another object do what was asked for.

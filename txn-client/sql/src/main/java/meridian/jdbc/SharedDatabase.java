@@ -1,6 +1,8 @@
 package meridian.jdbc;
 
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
+import meridian.client.Options;
 
 /// The client of an address, which all connections of a process to it share: a pool of them has the
 /// streams of one.
@@ -56,12 +59,18 @@ final class SharedDatabase {
     connecting.lock();
     try {
       if (database.isEmpty()) {
-        database = Optional.of(Meridian.connect(address));
+        database = Optional.of(Meridian.connect(address, options()));
       }
       return database.get();
     } finally {
       connecting.unlock();
     }
+  }
+
+  private static Options options() {
+    int seconds = DriverManager.getLoginTimeout();
+    Options defaults = Options.defaults();
+    return seconds > 0 ? defaults.withConnectTimeout(Duration.ofSeconds(seconds)) : defaults;
   }
 
   private void giveBack() {

@@ -7,278 +7,306 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import meridian.jdbc.Execution.Batched;
+import meridian.jdbc.Execution.Result;
+import meridian.jdbc.H2Statement.Expected;
+import meridian.jdbc.H2Statement.Request;
 import meridian.sql.SqlSession;
-import meridian.sql.h2.Cost;
-import meridian.sql.h2.Plan;
+import meridian.sql.dialect.Dialect;
+import meridian.sql.dialect.H2Text;
+import meridian.sql.dialect.Script;
+import org.h2.jdbc.JdbcConnection;
+import org.h2.tools.SimpleResultSet;
 import org.jspecify.annotations.Nullable;
 
-/// A statement, prepared or not: it runs through the session, and has H2's results.
+/// A JDBC statement, prepared or not: its text, parameters, settings and results.
 final class StatementHandler implements InvocationHandler {
-  /// The state of what is beyond a limit of the store.
-  private static final String TOO_LARGE = "54000";
-
-  private static final int PAGES_MANY = 50;
-
   private final SqlSession session;
-  private final Object connection;
-  private final Statement h2;
+  private final ConnectionHandler connection;
+  private final Statement proxy;
 
-  /// Nothing where each call names its own.
-  private final Optional<String> prepared;
+  /// Runs nothing: it validates and keeps the settings.
+  private final Statement settings;
 
-  private Optional<Plan> plan = Optional.empty();
+  private final Cancellation cancellation;
+  private final boolean isPrepared;
 
-  /// The parameters set, by number.
-  private final TreeMap<Integer, Setting> parameters = new TreeMap<>();
-
+  private String sql = "";
+  private Script script = new Script(List.of(), 0);
+  private List<H2Statement> statements = List.of();
+  private Parameters parameters = new Parameters(0);
+  private Object keysWanted = Statement.NO_GENERATED_KEYS;
   private final List<Batched> batch = new ArrayList<>();
 
-  /// The keys that the last batch made; nothing since another statement has run.
-  private Optional<ResultSet> batchKeys = Optional.empty();
+  /// Those of the last execution, from the current one on.
+  private final List<Result> results = new ArrayList<>();
 
-  /// Whether rows are to be read as they are asked for: somebody has said how many at a time.
+  private Optional<ResultSet> keys = Optional.empty();
+  private int timeoutSeconds;
+
+  /// Whether rows are to be read as they are asked for: the user has said how many at a time.
   private boolean isToStream;
 
-  private final Cancellation cancellation = new Cancellation();
-
-  /// One of a batch.
-  private sealed interface Batched {
-    record Text(String sql) implements Batched {}
-
-    record Parameters(List<Setting> settings) implements Batched {}
-  }
-
-  StatementHandler(SqlSession session, Object connection, Statement h2, Optional<String> prepared) {
+  StatementHandler(
+      SqlSession session, ConnectionHandler connection, Statement settings, boolean isPrepared) {
     this.session = session;
     this.connection = connection;
-    this.h2 = h2;
-    this.prepared = prepared;
+    this.settings = settings;
+    this.isPrepared = isPrepared;
+    this.cancellation = new Cancellation(session);
+    this.proxy =
+        isPrepared ? Proxies.of(PreparedStatement.class, this) : Proxies.of(Statement.class, this);
+  }
+
+  Statement proxy() {
+    return proxy;
+  }
+
+  /// Gives a prepared statement its text, and reports its errors now.
+  void prepare(String text, Object generatedKeys) throws SQLException {
+    setText(text);
+    keysWanted = generatedKeys;
+    if (statements.size() == 1) { // a later one of several may need what an earlier one creates
+      connection.cancellable(statements.getFirst()::plan);
+    }
+  }
+
+  private void setText(String text) throws SQLException {
+    if (statements.isEmpty() || !text.equals(sql)) {
+      Script parsed = Script.of(text);
+      closeStatements();
+      sql = text;
+      script = parsed;
+      statements =
+          script.statements().stream().map(one -> new H2Statement(session, one, settings)).toList();
+      parameters = new Parameters(script.parameters());
+    }
   }
 
   @Override
   public @Nullable Object invoke(Object self, Method method, Object @Nullable [] arguments)
       throws SQLException {
-    Object result = answer(self, method, arguments == null ? new Object[0] : arguments);
-    return result instanceof ResultSet rows ? Proxies.rows(rows, self) : result;
+    Object[] given = arguments == null ? new Object[0] : arguments;
+    return switch (method.getName()) {
+      case "close" -> {
+        close();
+        yield null;
+      }
+      case "cancel" -> {
+        cancellation.cancel();
+        yield null;
+      }
+      case "isClosed" -> isClosed();
+      case "equals" -> Proxies.isSame(self, given[0]);
+      case "hashCode" -> System.identityHashCode(self);
+      case "toString" -> sql;
+      case "unwrap" -> Proxies.unwrap(self, given[0]);
+      case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
+      default -> {
+        if (isClosed()) {
+          throw new SQLException("the statement is closed", "90007", 90007);
+        }
+        yield whileOpen(method, given);
+      }
+    };
   }
 
-  private @Nullable Object answer(Object self, Method method, Object[] given) throws SQLException {
+  private boolean isClosed() throws SQLException {
+    return connection.isClosed() || settings.isClosed();
+  }
+
+  private @Nullable Object whileOpen(Method method, Object[] given) throws SQLException {
+    String name = method.getName();
+    if (method.getDeclaringClass() == PreparedStatement.class && name.startsWith("set")) {
+      parameters.set((JdbcConnection) session.h2(), name, given);
+      return null;
+    }
+    return switch (name) {
+      case "execute" -> execute(Expected.EITHER, given).rows().isPresent();
+      case "executeQuery" -> {
+        execute(Expected.ROWS, given);
+        while (results.getFirst().rows().isEmpty()) {
+          results.removeFirst();
+        }
+        yield rows();
+      }
+      case "executeUpdate" -> Math.toIntExact(Math.max(0, execute(Expected.COUNT, given).count()));
+      case "executeLargeUpdate" -> Math.max(0, execute(Expected.COUNT, given).count());
+      case "executeBatch" -> executeBatch().stream().mapToInt(Math::toIntExact).toArray();
+      case "executeLargeBatch" -> executeBatch().stream().mapToLong(Long::longValue).toArray();
+      case "getResultSet" -> rows();
+      case "getUpdateCount" -> Math.toIntExact(count());
+      case "getLargeUpdateCount" -> count();
+      case "getMoreResults" ->
+          advance(given.length == 0 || !given[0].equals(Statement.KEEP_CURRENT_RESULT));
+      case "getGeneratedKeys" ->
+          new Rows(session, this).of(keys.orElseGet(SimpleResultSet::new), false).proxy();
+      case "getMetaData" -> Descriptions.ofResult(session, statements.getFirst().plan());
+      case "getParameterMetaData" ->
+          Descriptions.ofParameters(session, described(), parameters, script.parameters());
+      case "getQueryTimeout" -> timeoutSeconds;
+      case "getConnection" -> connection.proxy();
+      default -> change(method, given);
+    };
+  }
+
+  private @Nullable Object change(Method method, Object[] given) throws SQLException {
     switch (method.getName()) {
-      case "execute", "executeQuery", "executeUpdate", "executeLargeUpdate" -> {
-        batchKeys = Optional.empty();
-        return execute(method, given);
-      }
-      case "getGeneratedKeys" -> {
-        return batchKeys.isPresent() ? batchKeys.get() : h2.getGeneratedKeys();
-      }
-      case "addBatch" -> {
-        batch.add(
-            prepared.isPresent()
-                ? new Batched.Parameters(List.copyOf(parameters.values()))
-                : new Batched.Text((String) given[0]));
-        return null;
-      }
-      case "clearBatch" -> {
-        batch.clear();
-        return null;
-      }
-      case "executeBatch" -> {
-        return Arrays.stream(executeBatch()).mapToInt(Math::toIntExact).toArray();
-      }
-      case "executeLargeBatch" -> {
-        return executeBatch();
-      }
+      case "addBatch" -> addBatch(given);
+      case "clearBatch" -> batch.clear();
       case "clearParameters" -> parameters.clear();
-      case "cancel" -> {
-        h2.cancel();
-        cancellation.cancel();
-        return null;
+      case "setQueryTimeout" -> {
+        if ((Integer) given[0] < 0) {
+          throw new SQLException("a timeout cannot be negative", "22023");
+        }
+        timeoutSeconds = (Integer) given[0];
       }
-      case "close" -> session.endStream(this);
-      case "setFetchSize" -> isToStream = (Integer) given[0] > 0;
-      case "getConnection" -> {
-        return connection;
-      }
-      case "equals" -> {
-        return Proxies.isSame(self, given[0]);
-      }
-      case "hashCode" -> {
-        return System.identityHashCode(self);
-      }
-      case "unwrap" -> {
-        return Proxies.unwrap(self, given[0]);
-      }
-      case "isWrapperFor" -> {
-        return ((Class<?>) given[0]).isInstance(self);
+      case "setFetchSize" -> {
+        settings.setFetchSize((Integer) given[0]);
+        isToStream = (Integer) given[0] > 0;
       }
       default -> {
-        boolean setsParameter =
-            prepared.isPresent()
-                && method.getName().startsWith("set")
-                && given.length >= 2
-                && given[0] instanceof Integer;
-        if (setsParameter) {
-          Setting setting = Setting.of(method, given);
-          setting.on(h2);
-          parameters.put((Integer) given[0], setting);
-          return null;
-        }
+        return Proxies.pass(method, settings, given);
       }
     }
-    return Proxies.pass(method, h2, given);
+    return null;
   }
 
-  private Object execute(Method method, Object[] given) throws SQLException {
-    Plan what = plan(prepared.orElseGet(() -> (String) given[0]));
-    if (!what.kind().isForH2()) {
-      return control(method, what);
+  private H2Text described() throws SQLException {
+    if (statements.size() > 1) {
+      return H2Text.plain("");
     }
-    if (prepared.isEmpty()) {
-      given[0] = what.h2Sql();
+    Dialect.Spoken spoken = statements.getFirst().plan().spoken();
+    return spoken.returning().orElse(spoken.text());
+  }
+
+  // --- running ---
+
+  private Result execute(Expected expected, Object[] given) throws SQLException {
+    closeResults();
+    if (given.length > 0) {
+      setText(text(given));
+      keysWanted = given.length > 1 && given[1] != null ? given[1] : Statement.NO_GENERATED_KEYS;
     }
-    if (what.explains() && prepared.isEmpty()) {
-      return explain(method, what);
+    parameters.checkComplete();
+    Execution execution = execution(expected);
+    results.addAll(
+        cancellable(
+            () ->
+                statements.size() == 1
+                    ? List.of(execution.one(statements.getFirst(), parameters, true))
+                    : execution.all(statements, parameters, script.controlsTransactions())));
+    keys = results.getFirst().keys();
+    return results.getFirst();
+  }
+
+  private String text(Object[] given) throws SQLException {
+    if (isPrepared || given[0] == null) {
+      throw new SQLException(
+          isPrepared ? "a prepared statement takes no other SQL text" : "the SQL text is null",
+          "42809");
     }
-    SqlSession.Work<Object> work =
-        () -> {
-          Object result = Proxies.pass(method, h2, given);
-          return result == null ? nothing(method.getReturnType()) : result;
-        };
-    if (!session.canStream(what)) {
-      return run(what, work);
-    }
-    if (isToStream) {
-      return cancellation.run(() -> session.stream(this, what, work));
-    }
-    try {
-      return run(what, work);
-    } catch (SQLException tooLarge) {
-      if (!isTooLarge(tooLarge)) {
-        throw tooLarge;
-      }
-      return cancellation.run(
-          () -> session.stream(this, what, work)); // more than a transaction may read
+    return (String) given[0];
+  }
+
+  private void addBatch(Object[] given) throws SQLException {
+    if (given.length > 0) {
+      String text = text(given);
+      var none = new Parameters(Script.of(text).parameters());
+      none.checkComplete();
+      batch.add(new Batched(new H2Statement(session, text, settings), none));
+    } else if (statements.size() > 1) {
+      throw new SQLException("a batch takes one statement at a time", "0A000");
+    } else {
+      parameters.checkComplete();
+      batch.add(new Batched(statements.getFirst(), parameters.copy()));
     }
   }
 
-  /// Whether a query has met a limit, or was still reading page after page when its time was up.
-  private boolean isTooLarge(SQLException error) {
-    Cost cost = session.cost();
-    return TOO_LARGE.equals(error.getSQLState())
-        || ("40001".equals(error.getSQLState()) && cost.rounds() > PAGES_MANY * cost.runs());
-  }
-
-  /// Shows H2's plan, and below it what it means for the store.
-  private Object explain(Method method, Plan what) throws SQLException {
-    String plan =
-        run(
-            what,
-            () -> {
-              try (ResultSet rows = h2.executeQuery(what.h2Sql())) {
-                return rows.next() ? rows.getString(1) : "";
-              }
-            });
-    String text = plan + "\n-- " + session.explained(what);
-    String show = "SELECT '" + text.replace("'", "''") + "' AS PLAN";
-    return method.getName().equals("executeQuery")
-        ? h2.executeQuery(show)
-        : (Object) h2.execute(show);
-  }
-
-  private Object control(Method method, Plan what) throws SQLException {
-    Optional<String> rows = cancellation.run(() -> session.control(what));
-    boolean wantsRows = method.getName().equals("executeQuery");
-    if (rows.isEmpty()) {
-      if (wantsRows) {
-        throw new SQLException("this statement has no rows to return", "02000");
-      }
-      return nothing(method.getReturnType());
-    }
-    if (prepared.isPresent()) {
-      throw new SQLException("this cannot be prepared: use a plain statement", "0A000");
-    }
-    return wantsRows ? h2.executeQuery(rows.get()) : (Object) h2.execute(rows.get());
-  }
-
-  /// What a statement returns that changes no rows.
-  private static Object nothing(Class<?> type) {
-    if (type == boolean.class) {
-      return false;
-    }
-    return type == int.class ? (Object) 0 : (Object) 0L;
-  }
-
-  /// Runs all that was added as one transaction: none of it happens if one fails.
-  private long[] executeBatch() throws SQLException {
+  private List<Long> executeBatch() throws SQLException {
+    closeResults();
     List<Batched> all = List.copyOf(batch);
     batch.clear();
     if (all.isEmpty()) {
-      return new long[0];
-    }
-    var plans = new ArrayList<Plan>();
-    for (Batched one : all) {
-      Plan of =
-          switch (one) {
-            case Batched.Text(String sql) -> plan(sql);
-            case Batched.Parameters any -> plan(prepared.orElseThrow());
-          };
-      if (of.kind() != Plan.Kind.CHANGE) {
-        throw new BatchUpdateException(
-            "a batch can only change rows: " + of.sql(), "0A000", 0, new long[0], null);
-      }
-      plans.add(of);
+      return List.of();
     }
     try {
-      return run(
-          plans.getFirst(),
-          () -> {
-            long[] counts = new long[all.size()];
-            var keys = new BatchKeys();
-            for (int i = 0; i < counts.length; i++) {
-              counts[i] = runOne(all.get(i), keys);
-            }
-            batchKeys = keys.all();
-            return counts;
-          });
+      Execution.Counts done = cancellable(() -> execution(Expected.COUNT).batch(all));
+      keys = done.keys();
+      return done.counts();
     } catch (SQLException failed) {
-      throw new BatchUpdateException(
-          failed.getMessage(), failed.getSQLState(), failed.getErrorCode(), new long[0], failed);
+      var error =
+          new BatchUpdateException(
+              failed.getMessage(),
+              failed.getSQLState(),
+              failed.getErrorCode(),
+              new long[0],
+              failed);
+      error.setNextException(failed);
+      throw error;
     }
   }
 
-  private long runOne(Batched one, BatchKeys keys) throws SQLException {
-    switch (one) {
-      case Batched.Text(String sql) -> {
-        return h2.executeLargeUpdate(plan(sql).h2Sql());
+  private Execution execution(Expected expected) {
+    return new Execution(
+        session,
+        this,
+        new Request(expected, keysWanted),
+        Duration.ofSeconds(timeoutSeconds),
+        isToStream);
+  }
+
+  <T> T cancellable(SqlSession.Work<T> work) throws SQLException {
+    return cancellation.run(connection.limit(Duration.ofSeconds(timeoutSeconds)), work);
+  }
+
+  // --- results ---
+
+  private @Nullable ResultSet rows() {
+    return results.stream().findFirst().flatMap(Result::rows).map(Rows::proxy).orElse(null);
+  }
+
+  private long count() {
+    return results.isEmpty() ? -1 : results.getFirst().count();
+  }
+
+  /// @return whether the next result has rows
+  private boolean advance(boolean closes) throws SQLException {
+    if (!results.isEmpty()) {
+      Optional<Rows> rows = results.removeFirst().rows();
+      if (closes && rows.isPresent()) {
+        rows.get().close();
       }
-      case Batched.Parameters(List<Setting> settings) -> {
-        for (Setting setting : settings) {
-          setting.on(h2);
-        }
-        long count = ((PreparedStatement) h2).executeLargeUpdate();
-        if (keys.areWanted()) {
-          keys.add(h2.getGeneratedKeys());
-        }
-        return count;
-      }
+    }
+    return rows() != null;
+  }
+
+  void resultWasClosed() throws SQLException {
+    if (!isClosed() && settings.isCloseOnCompletion() && results.size() <= 1) {
+      close();
     }
   }
 
-  private Plan plan(String sql) throws SQLException {
-    boolean isKnown =
-        plan.isPresent() && plan.get().sql().equals(sql) && session.isCurrent(plan.get());
-    if (!isKnown) {
-      plan = Optional.of(session.plan(sql));
+  private void closeResults() throws SQLException {
+    keys = Optional.empty();
+    while (!results.isEmpty()) {
+      advance(true);
     }
-    return plan.orElseThrow();
   }
 
-  private <T> T run(Plan what, SqlSession.Work<T> work) throws SQLException {
-    return cancellation.run(() -> session.execute(what, work));
+  private void closeStatements() throws SQLException {
+    for (H2Statement statement : statements) {
+      statement.close();
+    }
+  }
+
+  private void close() throws SQLException {
+    closeResults();
+    closeStatements();
+    settings.close();
   }
 }

@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -45,7 +46,8 @@ public final class Errors {
       case RetriableException overtaken ->
           new SQLTransactionRollbackException(overtaken.getMessage(), "40001", overtaken);
       case UnknownOutcomeException unknown ->
-          new SQLException(unknown.getMessage(), "40003", unknown);
+          // Not class 40: frameworks repeat such transactions, and this one may have committed.
+          new SQLNonTransientConnectionException(unknown.getMessage(), "08007", unknown);
       case PermanentException never -> new SQLException(never.getMessage(), state(never), never);
     };
   }

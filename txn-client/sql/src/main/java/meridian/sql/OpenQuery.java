@@ -15,9 +15,9 @@ final class OpenQuery implements AutoCloseable {
   private final KnownDefinitions known;
   private Optional<Reader> reader = Optional.empty();
 
-  /// @param owner who runs it
+  /// @param owner who reads it
   /// @param then the state that it reads
-  private record Reader(Object owner, Snapshot then) {}
+  private record Reader(SqlSession.Cursor owner, Snapshot then) {}
 
   OpenQuery(Database kv, Engine engine, KnownDefinitions known) {
     this.kv = kv;
@@ -26,7 +26,8 @@ final class OpenQuery implements AutoCloseable {
   }
 
   /// Runs a query whose rows are read as they are asked for, until it is closed.
-  <T> T open(Object owner, Optional<String> asOf, SqlSession.Work<T> work) throws SQLException {
+  <T> T open(SqlSession.Cursor owner, Optional<String> asOf, SqlSession.Work<T> work)
+      throws SQLException {
     try {
       Snapshot then = kv.snapshotAt(asOf.isPresent() ? AsOf.parse(asOf.get(), kv.now()) : kv.now());
       reader = Optional.of(new Reader(owner, then));
@@ -42,8 +43,17 @@ final class OpenQuery implements AutoCloseable {
     }
   }
 
+  /// Ends it because another statement needs the engine.
+  void displace() {
+    try {
+      reader.ifPresent(one -> one.owner().detach());
+    } finally {
+      close();
+    }
+  }
+
   /// Ends it if it is this owner's.
-  void close(Object owner) {
+  void close(SqlSession.Cursor owner) {
     if (reader.filter(one -> one.owner().equals(owner)).isPresent()) {
       close();
     }

@@ -5,10 +5,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
+import meridian.model.Isolation;
+import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Keys;
@@ -40,8 +43,18 @@ public final class SqlSession implements AutoCloseable {
     T run() throws SQLException;
   }
 
-  public SqlSession(Database kv) throws SQLException {
-    this.kv = kv;
+  /// The reader of a query whose rows are read as they are asked for.
+  public interface Cursor {
+    /// The last chance to read: the connection is about to run another statement.
+    void detach();
+  }
+
+  public SqlSession(Database database) throws SQLException {
+    // Below serializable, no commit would validate stamps, unique keys or foreign keys.
+    this.kv =
+        database.options().isolation() == Isolation.SERIALIZABLE
+            ? database
+            : database.at(Isolation.STRICT_SERIALIZABLE);
     this.engine = new Engine();
     this.known = new KnownDefinitions(kv, engine);
     this.runner = new StatementRunner(kv, engine, known);
@@ -121,21 +134,64 @@ public final class SqlSession implements AutoCloseable {
     return engine.isCurrent(plan);
   }
 
+  /// Readies the engine for one execution by H2, within the work of [#execute] or [#stream].
+  ///
+  /// @param parameters the values, by the user's numbers
+  /// @return the plan for the definitions of this run, which may be newer than the given one's
+  public Plan willExecute(Plan plan, IntFunction<org.h2.value.Value> parameters)
+      throws SQLException {
+    Plan current = isCurrent(plan) ? plan : engine.plan(plan.sql());
+    engine.willExecute(current, parameters);
+    return current;
+  }
+
+  /// Ends what H2 is computing. For any thread.
+  public void cancel() {
+    engine.cancel();
+  }
+
+  /// Withdraws a [#cancel] that came too late for its statement.
+  public void clearCancellation() {
+    engine.clearCancellation();
+  }
+
   /// Runs a statement in the open transaction, or in one of its own.
   ///
   /// @param work has H2 run it, perhaps several times
   public <T> T execute(Plan plan, Work<T> work) throws SQLException {
-    openQuery.close();
+    return execute(plan, Duration.ZERO, work);
+  }
+
+  /// The same with a timeout that may be longer than the connection's.
+  public <T> T execute(Plan plan, Duration timeout, Work<T> work) throws SQLException {
+    openQuery.displace();
     cost = new Cost();
     if (plan.kind() == Kind.SETTING) {
       return work.run();
     }
     try {
       Optional<OpenTransaction> open = transaction.forStatement();
-      return open.isPresent() ? runWithin(open.get(), plan, work) : single.run(plan, work, cost);
+      return open.isPresent()
+          ? runWithin(open.get(), plan, work)
+          : single(timeout).run(plan, work, cost);
     } catch (MeridianException failed) {
       throw transaction.translated(failed);
     }
+  }
+
+  private SingleStatement single(Duration timeout) {
+    if (timeout.compareTo(kv.options().timeout()) <= 0) {
+      return single;
+    }
+    Duration allowed = Duration.ofMillis(Math.min(timeout.toMillis(), Limits.TXN_MILLIS_MAX));
+    var patient = new SingleStatement(kv.withTimeout(allowed), engine, known, runner);
+    patient.setReads(single.reads());
+    return patient;
+  }
+
+  /// The error of the store that a result of H2 has wrapped in one of its own; otherwise the same.
+  public SQLException translated(SQLException error) {
+    return Errors.store(error).map(known::translated).orElse(error);
   }
 
   private <T> T runWithin(OpenTransaction open, Plan plan, Work<T> work) throws SQLException {
@@ -160,14 +216,14 @@ public final class SqlSession implements AutoCloseable {
 
   /// Runs a query whose rows are read as they are asked for, until another statement runs or its
   /// owner ends it.
-  public <T> T stream(Object owner, Plan plan, Work<T> work) throws SQLException {
-    openQuery.close();
+  public <T> T stream(Cursor owner, Plan plan, Work<T> work) throws SQLException {
+    openQuery.displace();
     cost = new Cost();
     return openQuery.open(owner, plan.asOf(), work);
   }
 
   /// Ends the query that its owner has not read to its end, if that runs still.
-  public void endStream(Object owner) {
+  public void endStream(Cursor owner) {
     openQuery.close(owner);
   }
 
@@ -180,6 +236,7 @@ public final class SqlSession implements AutoCloseable {
       case CHECK_TABLE -> {
         return Optional.of(upkeep.check(Words.tablesToCheck(plan.sql())));
       }
+      case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
       case GRANT -> privileges().change(Grant.parse(plan.sql()));
       case SHOW_GRANTS -> {
         return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
@@ -251,6 +308,11 @@ public final class SqlSession implements AutoCloseable {
 
   public void rollback() throws SQLException {
     transaction.rollback();
+  }
+
+  /// Whether a statement would run in a transaction that its user ends.
+  public boolean isInTransaction() {
+    return transaction.isOpen() || !isAutoCommit();
   }
 
   public void savepoint(String name) throws SQLException {

@@ -1,8 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -10,14 +8,13 @@ import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Ddl;
-import meridian.sql.catalog.Keys;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.GuessingRun;
 import meridian.sql.h2.Plan;
 import meridian.sql.h2.Plan.Kind;
 import meridian.sql.h2.Sequences;
+import meridian.sql.h2.Uncatchable;
 import org.h2.api.ErrorCode;
 
 /// Runs one statement in one transaction, as often as it takes: until it has guessed nothing wrong,
@@ -52,15 +49,22 @@ final class StatementRunner {
     Optional<Transaction.Mark> mark = writer.map(Transaction::mark);
     Catalog atFirst = engine.catalog();
     int reloads = 0;
-    var reserved = new HashMap<Long, Integer>();
+    Sequences.Draw numbers = engine.sequences().draw();
     try {
-      for (int number = 1; ; number++) {
+      for (int number = 1; ; numbers.rewind()) {
         Catalog before = engine.catalog();
         GuessingRun run = engine.begin(plan, tx, writer, number, cost);
         Outcome<T> outcome = run(work, defines);
-        boolean wantsNumbers =
-            outcome.error().filter(error -> reserve(error, reserved)).isPresent();
-        if (!wantsNumbers && run.confirm()) {
+        boolean wantsNumbers = outcome.error().filter(error -> borrows(error, numbers)).isPresent();
+        if (numbers.isTrial()) {
+          if (!wantsNumbers) {
+            numbers.reserve(kv::add);
+          }
+          undo(writer, mark, before, defines);
+          continue;
+        }
+        number++;
+        if (run.confirm()) {
           boolean isOutdated =
               run.isOutdated()
                   || (outcome.error().isPresent()
@@ -99,6 +103,7 @@ final class StatementRunner {
           "53200",
           full);
     } finally {
+      numbers.end();
       engine.end();
     }
   }
@@ -125,7 +130,8 @@ final class StatementRunner {
           Optional.of(result),
           Optional.empty(),
           defines ? Optional.of(engine.changed()) : Optional.empty());
-    } catch (SQLException error) {
+    } catch (SQLException thrown) {
+      SQLException error = Uncatchable.unwrap(thrown);
       Optional<MeridianException> ofStore = Errors.store(error);
       if (ofStore.isPresent()) {
         throw ofStore.get();
@@ -159,27 +165,8 @@ final class StatementRunner {
     }
   }
 
-  /// Takes numbers from the store for the sequence that a run found exhausted.
-  ///
-  /// @param reserved how many the statement has last taken, by sequence
-  /// @return whether that was what the error is about, and there were any
-  private boolean reserve(SQLException error, Map<Long, Integer> reserved) {
-    if (error.getErrorCode() != ErrorCode.SEQUENCE_EXHAUSTED) {
-      return false;
-    }
-    String message = String.valueOf(error.getMessage());
-    for (Sequences.Want usual : engine.sequences().wanting()) {
-      if (message.contains(Ddl.quoted(usual.definition().name()))) {
-        Sequences.Want want = usual.moreThan(reserved.getOrDefault(usual.definition().number(), 0));
-        reserved.put(want.definition().number(), want.count());
-        long end =
-            engine
-                .sequences()
-                .take(want)
-                .orElseGet(() -> kv.add(Keys.counter(want.definition().number()), want.count()));
-        return engine.sequences().supply(want, end);
-      }
-    }
-    return false;
+  private static boolean borrows(SQLException error, Sequences.Draw numbers) {
+    return error.getErrorCode() == ErrorCode.SEQUENCE_EXHAUSTED
+        && numbers.borrow(String.valueOf(error.getMessage()));
   }
 }

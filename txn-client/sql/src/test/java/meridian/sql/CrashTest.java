@@ -31,7 +31,7 @@ class CrashTest {
   private static final int COMMITS_A_CRASH = 5;
 
   /// Conflicts, outcomes that nobody knows, doubles, and parents that have gone.
-  private static final Set<String> USUAL = Set.of("40001", "40003", "23505", "23506");
+  private static final Set<String> USUAL = Set.of("40001", "08007", "23505", "23506");
 
   private final Semaphore commits = new Semaphore(0);
   private final AtomicBoolean isOver = new AtomicBoolean();

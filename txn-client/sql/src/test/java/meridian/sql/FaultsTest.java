@@ -92,7 +92,7 @@ class FaultsTest {
         MeridianDriver.connect(here.database().withTimeout(Duration.ofSeconds(1)))) {
       each(a, "begin", "create table mine(id int primary key)");
       here.transport().lose(0, request -> true, reply -> false);
-      assertEquals("40003", state(a, "commit"));
+      assertEquals("08007", state(a, "commit"));
       assertTrue(rows(a.unwrap(SqlSession.class).h2(), "show tables from main").isEmpty());
     }
   }

@@ -6,8 +6,10 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
@@ -90,6 +92,13 @@ public final class Local implements AutoCloseable {
     } catch (SQLException e) {
       return e.getSQLState();
     }
+  }
+
+  /// What CHECK TABLE finds wrong; empty if nothing.
+  public static String problems(Connection c, String tables) throws SQLException {
+    return Arrays.stream(rows(c, "check table " + tables).split(";"))
+        .filter(line -> !line.endsWith("all well"))
+        .collect(Collectors.joining(";"));
   }
 
   /// A query's rows: columns after a blank, rows after a semicolon.

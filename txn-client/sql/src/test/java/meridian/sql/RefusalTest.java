@@ -82,7 +82,7 @@ class RefusalTest {
             "create local temporary table tt(x int)",
             "create memory table information_schema.x(a int)",
             "select * from information_schema.users, information_schema.rights where 1/0=1",
-            "select 1; drop table acc")) {
+            "select 1; drop all objects")) {
       assertNotEquals("ok", state(c, sql), sql);
     }
     // A view may say anything, but whoever reads it has no more rights.

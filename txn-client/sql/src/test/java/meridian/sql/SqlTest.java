@@ -295,7 +295,7 @@ class SqlTest {
       ResultSet some = select.executeQuery("select a.id from big a join big b on a.n = b.id");
       assertTrue(some.next());
       assertEquals("1", rows(a, "select 1"));
-      assertThrows(SQLException.class, some::next, "another statement has ended it");
+      assertEquals(71, Local.rows(some).size(), "another statement has not ended it");
     }
     assertEquals("23505", state(a, "create unique index one on big(n)"), "0 and 70, 1 and 71");
     each(a, "create index by_n on big(n)");

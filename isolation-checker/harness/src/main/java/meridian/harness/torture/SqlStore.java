@@ -121,7 +121,7 @@ final class SqlStore implements Store {
       String why = error.getSQLState() + ": " + error.getMessage();
       return switch (String.valueOf(error.getSQLState())) {
         case "40001" -> new Ended.Aborted<>(why);
-        case "40003" -> new Ended.Unknown<>(why);
+        case "08007" -> new Ended.Unknown<>(why);
         default -> throw new IllegalStateException(why, error);
       };
     }

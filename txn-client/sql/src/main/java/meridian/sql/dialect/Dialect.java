@@ -4,43 +4,38 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// Says in H2's words what people say in PostgreSQL's and CockroachDB's.
 public final class Dialect {
   /// The translation of all ways to say so. H2 does not know it.
   public static final String BEGIN_READ_ONLY = "BEGIN READ ONLY";
 
-  private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
+  /// H2 writes the name of a WITH query in quotes.
+  private static final Pattern WITH_QUERY = Pattern.compile("WITH\\s+(RECURSIVE\\s+)?(U&)?\"");
 
-  /// What may follow the name of the table of a change.
-  private static final Set<String> AFTER_TABLE =
-      Set.of(
-          "SET",
-          "WHERE",
-          "VALUES",
-          "SELECT",
-          "WITH",
-          "TABLE",
-          "DEFAULT",
-          "OVERRIDING",
-          "ON",
-          "RETURNING",
-          "FROM",
-          "FETCH",
-          "LIMIT");
-
-  /// A column, for who leaves out the list of them.
+  /// A column of a table or a view.
   ///
-  /// @param type in SQL
+  /// @param type in SQL; empty if it is not known
   public record Column(String name, String type) {}
 
   /// A statement for H2.
   ///
   /// @param asOf as of when it reads, as it was written; nothing for now
-  public record Spoken(String sql, Optional<String> asOf) {}
+  /// @param returning if it has a RETURNING clause, the change without it
+  public record Spoken(
+      H2Text text, Optional<String> asOf, Optional<Conflict> conflict, Optional<H2Text> returning) {
+    /// A statement that needs no translation.
+    public static Spoken plain(String sql) {
+      return new Spoken(H2Text.plain(sql), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public String sql() {
+      return text.sql();
+    }
+  }
 
   /// The columns of a table, in their order; none if there is no such table.
   private final Function<String, List<Column>> columns;
@@ -55,46 +50,53 @@ public final class Dialect {
 
   /// Translates a statement. What it does not know stays as it is, for H2 to judge.
   public Spoken translate(String written) throws SQLException {
-    String sql = withTypes(written);
-    List<Token> tokens = Token.of(sql);
-    if (tokens.isEmpty()) {
-      return new Spoken(sql, Optional.empty());
-    }
-    Optional<String> ofTransaction = TransactionWords.translate(sql, tokens);
+    Optional<String> ofTransaction = TransactionWords.translate(written, Token.of(written));
     if (ofTransaction.isPresent()) {
-      return new Spoken(ofTransaction.get(), Optional.empty());
+      return Spoken.plain(ofTransaction.get());
     }
-    if (!CHANGES.contains(tokens.getFirst().word())) {
-      return asOf(sql, tokens);
+    var nodes = new ArrayList<>(Node.parse(written));
+    while (Node.at(nodes, nodes.size() - 1).is(";")) {
+      nodes.removeLast();
     }
-    // What comes behind a comment in another order would be taken for a part of it.
-    sql = withoutComments(sql, tokens);
-    tokens = Token.of(sql);
-    int returning = find(tokens, 0, "RETURNING");
-    int end = returning < 0 ? tokens.size() : returning;
-    String change = sql.substring(0, returning < 0 ? sql.length() : tokens.get(returning).start());
-    int conflict = find(tokens, 0, "ON", "CONFLICT");
-    if (conflict >= 0) {
-      change = new Upsert(sql, tokens.subList(0, end), conflict, columns).toString();
+    if (nodes.size() == 2 && Node.startsWith(nodes, 0, "SHOW", "TABLES")) {
+      return Spoken.plain("SHOW TABLES FROM " + schema);
+    }
+    Optional<String> asOf = removeAsOf(nodes);
+    List<Node> statement = rewritten(nodes);
+    Optional<Change> change = Change.of(statement);
+    if (change.isEmpty()) {
+      return new Spoken(H2Text.of(statement), asOf, Optional.empty(), Optional.empty());
+    }
+    if (asOf.isPresent()) {
+      throw Node.syntax("AS OF SYSTEM TIME belongs to a query, not to a change");
     }
     return new Spoken(
-        returning < 0 ? change : returning(sql, tokens, returning, change), Optional.empty());
+        H2Text.of(change.get().whole()),
+        asOf,
+        change.get().conflict(),
+        change.get().returnsRows()
+            ? Optional.of(H2Text.of(change.get().bare()))
+            : Optional.empty());
   }
 
-  /// The same with names of types that H2 knows; and `SHOW TABLES` shows those that there are.
-  private String withTypes(String written) {
-    List<Token> tokens = Token.of(written);
-    boolean isAlone = tokens.stream().skip(2).allMatch(token -> token.is(";"));
-    if (isAlone && find(tokens, 0, "SHOW", "TABLES") == 0) {
-      return "SHOW TABLES FROM " + schema;
+  private List<Node> rewritten(List<Node> written) throws SQLException {
+    List<Node> statement = Clauses.ofDefinitions(Node.everywhere(written, Clauses::escapes));
+    statement = new WithQueries(true).renamed(statement);
+    var joins = new Joins(columns);
+    var types = new ColumnTypes(statement, columns);
+    return Node.everywhere(
+        statement, level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types));
+  }
+
+  /// The stored text of a view, such that no table can take the place of its WITH queries.
+  public static String ofStored(String sql) {
+    try {
+      return WITH_QUERY.matcher(sql).find()
+          ? Node.written(new WithQueries(false).renamed(Node.parse(sql)))
+          : sql;
+    } catch (SQLException unreadable) {
+      return sql; // H2 marks the view as invalid, and the other definitions still open
     }
-    var sql = new StringBuilder(written);
-    for (Token token : tokens.reversed()) {
-      if (token.is("TIMESTAMPTZ")) {
-        sql.replace(token.start(), token.end(), "TIMESTAMP WITH TIME ZONE");
-      }
-    }
-    return sql.toString();
   }
 
   /// The same statement without its comments.
@@ -127,52 +129,19 @@ public final class Dialect {
     return -1;
   }
 
-  /// `DELETE ... RETURNING a` is `SELECT a FROM OLD TABLE (DELETE ...) t`.
-  private static String returning(String sql, List<Token> tokens, int at, String change) {
-    String which = tokens.getFirst().is("DELETE") ? "OLD" : "FINAL";
-    String wanted = sql.substring(tokens.get(at).end()).strip().replaceFirst(";$", "");
-    return "SELECT " + wanted + " FROM " + which + " TABLE (" + change + ") " + alias(sql, tokens);
-  }
-
-  /// What a change calls its table.
-  static String alias(String sql, List<Token> tokens) {
-    int name = tokens.getFirst().is("UPDATE") ? 1 : 2; // INSERT INTO t, DELETE FROM t, UPDATE t
-    int after = name + 1;
-    while (after + 1 < tokens.size() && tokens.get(after).is(".")) {
-      name = after + 1;
-      after += 2;
+  private static Optional<String> removeAsOf(List<Node> statement) throws SQLException {
+    int at = Node.find(statement, 0, "AS", "OF", "SYSTEM", "TIME");
+    if (at == statement.size()) {
+      return Optional.empty();
     }
-    if (after + 1 < tokens.size() && tokens.get(after).is("AS")) {
-      name = after + 1;
-    } else if (after < tokens.size() && isName(tokens.get(after))) {
-      name = after;
-    }
-    return name < tokens.size()
-        ? sql.substring(tokens.get(name).start(), tokens.get(name).end())
-        : "";
-  }
-
-  private static boolean isName(Token token) {
-    char first = token.word().charAt(0);
-    return (Character.isLetter(first) || first == '_' || first == '"')
-        && !AFTER_TABLE.contains(token.word());
-  }
-
-  private static Spoken asOf(String sql, List<Token> tokens) throws SQLException {
-    int at = find(tokens, 0, "AS", "OF", "SYSTEM", "TIME");
-    if (at < 0) {
-      return new Spoken(sql, Optional.empty());
-    }
-    int value = at + 4;
-    if (value >= tokens.size() || !tokens.get(value).word().matches("'[^']*'")) {
+    Node when = Node.at(statement, at + 4);
+    if (when.kind() != Node.Kind.STRING) {
       throw new SQLException(
           "AS OF SYSTEM TIME wants a text after it, such as '-5s' or '2024-01-01 12:00:00'",
           "42601");
     }
-    Token when = tokens.get(value);
-    return new Spoken(
-        sql.substring(0, tokens.get(at).start()) + sql.substring(when.end()),
-        Optional.of(when.word().substring(1, when.word().length() - 1)));
+    statement.subList(at, at + 5).clear();
+    return Optional.of(when.value());
   }
 
   /// Gives each table in a query of H2's own words an alias, where it has none: its name. Columns
@@ -218,26 +187,5 @@ public final class Dialect {
       }
     }
     return texts;
-  }
-
-  /// The texts between commas, within one pair of parentheses.
-  ///
-  /// @param open where it opens
-  static List<String> parts(String sql, List<Token> tokens, int open) {
-    var parts = new ArrayList<String>();
-    int depth = tokens.get(open).depth();
-    int start = tokens.get(open).end();
-    for (int i = open + 1; i < tokens.size(); i++) {
-      Token token = tokens.get(i);
-      boolean isEnd = token.depth() == depth && token.is(")");
-      if (isEnd || (token.depth() == depth && token.is(","))) {
-        parts.add(sql.substring(start, token.start()).strip());
-        start = token.end();
-      }
-      if (isEnd) {
-        break;
-      }
-    }
-    return parts;
   }
 }

@@ -3,6 +3,8 @@ package meridian.sql.dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A word, a sign, or something in quotes, and where it stands.
 ///
@@ -11,6 +13,13 @@ import java.util.Locale;
 /// @param end after it
 /// @param depth of parentheses around it; one of a pair counts as within it
 record Token(String word, int start, int end, int depth) {
+  static final Pattern DOLLAR_TAG = Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\d_]*)?\\$");
+
+  private static final Pattern NUMBER_OR_OPERATOR =
+      Pattern.compile(
+          "0[xXbBoO][\\p{XDigit}_]+|(?:\\d[\\d_]*(?:\\.[\\d_]*)?|\\.\\d[\\d_]*)(?:[eE][+-]?\\d+)?L?"
+              + "|[?$]\\d+|->>?|::|:=|<>|[<>!]=|\\|\\||&&|!?~\\*?");
+
   boolean is(String other) {
     return word.equals(other);
   }
@@ -20,54 +29,99 @@ record Token(String word, int start, int end, int depth) {
     var tokens = new ArrayList<Token>();
     int depth = 0;
     for (int at = 0; at < sql.length(); ) {
+      int next = afterSpace(sql, at);
+      if (next > at) {
+        at = next;
+        continue;
+      }
       int end = end(sql, at);
       String text = sql.substring(at, end);
-      boolean isComment = text.startsWith("--") || text.startsWith("/*");
-      if (!text.isBlank() && !isComment) {
-        depth += text.equals("(") ? 1 : 0;
-        boolean isWord = Character.isLetter(text.charAt(0)) || text.charAt(0) == '_';
-        tokens.add(new Token(isWord ? text.toUpperCase(Locale.ROOT) : text, at, end, depth));
-        depth -= text.equals(")") ? 1 : 0;
-      }
+      depth += text.equals("(") ? 1 : 0;
+      boolean isWord =
+          startsWord(text.charAt(0)) && text.indexOf('\'') < 0 && text.indexOf('"') < 0;
+      tokens.add(new Token(isWord ? text.toUpperCase(Locale.ROOT) : text, at, end, depth));
+      depth -= text.equals(")") ? 1 : 0;
       at = end;
     }
     return tokens;
   }
 
-  private static int end(String sql, int at) {
+  /// The end of the blank or comment at a position; the same position if there is none.
+  private static int afterSpace(String sql, int at) {
     char c = sql.charAt(at);
-    if (c == '\'' || c == '"') {
-      return after(
-          sql, String.valueOf(c), at + 1); // a doubled quote begins another, which is as good
+    if (c <= ' ' || Character.isWhitespace(c) || Character.isSpaceChar(c)) {
+      return at + 1;
     }
-    if (sql.startsWith("$$", at)) {
-      return after(sql, "$$", at + 2);
-    }
-    if (sql.startsWith("--", at)) {
-      return after(sql, "\n", at);
-    }
-    if (sql.startsWith("/*", at)) {
-      return after(sql, "*/", at + 2);
-    }
-    int end = at + 1;
-    if (Character.isLetterOrDigit(c) || c == '_') {
-      while (end < sql.length() && isOfWord(sql.charAt(end))) {
+    if (sql.startsWith("--", at) || sql.startsWith("//", at)) {
+      int end = at;
+      while (end < sql.length() && sql.charAt(end) != '\n' && sql.charAt(end) != '\r') {
         end++;
       }
-    } else if (Character.isWhitespace(c)) {
-      while (end < sql.length() && Character.isWhitespace(sql.charAt(end))) {
-        end++;
+      return end;
+    }
+    int end = at;
+    for (int open = 0; open > 0 || (end == at && sql.startsWith("/*", end)); ) {
+      if (end >= sql.length()) {
+        return at; // unterminated: `end` makes one token of it, which H2 refuses
       }
+      int step = sql.startsWith("/*", end) ? 1 : sql.startsWith("*/", end) ? -1 : 0;
+      open += step;
+      end += step == 0 ? 1 : 2;
     }
     return end;
   }
 
-  private static boolean isOfWord(char c) {
-    return Character.isLetterOrDigit(c) || c == '_' || c == '$';
+  private static int end(String sql, int at) {
+    char c = sql.charAt(at);
+    if (c == '\'' || c == '"' || c == '`') {
+      return afterQuoted(sql, at, false);
+    }
+    if ("EeXxNn".indexOf(c) >= 0 && sql.startsWith("'", at + 1)) {
+      return afterQuoted(sql, at + 1, c == 'E' || c == 'e');
+    }
+    if (sql.regionMatches(true, at, "U&'", 0, 3) || sql.regionMatches(true, at, "U&\"", 0, 3)) {
+      return afterQuoted(sql, at + 2, false);
+    }
+    if (startsWord(c)) {
+      int end = at + 1;
+      while (end < sql.length() && continuesWord(sql.charAt(end))) {
+        end++;
+      }
+      return end;
+    }
+    if (c == ',' || c == '(' || c == ')') {
+      return at + 1;
+    }
+    if (sql.startsWith("/*", at)) {
+      return sql.length();
+    }
+    Matcher tag = DOLLAR_TAG.matcher(sql).region(at, sql.length());
+    if (c == '$' && tag.lookingAt()) {
+      int close = sql.indexOf(tag.group(), tag.end());
+      return close < 0 ? sql.length() : close + tag.group().length();
+    }
+    return tag.usePattern(NUMBER_OR_OPERATOR).lookingAt() ? tag.end() : at + 1;
   }
 
-  private static int after(String sql, String sign, int from) {
-    int at = sql.indexOf(sign, from);
-    return at < 0 ? sql.length() : at + sign.length();
+  private static int afterQuoted(String sql, int open, boolean hasEscapes) {
+    char quote = sql.charAt(open);
+    int at = open + 1;
+    while (at < sql.length()) {
+      char c = sql.charAt(at);
+      boolean isDoubled = c == quote && at + 1 < sql.length() && sql.charAt(at + 1) == quote;
+      if (c == quote && !isDoubled) {
+        return at + 1;
+      }
+      at += isDoubled || (hasEscapes && c == '\\') ? 2 : 1;
+    }
+    return sql.length();
+  }
+
+  static boolean startsWord(char c) {
+    return Character.isLetter(c) || c == '_' || Character.isSurrogate(c);
+  }
+
+  private static boolean continuesWord(char c) {
+    return Character.isJavaIdentifierPart(c) || Character.isSurrogate(c);
   }
 }

@@ -70,13 +70,9 @@ public final class Words {
   /// A name as it is written, without its quotes.
   String name() throws SQLException {
     if (isQuoted()) {
-      int start = tokens.get(at).start();
-      int end = start;
-      // A doubled quote ends one token and begins the next.
-      for (; isQuoted() && tokens.get(at).start() == end; at++) {
-        end = tokens.get(at).end();
-      }
-      return sql.substring(start + 1, end - 1).replace("\"\"", "\"");
+      String quoted = tokens.get(at).word();
+      at++;
+      return quoted.substring(1, quoted.length() - 1).replace("\"\"", "\"");
     }
     if (at == tokens.size() || !Character.isJavaIdentifierStart(tokens.get(at).word().charAt(0))) {
       throw expected("a name");
@@ -87,7 +83,7 @@ public final class Words {
   }
 
   private boolean isQuoted() {
-    return at < tokens.size() && tokens.get(at).word().matches("\"[^\"]*\"");
+    return at < tokens.size() && tokens.get(at).word().matches("(?s)\".*\"");
   }
 
   private SQLException expected(String what) {

@@ -8,18 +8,21 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import meridian.client.ReadTransaction;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.Dialect;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.table.Table;
+import org.h2.value.Value;
 
 /// An H2 database in memory that holds definitions and no rows; each connection has one of its own.
 /// So nobody waits for another's locks, and what a transaction defines is seen by nobody else.
@@ -29,7 +32,9 @@ public final class Engine implements AutoCloseable {
 
   private static final String SETTINGS =
       ";MODE=PostgreSQL;DATABASE_TO_UPPER=FALSE;CASE_INSENSITIVE_IDENTIFIERS=TRUE"
-          + ";DB_CLOSE_ON_EXIT=FALSE";
+          + ";DB_CLOSE_ON_EXIT=FALSE;BUILTIN_ALIAS_OVERRIDE=TRUE;JAVA_OBJECT_SERIALIZER='"
+          + NoJavaObjects.class.getName()
+          + "'";
 
   /// Words that people call their columns.
   private static final String NO_KEYWORDS =
@@ -41,7 +46,7 @@ public final class Engine implements AutoCloseable {
   /// The last number given to a row without a primary key, by anybody in this process.
   private static final AtomicLong ROW_NUMBER = new AtomicLong();
 
-  private H2 h2 = H2.start();
+  private volatile H2 h2 = H2.start();
 
   private Optional<KvSchema> schema = Optional.empty();
   private final Sequences sequences = new Sequences();
@@ -54,9 +59,9 @@ public final class Engine implements AutoCloseable {
   private Optional<Run> run = Optional.empty();
   private long runId;
   private final List<Runnable> afterRun = new ArrayList<>();
+  private Writes writes = Writes.DIRECT;
   private boolean isAltering;
   private boolean isConverting;
-  private boolean fillsLater;
   private boolean isBulkLoad;
 
   /// While something is renamed.
@@ -76,6 +81,7 @@ public final class Engine implements AutoCloseable {
       SessionLocal session,
       JdbcConnection jdbc) {
     static H2 start() throws SQLException {
+      H2Release.check();
       var owner = new Properties();
       owner.setProperty("user", "sa");
       owner.setProperty("password", "");
@@ -84,8 +90,11 @@ public final class Engine implements AutoCloseable {
       try (Statement statement = admin.createStatement()) {
         statement.execute("CREATE USER PLAIN PASSWORD ''");
       }
+      database.setMode(H2Release.mode());
+      FunctionAliases.create((SessionLocal) admin.getSession());
       User user = database.getUser("PLAIN");
       var session = new SessionLocal(database, user, SESSION_ID);
+      session.setSchemaSearchPath(new String[] {database.getMainSchema().getName()});
       var jdbc = new JdbcConnection(session, "PLAIN", "jdbc:meridian");
       try (Statement statement = jdbc.createStatement()) {
         statement.execute("SET NON_KEYWORDS " + NO_KEYWORDS);
@@ -195,19 +204,10 @@ public final class Engine implements AutoCloseable {
     return begun;
   }
 
-  /// Whether indexes that are made now are filled afterwards, by an [IndexFiller].
-  public void fillLater(boolean on) {
-    fillsLater = on;
-  }
-
   /// Whether statements read the whole range of their new keys to learn that these are free. That
   /// is much cheaper where it is empty, and in conflict with all who write there meanwhile.
   public void setBulkLoad(boolean on) {
     isBulkLoad = on;
-  }
-
-  boolean fillsLater() {
-    return fillsLater;
   }
 
   /// Begins to run a query whose rows are read as they are asked for, until `end`.
@@ -215,6 +215,24 @@ public final class Engine implements AutoCloseable {
     setRun(Optional.of(new SnapshotRun(then)));
     runId = h2.database().getNextModificationDataId();
     h2.session().setLazyQueryExecution(true);
+  }
+
+  /// Prepares the tables for one execution of a statement; a batch has several in one run.
+  ///
+  /// @param parameters its values, by the user's numbers
+  public void willExecute(Plan plan, IntFunction<Value> parameters) {
+    writes = plan.writes();
+    writes.begin(parameters);
+  }
+
+  /// Ends what H2 is computing, or will compute next. For any thread.
+  public void cancel() {
+    h2.session().cancel();
+  }
+
+  /// Withdraws a cancellation that came too late.
+  public void clearCancellation() {
+    h2.session().setQueryTimeout(h2.session().getQueryTimeout());
   }
 
   /// Nothing runs any more.
@@ -270,6 +288,11 @@ public final class Engine implements AutoCloseable {
     afterRun.forEach(Runnable::run);
     afterRun.clear();
     run = next;
+    writes = Writes.DIRECT;
+  }
+
+  Writes writes() {
+    return writes;
   }
 
   long runId() {
@@ -294,7 +317,7 @@ public final class Engine implements AutoCloseable {
 
   void execute(String sql) throws SQLException {
     try (Statement statement = h2.jdbc().createStatement()) {
-      statement.execute(sql);
+      statement.execute(Dialect.ofStored(sql));
     }
   }
 

@@ -40,11 +40,11 @@ final class FollowingViews {
       var view = (TableView) schema.getTableOrView(session, definition.name());
       if (!view.isInvalid()) {
         var reads = new HashSet<DbObject>();
-        session.prepare(definition.query()).collectDependencies(reads);
+        String stored = Dialect.ofStored(definition.query());
+        session.prepare(stored).collectDependencies(reads);
         // A table without an alias is called by its name, also by the columns in this text.
         String query =
-            Dialect.withAliases(
-                definition.query(), schema.getName(), name -> isTable(catalog, name));
+            Dialect.withAliases(stored, schema.getName(), name -> isTable(catalog, name));
         var again = (CreateView) session.prepare(Ddl.replace(definition, query));
         views.add(new Parsed(view, reads, again));
       }

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -18,7 +20,7 @@ final class FreeKeys {
   /// Fewer keys do not pay for the second request that a range costs when it is not empty.
   private static final int KEYS_A_RANGE_LEAST = 8;
 
-  private final Map<KvIndex, List<Key>> byIndex = new LinkedHashMap<>();
+  private final Map<KvIndex, Set<Key>> byIndex = new LinkedHashMap<>();
 
   /// Keys of one index, in order, that are asked for together.
   record Span(List<Key> keys) {
@@ -29,7 +31,7 @@ final class FreeKeys {
   }
 
   void add(KvIndex index, Key key) {
-    byIndex.computeIfAbsent(index, any -> new ArrayList<>()).add(key);
+    byIndex.computeIfAbsent(index, any -> new LinkedHashSet<>()).add(key);
   }
 
   /// All keys, in as few spans as may be.
@@ -38,7 +40,8 @@ final class FreeKeys {
   ///   conflict with this transaction.
   List<Span> spans(boolean withGaps) {
     var spans = new ArrayList<Span>();
-    for (List<Key> keys : byIndex.values()) {
+    for (Set<Key> distinct : byIndex.values()) {
+      var keys = new ArrayList<>(distinct);
       Collections.sort(keys);
       int from = 0;
       for (int to = 1; to <= keys.size(); to++) {

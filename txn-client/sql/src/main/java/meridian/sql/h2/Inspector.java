@@ -2,17 +2,20 @@ package meridian.sql.h2;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.Limits;
-import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.dialect.Restart;
 import meridian.sql.h2.Plan.Kind;
 import org.h2.command.Command;
 import org.h2.command.CommandContainer;
 import org.h2.command.CommandInterface;
+import org.h2.command.Prepared;
+import org.h2.command.dml.MergeUsing;
 import org.h2.command.query.Select;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
@@ -31,6 +34,8 @@ final class Inspector {
 
   /// A statement has ended when its rows would be read.
   private static final Pattern LAZY = Pattern.compile("(?i)\\bLAZY_QUERY_EXECUTION\\b");
+
+  private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
 
   private static final Pattern CHECK_TABLE = Pattern.compile("(?is)\\s*CHECK\\s+TABLE\\b.*");
 
@@ -62,6 +67,9 @@ final class Inspector {
     if (USERS.matcher(bare).matches()) {
       throw new SQLException(
           "users and roles belong to the cluster: see `meridian admin user --help`", "0A000");
+    }
+    if (REINDEX.matcher(bare).matches()) {
+      return Plan.own(bare, Kind.REINDEX);
     }
     if (CHECK_TABLE.matcher(bare).matches()) {
       return Plan.own(bare, Kind.CHECK_TABLE);
@@ -97,8 +105,8 @@ final class Inspector {
         }
         return new Plan(
             written,
-            sql,
-            spoken.asOf(),
+            spoken,
+            writes(engine, spoken, type),
             isChange ? Kind.CHANGE : kind(type, sql),
             isQuery && !isChange && isOneRequest(session.prepare(sql)),
             isAlter(type),
@@ -114,13 +122,26 @@ final class Inspector {
     }
   }
 
-  private static List<Dialect.Column> columns(Engine engine, String table) {
-    return engine.catalog().named(table).stream()
-        .filter(TableDefinition.class::isInstance)
-        .flatMap(one -> ((TableDefinition) one).columns().stream())
-        .filter(column -> !(column.filling() instanceof Filling.Generated))
-        .map(column -> new Dialect.Column(column.name(), column.type()))
-        .toList();
+  private static Writes writes(Engine engine, Dialect.Spoken spoken, int type) throws SQLException {
+    // H2 would look at a change with RETURNING only when it runs.
+    Optional<Prepared> change =
+        spoken.returning().isPresent() || type == CommandInterface.MERGE
+            ? Optional.of(engine.session().prepare(spoken.returning().orElse(spoken.text()).sql()))
+            : Optional.empty();
+    if (spoken.conflict().isPresent()) {
+      return new Upsert(engine, spoken.conflict().get());
+    }
+    return change.filter(MergeUsing.class::isInstance).isPresent() ? new Merge() : Writes.DIRECT;
+  }
+
+  private static List<Dialect.Column> columns(Engine engine, String name) {
+    return switch (engine.catalog().named(name).orElse(null)) {
+      case TableDefinition table ->
+          table.columns().stream().map(one -> new Dialect.Column(one.name(), one.type())).toList();
+      case ViewDefinition view ->
+          view.columns().stream().map(one -> new Dialect.Column(one, "")).toList();
+      case null, default -> List.of();
+    };
   }
 
   /// Whether a query reads one table, by its key or few rows of it.

@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.constraint.Constraint;
+import org.h2.constraint.ConstraintUnique;
 import org.h2.engine.DbObject;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Index;
@@ -83,6 +85,10 @@ final class KvTable extends TableBase {
     return format;
   }
 
+  RowWriter writer() {
+    return writer;
+  }
+
   RowEstimate estimate() {
     return estimate;
   }
@@ -101,6 +107,19 @@ final class KvTable extends TableBase {
 
   Optional<KvIndex> primary() {
     return indexes.primary();
+  }
+
+  /// What the user calls a unique index: by its constraint, if it has one. Names that H2 has drawn
+  /// would tell the user nothing.
+  String nameOf(KvIndex index) {
+    for (Constraint constraint : getConstraints()) {
+      if (constraint instanceof ConstraintUnique && constraint.usesIndex(index)) {
+        String kind = index.getIndexType().isPrimaryKey() ? "primary key" : "unique constraint";
+        boolean isDrawn = constraint.getName().matches("CONSTRAINT_\\p{XDigit}+(_\\d+)?");
+        return isDrawn ? kind : kind + " " + constraint.getName();
+      }
+    }
+    return index.getName();
   }
 
   double rowsLeftBy(int @Nullable [] masks) {
@@ -160,27 +179,54 @@ final class KvTable extends TableBase {
 
   @Override
   public void addRow(SessionLocal session, Row row) {
-    writer.add(session, row);
+    engine.writes().add(this, row);
   }
 
   @Override
   public void removeRow(SessionLocal session, Row row) {
-    writer.remove(session, row);
+    engine.writes().remove(this, row);
   }
 
   @Override
   public void updateRow(SessionLocal session, Row oldRow, Row newRow) {
-    writer.replace(session, oldRow, newRow);
+    newRow.setKey(oldRow.getKey());
+    engine.writes().replace(this, List.of(new RowWriter.Update(oldRow, newRow)), () -> {});
   }
 
   @Override
   public void updateRows(SessionLocal session, LocalResult rows, Runnable cancellationCheck) {
-    writer.replaceAll(session, rows, cancellationCheck);
+    var updates = new ArrayList<RowWriter.Update>();
+    for (rows.reset(); rows.next(); ) {
+      Row old = rows.currentRowForTable();
+      rows.next();
+      updates.add(new RowWriter.Update(old, rows.currentRowForTable()));
+    }
+    engine.writes().replace(this, updates, cancellationCheck);
+  }
+
+  @Override
+  public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
+    TextInput.convert(getColumns(), row);
+    super.convertInsertRow(session, row, overridingSystem);
+  }
+
+  @Override
+  public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
+    TextInput.convert(getColumns(), row);
+    super.convertUpdateRow(session, row, fromTrigger);
+  }
+
+  @Override
+  public void fire(SessionLocal session, int type, boolean beforeAction) {
+    if (!beforeAction) {
+      engine.writes().finish();
+    }
   }
 
   @Override
   public long truncate(SessionLocal session) {
-    return writer.removeAll(session);
+    Referrers.checkEmpty(this);
+    return writer.removeAll();
   }
 
   @Override
@@ -193,7 +239,9 @@ final class KvTable extends TableBase {
       SessionLocal session, @Nullable Row oldRow, @Nullable Row newRow, boolean rollback) {
     for (Constraint constraint : getConstraints()) {
       if (!constraint.isBefore()) {
-        run().check(() -> constraint.checkRow(session, this, oldRow, newRow));
+        engine
+            .writes()
+            .afterRow(() -> run().check(() -> constraint.checkRow(session, this, oldRow, newRow)));
       }
     }
   }

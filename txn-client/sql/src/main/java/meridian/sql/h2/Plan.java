@@ -2,12 +2,13 @@ package meridian.sql.h2;
 
 import java.util.Locale;
 import java.util.Optional;
+import meridian.sql.dialect.Dialect;
 
 /// What a statement is, as far as transactions are concerned.
 ///
 /// @param sql as it was written
-/// @param h2Sql the same as H2 takes it
-/// @param asOf as of when it reads, as it was written; nothing for now
+/// @param spoken the same as H2 takes it
+/// @param writes what becomes of the rows that it changes
 /// @param isOneRequest whether a query most probably asks the store once; then its answer is true
 ///   as it is, and there is nothing for a commit to validate
 /// @param alters whether it may copy a table
@@ -16,8 +17,8 @@ import java.util.Optional;
 /// @param definitions the state of the definitions that this was found out with
 public record Plan(
     String sql,
-    String h2Sql,
-    Optional<String> asOf,
+    Dialect.Spoken spoken,
+    Writes writes,
     Kind kind,
     boolean isOneRequest,
     boolean alters,
@@ -40,6 +41,8 @@ public record Plan(
     AUTOCOMMIT_OFF,
     /// Looks whether a table and its indexes fit together.
     CHECK_TABLE,
+    /// Builds indexes again.
+    REINDEX,
     /// Says how queries read from now on, or shows it.
     SET_READS,
     SHOW_READS,
@@ -65,6 +68,7 @@ public record Plan(
             AUTOCOMMIT_ON,
             AUTOCOMMIT_OFF,
             CHECK_TABLE,
+            REINDEX,
             SET_READS,
             GRANT,
             SHOW_GRANTS,
@@ -77,12 +81,23 @@ public record Plan(
 
   /// A statement that H2 does not know.
   static Plan own(String sql, Kind kind) {
-    return new Plan(sql, sql, Optional.empty(), kind, false, false, false, false, -1);
+    return new Plan(
+        sql, Dialect.Spoken.plain(sql), Writes.DIRECT, kind, false, false, false, false, -1);
+  }
+
+  /// Its text for H2.
+  public String h2Sql() {
+    return spoken.sql();
+  }
+
+  /// As of when it reads, as it was written; nothing for now.
+  public Optional<String> asOf() {
+    return spoken.asOf();
   }
 
   /// The name at its end, which is that of a savepoint.
   public String lastName() {
-    String text = h2Sql.strip().replaceAll("[;\\s]+$", "");
+    String text = h2Sql().strip().replaceAll("[;\\s]+$", "");
     int quote = text.endsWith("\"") ? text.lastIndexOf('"', text.length() - 2) : -1;
     return quote >= 0
         ? text.substring(quote + 1, text.length() - 1)

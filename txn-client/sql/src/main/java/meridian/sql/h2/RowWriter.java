@@ -1,10 +1,16 @@
 package meridian.sql.h2;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
 import meridian.model.Key;
-import org.h2.engine.SessionLocal;
+import meridian.model.Value;
+import org.h2.constraint.Constraint;
+import org.h2.constraint.ConstraintActionType;
+import org.h2.constraint.ConstraintReferential;
 import org.h2.index.Cursor;
-import org.h2.result.LocalResult;
+import org.h2.message.DbException;
 import org.h2.result.Row;
 
 /// Changes the rows of a table and, with each, its entries in all indexes.
@@ -19,16 +25,16 @@ final class RowWriter {
     this.engine = engine;
   }
 
-  void add(SessionLocal session, Row row) {
+  /// A row and what becomes of it.
+  record Update(Row old, Row changed) {}
+
+  /// Writes a row with all its entries, or nothing: H2 may catch the error and go on.
+  void add(Row row) {
     if (table.primary().isEmpty()) {
       do { // the first number is free, but for a strange chance
         row.setKey(engine.nextRowNumber());
       } while (table.isTaken(table.scan(), format.key(format.suffix(row))));
     }
-    store(session, row);
-  }
-
-  private void store(SessionLocal session, Row row) {
     Key key = format.key(format.suffix(row));
     if (table.primary().isPresent()) {
       if (table.isTaken(table.scan(), key)) {
@@ -36,38 +42,42 @@ final class RowWriter {
       }
       row.setKey(format.identity(row));
     }
-    table.run().put(key, format.encode(row));
-    for (KvIndex index : table.namedIndexes()) {
-      if (!index.isRows()) {
-        index.add(session, row);
+    Value encoded = format.encode(row);
+    var entered = new ArrayList<KvIndex>();
+    try {
+      for (KvIndex index : table.namedIndexes()) {
+        if (!index.isRows()) {
+          index.add(engine.session(), row);
+          entered.add(index);
+        }
       }
+    } catch (DbException duplicate) {
+      entered.forEach(index -> index.remove(engine.session(), row));
+      throw duplicate;
     }
+    table.run().put(key, encoded);
   }
 
-  void remove(SessionLocal session, Row row) {
+  void remove(Row row) {
     for (KvIndex index : table.namedIndexes()) {
       if (!index.isRows()) {
-        index.remove(session, row);
+        index.remove(engine.session(), row);
       }
     }
     table.run().delete(format.key(format.suffix(row)));
   }
 
-  void replace(SessionLocal session, Row old, Row changed) {
-    remove(session, old);
-    changed.setKey(old.getKey());
-    store(session, changed);
-  }
-
-  /// Changes rows, each followed by what becomes of it. All old entries go before new ones come,
-  /// since these may take the place of others; entries that stay the same are left alone.
-  void replaceAll(SessionLocal session, LocalResult rows, Runnable cancellationCheck) {
+  /// Changes rows. All old entries go before new ones come, since these may take the place of
+  /// others; entries that stay the same are left alone. An error here ends the statement, which
+  /// takes back all its writes.
+  void replaceAll(List<Update> rows, Runnable cancellationCheck) {
+    if (rows.size() > 1) {
+      table.getConstraints().forEach(constraint -> refuseChainedCascade(constraint, rows));
+    }
     for (boolean isAdding : new boolean[] {false, true}) {
-      rows.reset();
-      while (rows.next()) {
-        Row old = rows.currentRowForTable();
-        rows.next();
-        Row changed = rows.currentRowForTable();
+      for (Update update : rows) {
+        Row old = update.old();
+        Row changed = update.changed();
         boolean isMoved = !Arrays.equals(format.suffix(old), format.suffix(changed));
         if (isAdding) {
           Key key = format.key(format.suffix(changed));
@@ -81,9 +91,9 @@ final class RowWriter {
         for (KvIndex index : table.namedIndexes()) {
           if (!index.isRows() && (isMoved || !index.areRowsEquivalent(old, changed))) {
             if (isAdding) {
-              index.add(session, changed);
+              index.add(engine.session(), changed);
             } else {
-              index.remove(session, old);
+              index.remove(engine.session(), old);
             }
           }
         }
@@ -92,11 +102,31 @@ final class RowWriter {
     }
   }
 
+  /// H2 cascades row by row and by value. If a parent takes the key that a later one gives up, its
+  /// children would move twice, and end at the wrong parent.
+  private void refuseChainedCascade(Constraint constraint, List<Update> rows) {
+    if (constraint instanceof ConstraintReferential key
+        && key.getRefTable().equals(table)
+        && key.getUpdateAction() == ConstraintActionType.CASCADE) {
+      var index = (KvIndex) key.getReferencedConstraint().getIndex();
+      var taken = new HashSet<Key>();
+      for (Update row : rows) {
+        if (taken.contains(index.entry(row.old(), format.suffix(row.old())))) {
+          throw DbException.fromUser(
+              "0A000",
+              "a row of %s takes over the key of another updated row, which ON UPDATE CASCADE in %s cannot follow: move the keys to unused values first"
+                  .formatted(table.getName(), key.getTable().getName()));
+        }
+        taken.add(index.entry(row.changed(), format.suffix(row.changed())));
+      }
+    }
+  }
+
   /// @return how many there were
-  long removeAll(SessionLocal session) {
+  long removeAll() {
     long rows = 0;
     for (Cursor cursor = table.scan().all(); cursor.next(); rows++) {
-      remove(session, cursor.get());
+      remove(cursor.get());
     }
     return rows;
   }

@@ -1,15 +1,19 @@
 package meridian.sql.h2;
 
+import java.math.BigInteger;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongBiFunction;
 import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Keys;
 import org.h2.schema.Sequence;
@@ -18,8 +22,10 @@ import org.h2.schema.Sequence;
 /// until then H2 takes a sequence to be exhausted, and its error says that a block is wanted.
 public final class Sequences {
   private static final int BLOCK_FIRST = 8;
-  private static final int BLOCK_GROWTH = 16;
-  private static final int BLOCK_MAX = 10_000;
+  private static final int BLOCK_MAX = 256;
+
+  /// A block is at most this fraction of all numbers, so that idle connections do not use them up.
+  private static final int BLOCKS_MIN = 4_096;
 
   private final Map<Sequence, Definition.Sequence> known = new HashMap<>();
 
@@ -39,14 +45,23 @@ public final class Sequences {
 
   /// H2 is about to forget all of them.
   void clear() {
+    left.putAll(remaining());
+    known.clear();
+  }
+
+  private Map<Definition.Sequence, Block> remaining() {
+    var remaining = new HashMap<Definition.Sequence, Block>();
     known.forEach(
         (sequence, definition) -> {
           if (sequence.isValid() && sequence.getCycle() != Sequence.Cycle.EXHAUSTED) {
-            long last = definition.step() > 0 ? sequence.getMaxValue() : sequence.getMinValue();
-            left.put(definition, new Block(sequence.getBaseValue(), last));
+            remaining.put(definition, new Block(sequence.getBaseValue(), last(sequence)));
           }
         });
-    known.clear();
+    return remaining;
+  }
+
+  private static long last(Sequence sequence) {
+    return sequence.getIncrement() > 0 ? sequence.getMaxValue() : sequence.getMinValue();
   }
 
   /// Takes note of a sequence.
@@ -128,63 +143,125 @@ public final class Sequences {
 
   // --- taking numbers ---
 
-  /// A sequence that wants numbers.
-  ///
-  /// @param count how many to take; more each time
-  public record Want(Definition.Sequence definition, int count) {
-    /// The same for a statement that has used up so many. It runs again from its start, so it needs
-    /// one block that is large enough for all its rows.
-    public Want moreThan(int used) {
-      return new Want(
-          definition,
-          Math.clamp((long) used * BLOCK_GROWTH, count, Integer.MAX_VALUE / BLOCK_GROWTH));
-    }
+  /// Starts to keep account of the numbers that a statement uses.
+  public Draw draw() {
+    return new Draw();
   }
 
-  /// Those that have none left.
-  public List<Want> wanting() {
-    return known.entrySet().stream()
-        .filter(entry -> entry.getKey().isValid())
-        .filter(entry -> entry.getKey().getCycle() == Sequence.Cycle.EXHAUSTED)
-        .map(Map.Entry::getValue)
-        .map(one -> new Want(one, blocks.getOrDefault(one.number(), BLOCK_FIRST)))
-        .toList();
-  }
+  /// The numbers of one statement, which may run several times. Every run gets the same numbers. If
+  /// they do not suffice, a trial run with borrowed numbers counts how many it needs; its result is
+  /// discarded, and the store then reserves that many.
+  public final class Draw {
+    /// What each run starts with.
+    private final Map<Definition.Sequence, Block> start = remaining();
 
-  /// Takes numbers of a sequence that nobody else knows yet.
-  ///
-  /// @return how many were taken, with these; nothing if others know it, and the store counts
-  public Optional<Long> take(Want want) {
-    return Optional.ofNullable(
-        uncommitted.computeIfPresent(
-            want.definition().number(), (number, taken) -> taken + want.count()));
-  }
+    private final Map<Definition.Sequence, Block> borrowed = new HashMap<>();
+    private final Map<Definition.Sequence, Long> reserved = new HashMap<>();
 
-  /// Gives a sequence the numbers that were taken for it.
-  ///
-  /// @param end how many were taken by anybody, with these
-  /// @return whether there were any left within its bounds
-  public boolean supply(Want want, long end) {
-    Definition.Sequence is = want.definition();
-    blocks.put(is.number(), Math.min(want.count() * BLOCK_GROWTH, BLOCK_MAX));
-    long first;
-    long last;
-    try {
-      first = Math.addExact(is.first(), Math.multiplyExact(end - want.count(), is.step()));
-      last = Math.addExact(first, Math.multiplyExact(want.count() - 1, is.step()));
-    } catch (ArithmeticException beyondAllNumbers) {
+    /// Those of which the store has no more numbers.
+    private final Set<Definition.Sequence> ended = new HashSet<>();
+
+    /// Lends numbers to the sequence that an error reports as exhausted.
+    ///
+    /// @return whether the statement should run again with them
+    public boolean borrow(String error) {
+      for (var entry : known.entrySet()) {
+        Sequence sequence = entry.getKey();
+        Definition.Sequence is = entry.getValue();
+        if (sequence.isValid()
+            && sequence.getCycle() == Sequence.Cycle.EXHAUSTED
+            && error.contains(Ddl.quoted(is.name()))
+            && !borrowed.containsKey(is)
+            && !ended.contains(is)) {
+          // The numbers that come next are the least likely to collide with rows that are known.
+          long bound = is.step() > 0 ? is.most() : is.least();
+          boolean hasNext = Math.abs((double) bound - last(sequence)) >= Math.abs(is.step());
+          long next = hasNext ? last(sequence) + is.step() : is.first();
+          borrowed.put(is, new Block(start.getOrDefault(is, new Block(next, next)).first(), bound));
+          return true;
+        }
+      }
       return false;
     }
-    if (first < is.least() || first > is.most()) {
-      return false;
+
+    public boolean isTrial() {
+      return !borrowed.isEmpty();
     }
-    var block = new Block(first, Math.clamp(last, is.least(), is.most()));
-    known.forEach(
-        (sequence, one) -> {
-          if (one.equals(is)) {
-            give(sequence, block);
-          }
-        });
-    return true;
+
+    /// Reserves as many numbers as the trial run has used.
+    ///
+    /// @param store adds to a counter, and returns the sum
+    public void reserve(ToLongBiFunction<Key, Long> store) {
+      Map<Definition.Sequence, Block> after = remaining();
+      for (var entry : Map.copyOf(borrowed).entrySet()) {
+        Definition.Sequence is = entry.getKey();
+        Block lent = entry.getValue();
+        long next = after.getOrDefault(is, new Block(lent.last(), lent.last())).first();
+        int usual = blocks.getOrDefault(is.number(), BLOCK_FIRST);
+        // A trial that fails early counts too few, hence the doubling.
+        long count =
+            Math.max(
+                Math.max((next - lent.first()) / is.step(), usual),
+                2 * reserved.getOrDefault(is, 0L));
+        reserved.put(is, count);
+        double all = ((double) is.most() - is.least()) / Math.abs(is.step());
+        blocks.put(
+            is.number(), (int) Math.clamp(all / BLOCKS_MIN, 1, Math.min(2 * usual, BLOCK_MAX)));
+        Long end = uncommitted.computeIfPresent(is.number(), (number, taken) -> taken + count);
+        block(is, count, end != null ? end : store.applyAsLong(Keys.counter(is.number()), count))
+            .ifPresentOrElse(block -> append(is, block), () -> ended.add(is));
+      }
+      rewind(false);
+    }
+
+    private void append(Definition.Sequence is, Block block) {
+      start.merge(
+          is,
+          block,
+          (old, any) ->
+              old.last() + is.step() == block.first()
+                  ? new Block(old.first(), block.last())
+                  : block);
+    }
+
+    /// Gives the next run the numbers that the first one had.
+    public void rewind() {
+      rewind(true);
+    }
+
+    private void rewind(boolean keepsBorrowed) {
+      Set<Definition.Sequence> returned = keepsBorrowed ? Set.of() : Set.copyOf(borrowed.keySet());
+      borrowed.keySet().removeAll(returned);
+      left.keySet().removeAll(returned);
+      known.forEach(
+          (sequence, is) -> {
+            Block block = borrowed.getOrDefault(is, start.get(is));
+            if (block != null) {
+              give(sequence, block);
+            } else if (returned.contains(is)) {
+              exhaust(sequence);
+            }
+          });
+    }
+
+    /// Ends the statement. Borrowed numbers never outlive it.
+    public void end() {
+      if (isTrial()) {
+        rewind(false);
+      }
+    }
+  }
+
+  /// The numbers within a sequence's bounds, of so many that end at a count.
+  private static Optional<Block> block(Definition.Sequence is, long count, long end) {
+    BigInteger step = BigInteger.valueOf(is.step());
+    BigInteger first =
+        BigInteger.valueOf(end - count).multiply(step).add(BigInteger.valueOf(is.first()));
+    BigInteger last = first.add(step.multiply(BigInteger.valueOf(count - 1)));
+    BigInteger least = BigInteger.valueOf(is.least());
+    BigInteger most = BigInteger.valueOf(is.most());
+    return first.compareTo(least) < 0 || first.compareTo(most) > 0
+        ? Optional.empty()
+        : Optional.of(new Block(first.longValue(), last.min(most).max(least).longValue()));
   }
 }

@@ -1,0 +1,138 @@
+package meridian.jdbc;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import meridian.sql.SqlSession;
+import meridian.sql.dialect.H2Text;
+import meridian.sql.h2.Plan;
+import meridian.sql.h2.TypedParameters;
+import org.h2.jdbc.JdbcResultSet;
+
+/// One statement of the user as H2 runs it. H2's text depends on the definitions and on the types
+/// of the parameters, so it is prepared again whenever these change it.
+final class H2Statement implements AutoCloseable {
+  private final SqlSession session;
+  private final String sql;
+
+  /// The statement whose settings apply, such as the most rows.
+  private final Statement settings;
+
+  private Optional<Plan> plan = Optional.empty();
+  private Optional<Prepared> prepared = Optional.empty();
+
+  /// What the calling method can return.
+  enum Expected {
+    ROWS,
+    COUNT,
+    EITHER
+  }
+
+  /// What the caller wants of an execution.
+  ///
+  /// @param keys as JDBC asks for generated keys: by a flag, by positions or by names
+  record Request(Expected expected, Object keys) {}
+
+  /// @param count -1 if there are rows
+  record Outcome(Optional<ResultSet> rows, long count, Optional<ResultSet> keys) {
+    static final Outcome NOTHING = new Outcome(Optional.empty(), 0, Optional.empty());
+
+    static Outcome of(ResultSet rows) {
+      return new Outcome(Optional.of(rows), -1, Optional.empty());
+    }
+  }
+
+  private record Prepared(Connection owner, String sql, Object keys, PreparedStatement h2) {}
+
+  H2Statement(SqlSession session, String sql, Statement settings) {
+    this.session = session;
+    this.sql = sql;
+    this.settings = settings;
+  }
+
+  String sql() {
+    return sql;
+  }
+
+  Plan plan() throws SQLException {
+    if (plan.isEmpty() || !session.isCurrent(plan.get())) {
+      plan = Optional.of(session.plan(sql));
+    }
+    return plan.get();
+  }
+
+  /// Has H2 execute it once, within a run of the session.
+  Outcome execute(Parameters values, Request request) throws SQLException {
+    Plan current = session.willExecute(plan.orElseThrow(), values::get);
+    plan = Optional.of(current);
+    if (current.kind() != Plan.Kind.QUERY && current.kind() != Plan.Kind.CHANGE) {
+      close(); // H2 alters a definition's parsed form as it runs it
+    }
+    H2Text text = current.spoken().text();
+    PreparedStatement h2 = prepare(TypedParameters.sql(text, values::get), request.keys());
+    List<Integer> numbers = text.parameters();
+    for (int i = 0; i < numbers.size(); i++) {
+      h2.setObject(i + 1, values.get(numbers.get(i)));
+    }
+    if (request.expected() == Expected.COUNT && current.spoken().returning().isPresent()) {
+      h2.setLargeMaxRows(0);
+      var returned = (JdbcResultSet) h2.executeQuery();
+      return new Outcome(
+          Optional.empty(), returned.getResult().getRowCount(), Optional.of(returned));
+    }
+    h2.setLargeMaxRows(settings.getLargeMaxRows());
+    switch (request.expected()) {
+      case ROWS -> h2.executeQuery();
+      case COUNT -> h2.executeLargeUpdate();
+      case EITHER -> h2.execute();
+    }
+    ResultSet rows = h2.getResultSet();
+    if (rows != null) {
+      return Outcome.of(rows);
+    }
+    boolean wantsKeys = !request.keys().equals(Statement.NO_GENERATED_KEYS);
+    return new Outcome(
+        Optional.empty(),
+        h2.getLargeUpdateCount(),
+        wantsKeys ? Optional.of(h2.getGeneratedKeys()) : Optional.empty());
+  }
+
+  /// Runs a query that reads no table.
+  Outcome show(String query) throws SQLException {
+    return Outcome.of(prepare(query, Statement.NO_GENERATED_KEYS).executeQuery());
+  }
+
+  private PreparedStatement prepare(String text, Object keys) throws SQLException {
+    Connection h2 = session.h2();
+    if (prepared.isEmpty()
+        || !prepared.get().owner().equals(h2)
+        || !prepared.get().sql().equals(text)
+        || !Objects.deepEquals(prepared.get().keys(), keys)) {
+      close();
+      PreparedStatement fresh =
+          switch (keys) {
+            case int[] positions -> h2.prepareStatement(text, positions);
+            case String[] names -> h2.prepareStatement(text, names);
+            case Integer flag when flag == Statement.RETURN_GENERATED_KEYS ->
+                h2.prepareStatement(text, flag);
+            default ->
+                h2.prepareStatement(text, settings.getResultSetType(), ResultSet.CONCUR_READ_ONLY);
+          };
+      prepared = Optional.of(new Prepared(h2, text, keys, fresh));
+    }
+    return prepared.get().h2();
+  }
+
+  @Override
+  public void close() throws SQLException {
+    if (prepared.isPresent()) {
+      prepared.get().h2().close();
+      prepared = Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package meridian.jdbc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.Reader;
+import java.math.RoundingMode;
+import java.nio.charset.StandardCharsets;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.sql.Date;
+import java.sql.SQLException;
+import java.sql.SQLType;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.TimeZone;
+import meridian.model.Limits;
+import org.h2.jdbc.JdbcConnection;
+import org.h2.message.DbException;
+import org.h2.util.LegacyDateTimeUtils;
+import org.h2.value.DataType;
+import org.h2.value.Value;
+import org.h2.value.ValueNull;
+import org.h2.value.ValueNumeric;
+import org.h2.value.ValueToObjectConverter;
+import org.jspecify.annotations.Nullable;
+
+/// The parameters of a statement. Each is converted to an immutable value when it is set: the
+/// caller may reuse its object, and the statement may run several times.
+final class Parameters {
+  /// More than any row has: a longer stream is refused without being read to its end.
+  private static final int LENGTH_MAX = Limits.VALUE_BYTES_MAX + 1;
+
+  private final @Nullable Value[] values;
+
+  Parameters(int count) {
+    this.values = new Value[count];
+  }
+
+  private Parameters(@Nullable Value[] values) {
+    this.values = values;
+  }
+
+  Parameters copy() {
+    return new Parameters(values.clone());
+  }
+
+  void clear() {
+    Arrays.fill(values, null);
+  }
+
+  void checkComplete() throws SQLException {
+    for (int i = 0; i < values.length; i++) {
+      if (values[i] == null) {
+        throw new SQLException("parameter " + (i + 1) + " is not set", "90012", 90012);
+      }
+    }
+  }
+
+  /// @param number from 1
+  Value get(int number) {
+    Value value = values[number - 1];
+    return value == null ? ValueNull.INSTANCE : value;
+  }
+
+  void checkNumber(int number) throws SQLException {
+    if (number < 1 || number > values.length) {
+      throw new SQLException(
+          "there is no parameter %d: the statement has %d".formatted(number, values.length),
+          "90008",
+          90008);
+    }
+  }
+
+  /// Does what one of the `set` methods of a prepared statement says.
+  void set(JdbcConnection h2, String method, Object[] given) throws SQLException {
+    int number = (Integer) given[0];
+    checkNumber(number);
+    try {
+      boolean isNull = method.equals("setNull") || given[1] == null;
+      values[number - 1] = isNull ? ValueNull.INSTANCE : value(h2, method, given);
+    } catch (IOException e) {
+      throw new SQLException(
+          "parameter " + number + " cannot be read: " + e.getMessage(), "58030", e);
+    } catch (DbException e) {
+      throw DbException.toSQLException(e);
+    }
+  }
+
+  private static Value value(JdbcConnection h2, String method, Object[] given)
+      throws SQLException, IOException {
+    Object third = given.length > 2 ? given[2] : null;
+    if (third instanceof Calendar calendar) {
+      TimeZone zone = calendar.getTimeZone();
+      return switch (given[1]) {
+        case Date date -> LegacyDateTimeUtils.fromDate(h2, zone, date);
+        case Time time -> LegacyDateTimeUtils.fromTime(h2, zone, time);
+        default -> LegacyDateTimeUtils.fromTimestamp(h2, zone, (Timestamp) given[1]);
+      };
+    }
+    boolean isObject = method.equals("setObject");
+    long length = !isObject && third instanceof Number most ? most.longValue() : -1;
+    Object content =
+        content(given[1], length < 0 ? LENGTH_MAX : (int) Math.min(length, LENGTH_MAX));
+    if (method.equals("setAsciiStream") && content instanceof byte[] ascii) {
+      content = new String(ascii, StandardCharsets.US_ASCII);
+    }
+    Value value = ValueToObjectConverter.objectToValue(h2.getSession(), content, Value.UNKNOWN);
+    if (!isObject || third == null) {
+      return value;
+    }
+    int type = third instanceof SQLType named ? named.getVendorTypeNumber() : (Integer) third;
+    return switch (type) {
+      // The column or the cast decides what these are.
+      case Types.OTHER, Types.JAVA_OBJECT -> value;
+      case Types.CLOB, Types.NCLOB -> value.convertTo(Value.VARCHAR, h2);
+      case Types.BLOB, Types.BINARY -> value.convertTo(Value.VARBINARY, h2);
+      case Types.NUMERIC, Types.DECIMAL ->
+          ValueNumeric.getAnyScale(
+              given.length > 3
+                  ? value.getBigDecimal().setScale((Integer) given[3], RoundingMode.HALF_UP)
+                  : value.getBigDecimal());
+      default -> value.convertTo(DataType.convertSQLTypeToValueType(type), h2);
+    };
+  }
+
+  /// What a stream or a large object holds; any other object itself.
+  private static Object content(Object given, int most) throws SQLException, IOException {
+    Object content =
+        switch (given) {
+          case InputStream in -> in.readNBytes(most);
+          case Reader in -> text(in, most);
+          case Blob blob -> blob.getBinaryStream().readNBytes(most);
+          case Clob clob -> text(clob.getCharacterStream(), most);
+          default -> null;
+        };
+    if ((content instanceof byte[] bytes && bytes.length == LENGTH_MAX)
+        || (content instanceof String text && text.length() == LENGTH_MAX)) {
+      throw new SQLException(
+          "a stream is longer than the %d bytes that a row may have: store it in parts"
+              .formatted(Limits.VALUE_BYTES_MAX),
+          "54000");
+    }
+    return content == null ? given : content;
+  }
+
+  private static String text(Reader in, int length) throws IOException {
+    var text = new StringBuilder();
+    var some = new char[Math.min(length, 8_192)];
+    int read = 0;
+    while (read >= 0 && text.length() < length) {
+      text.append(some, 0, read);
+      read = in.read(some, 0, Math.min(some.length, length - text.length()));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,115 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// An INSERT, UPDATE or DELETE with the clauses that H2 does not know taken apart.
+final class Change {
+  private static final Set<String> VERBS = Set.of("INSERT", "UPDATE", "DELETE");
+  private static final Set<String> QUERIES = Set.of("SELECT", "WITH", "VALUES");
+
+  private final List<Node> statement;
+  private final int returning;
+  private final int conflict;
+  private final Node table;
+  private final Node alias;
+
+  /// The positions after the name of the table, and after its alias.
+  private final int afterName;
+
+  private final int afterAlias;
+
+  private Change(List<Node> statement) {
+    this.statement = statement;
+    this.returning = Node.find(statement, 0, "RETURNING");
+    int name =
+        statement.getFirst().is("UPDATE") || !Node.at(statement, 1).isAny(Set.of("INTO", "FROM"))
+            ? 1
+            : 2;
+    while (Node.at(statement, name + 1).is(".")) {
+      name += 2;
+    }
+    this.table = Node.at(statement, name);
+    this.afterName = Math.min(name + 1, returning);
+    Node next = Node.at(statement, afterName);
+    boolean isBare = !isInsert() && Joins.startsAlias(next);
+    this.afterAlias = Math.min(afterName + (next.is("AS") ? 2 : isBare ? 1 : 0), returning);
+    this.alias = Node.at(statement, afterAlias - 1);
+    int on = isInsert() ? Node.find(statement, afterAlias, "ON", "CONFLICT") : returning;
+    this.conflict = Math.min(on, returning);
+  }
+
+  /// The change that a statement is, if it is one.
+  static Optional<Change> of(List<Node> statement) throws SQLException {
+    Node first = Node.at(statement, 0);
+    if (first.isAny(VERBS)) {
+      return Optional.of(new Change(statement));
+    }
+    for (int verb = 1; first.is("WITH") && verb < statement.size(); verb++) {
+      if (statement.get(verb).isAny(VERBS) && statement.get(verb - 1).is("(")) {
+        int select = Node.find(statement, verb, "SELECT");
+        if (!statement.get(verb).is("INSERT") || select == statement.size()) {
+          throw Node.unsupported(
+              "WITH before this " + statement.get(verb).word(), "move it into a subquery");
+        }
+        return of(
+            Node.sql(
+                "# # #",
+                statement.subList(verb, select),
+                statement.subList(0, verb),
+                Node.from(statement, select)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isInsert() {
+    return statement.getFirst().is("INSERT");
+  }
+
+  Optional<Conflict> conflict() throws SQLException {
+    return conflict < returning
+        ? Optional.of(new Conflict(table, alias, statement.subList(conflict + 2, returning)))
+        : Optional.empty();
+  }
+
+  /// The change without RETURNING.
+  List<Node> bare() throws SQLException {
+    List<Node> head = statement.subList(0, afterAlias);
+    List<Node> rest = statement.subList(afterAlias, conflict);
+    if (isInsert()) {
+      boolean isEnclosed =
+          rest.size() == 1 && Node.at(rest.getFirst().children(), 0).isAny(QUERIES);
+      // To H2 this clause means: pass over a row that the table reports as a duplicate.
+      return Node.sql(
+          conflict < returning ? "# # ON CONFLICT DO NOTHING" : "# #",
+          statement.subList(0, afterName),
+          isEnclosed ? rest.getFirst().children() : rest);
+    }
+    if (statement.getFirst().is("DELETE") && Node.at(rest, 0).is("USING")) {
+      return Node.sql("# WHERE EXISTS (SELECT 1 FROM #)", head, Node.from(rest, 1));
+    }
+    return statement.subList(0, returning);
+  }
+
+  boolean returnsRows() {
+    return returning < statement.size();
+  }
+
+  /// `DELETE ... RETURNING a` is `SELECT a FROM OLD TABLE (DELETE ...) t`.
+  List<Node> whole() throws SQLException {
+    if (!returnsRows()) {
+      return bare();
+    }
+    if (returning == statement.size() - 1) {
+      throw Node.syntax("RETURNING is followed by columns or expressions");
+    }
+    return Node.sql(
+        "SELECT # FROM " + (statement.getFirst().is("DELETE") ? "OLD" : "FINAL") + " TABLE (#) #",
+        Node.from(statement, returning + 1),
+        bare(),
+        alias);
+  }
+}

@@ -1,0 +1,68 @@
+package meridian.sql.dialect;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import meridian.sql.dialect.Term.SqlType;
+
+/// The types of the columns that a statement names. Names are not resolved: a type is known only if
+/// all tables in the statement agree on it, and the statement defines no such name itself.
+final class ColumnTypes implements Function<String, SqlType> {
+  private final List<Node> statement;
+  private final Function<String, List<Dialect.Column>> columnsOf;
+  private final Map<String, SqlType> types = new HashMap<>();
+  private final Set<String> seen = new HashSet<>();
+
+  ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) {
+    this.statement = statement;
+    this.columnsOf = columnsOf;
+  }
+
+  @Override
+  public SqlType apply(String key) {
+    if (seen.isEmpty()) {
+      collect(statement, false);
+    }
+    return types.getOrDefault(key, SqlType.UNKNOWN);
+  }
+
+  /// @param isInner whether an alias on this level can be read as a column on another
+  private void collect(List<Node> level, boolean isInner) {
+    for (int i = 0; i < level.size(); i++) {
+      Node node = level.get(i);
+      if (node.isName() && seen.add(node.key())) {
+        for (Dialect.Column column : columnsOf.apply(node.value())) {
+          types.merge(
+              column.name().toUpperCase(Locale.ROOT),
+              SqlType.named(column.type()),
+              (one, other) -> one == other ? one : SqlType.UNKNOWN);
+        }
+      }
+      if (isInner && node.isName() && followsOperand(level, i)) {
+        types.put(node.key(), SqlType.UNKNOWN);
+      }
+      boolean namesColumns =
+          node.is("(")
+              && Node.at(level, i - 1).isName()
+              && (Node.startsWith(level, i + 1, "AS", "(") || followsOperand(level, i - 1));
+      if (namesColumns) {
+        node.children().forEach(name -> types.put(name.key(), SqlType.UNKNOWN));
+      }
+      collect(node.children(), true);
+    }
+  }
+
+  /// Whether a name is an alias, with or without AS.
+  private static boolean followsOperand(List<Node> level, int at) {
+    Node before = Node.at(level, at - 1);
+    boolean isOperand =
+        before.isName()
+            ? Terms.isFunction(before) && !before.isAny(Set.of("INTO", "TABLE", "REFERENCES"))
+            : before.kind() != Node.Kind.SIGN;
+    return Terms.isFunction(level.get(at)) && (before.is("AS") || isOperand);
+  }
+}

@@ -1,0 +1,78 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// A statement as H2 takes it.
+///
+/// H2 infers the type of a parameter from its neighbors and converts the value to it, so `n * ?`
+/// would round 0.5 for an integer `n`. [#typed] therefore states the types of the values.
+///
+/// @param sql with the parameters `?1`, `?2` and so on
+/// @param parameters for each of H2's parameters, the user's number of it
+/// @param operands the parameters, by H2's numbers, that stand beside an arithmetic operator
+/// @param arguments those that stand in another expression whose type H2 infers
+public record H2Text(
+    String sql, List<Integer> parameters, List<Integer> operands, List<Integer> arguments) {
+  private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
+  private static final Set<String> BRANCHES = Set.of("THEN", "ELSE", "SELECT");
+
+  /// A statement without parameters.
+  public static H2Text plain(String sql) {
+    return new H2Text(sql, List.of(), List.of(), List.of());
+  }
+
+  static H2Text of(List<Node> statement) {
+    var numbers = new LinkedHashMap<Integer, Integer>();
+    String sql =
+        Node.written(
+            statement, user -> "?" + numbers.computeIfAbsent(user, any -> numbers.size() + 1));
+    var operands = new ArrayList<Integer>();
+    var arguments = new ArrayList<Integer>();
+    if (!numbers.isEmpty()) {
+      classify(statement, false, operands, arguments);
+    }
+    return new H2Text(
+        sql,
+        List.copyOf(numbers.keySet()),
+        operands.stream().distinct().map(numbers::get).toList(),
+        arguments.stream().distinct().map(numbers::get).toList());
+  }
+
+  private static void classify(
+      List<Node> level, boolean isCall, List<Integer> operands, List<Integer> arguments) {
+    for (int i = 0; i < level.size(); i++) {
+      Node node = level.get(i);
+      Node before = Node.at(level, i - 1);
+      while (node.is("(") && node.children().size() == 1 && !Terms.isFunction(before)) {
+        node = node.children().getFirst();
+      }
+      if (node.kind() != Node.Kind.PARAMETER) {
+        boolean isFunction = Terms.isFunction(before) && !before.is("CAST") && !before.is("ROW");
+        classify(node.children(), isFunction, operands, arguments);
+      } else if (before.isAny(ARITHMETIC) || Node.at(level, i + 1).isAny(ARITHMETIC)) {
+        operands.add(node.number());
+      } else if (isCall || before.isAny(BRANCHES)) {
+        arguments.add(node.number());
+      }
+    }
+  }
+
+  /// The statement with some parameters cast.
+  ///
+  /// @param types in SQL, by H2's numbers
+  public String typed(Map<Integer, String> types) throws SQLException {
+    return types.isEmpty()
+        ? sql
+        : Node.written(
+            Node.parse(sql),
+            number ->
+                types.containsKey(number)
+                    ? "CAST(?" + number + " AS " + types.get(number) + ")"
+                    : "?" + number);
+  }
+}

@@ -1,0 +1,105 @@
+package meridian.sql.dialect;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// PostgreSQL's interval literals, such as `'1 year 2 days 03:00'`, as standard ones. A standard
+/// interval has either months or days and time, so one literal may become two.
+final class Intervals {
+  private static final Pattern PART =
+      Pattern.compile(
+          "\\s*([+-]?)(?:(\\d{1,9}):([0-5]?\\d)(?::([0-5]?\\d(?:\\.\\d{1,9})?))?"
+              + "|(\\d{1,12}(?:\\.\\d{1,9})?)\\s*([a-z]*))\\s*");
+
+  private static final long DAY = 86_400;
+
+  private BigDecimal months = BigDecimal.ZERO;
+  private BigDecimal seconds = BigDecimal.ZERO;
+
+  private Intervals() {}
+
+  /// The standard literals whose sum a text stands for, months first.
+  static List<List<Node>> of(String text) throws SQLException {
+    var sum = new Intervals();
+    String lower = text.toLowerCase(Locale.ROOT).strip();
+    boolean isAgo = lower.endsWith(" ago");
+    Matcher part = PART.matcher(isAgo ? lower.substring(0, lower.length() - 4) : lower);
+    do {
+      if (!part.lookingAt() || !sum.add(part, part.group(1).equals("-") != isAgo)) {
+        throw new SQLDataException(
+            "invalid interval '" + text + "': write it like '1 year 2 months 3 days 04:05:06'",
+            "22007");
+      }
+    } while (part.region(part.end(), part.regionEnd()).regionStart() < part.regionEnd());
+    return sum.literals();
+  }
+
+  /// @return whether the unit is known
+  private boolean add(Matcher part, boolean isNegative) {
+    BigDecimal sign = BigDecimal.valueOf(isNegative ? -1 : 1);
+    if (part.group(2) != null) {
+      long minutes = Long.parseLong(part.group(2)) * 60 + Long.parseLong(part.group(3));
+      addSeconds(sign, minutes * 60);
+      addSeconds(sign.multiply(new BigDecimal(part.group(4) == null ? "0" : part.group(4))), 1);
+      return true;
+    }
+    BigDecimal count = sign.multiply(new BigDecimal(part.group(5)));
+    switch (part.group(6)) {
+      case "year", "years", "yr", "yrs", "y" ->
+          months = months.add(count.multiply(BigDecimal.valueOf(12)));
+      case "month", "months", "mon", "mons" -> months = months.add(count);
+      case "week", "weeks", "w" -> addSeconds(count, 7 * DAY);
+      case "day", "days", "d" -> addSeconds(count, DAY);
+      case "hour", "hours", "hr", "hrs", "h" -> addSeconds(count, 3_600);
+      case "minute", "minutes", "min", "mins", "m" -> addSeconds(count, 60);
+      case "second", "seconds", "sec", "secs", "s" -> addSeconds(count, 1);
+      case "millisecond", "milliseconds", "ms" -> addSeconds(count.movePointLeft(3), 1);
+      case "microsecond", "microseconds", "us" -> addSeconds(count.movePointLeft(6), 1);
+      case "" -> {
+        addSeconds(count, 1);
+        return part.end() == part.regionEnd(); // before a time, a bare number would mean days
+      }
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void addSeconds(BigDecimal count, long each) {
+    seconds = seconds.add(count.multiply(BigDecimal.valueOf(each)));
+  }
+
+  private List<List<Node>> literals() throws SQLException {
+    var literals = new ArrayList<List<Node>>();
+    if (months.stripTrailingZeros().scale() > 0) {
+      throw Node.unsupported("a fraction of a month", "write the interval in days");
+    }
+    if (months.signum() != 0) {
+      literals.add(Node.sql("INTERVAL # MONTH", Node.string(months.toBigInteger().toString())));
+    }
+    if (seconds.signum() != 0 || literals.isEmpty()) {
+      BigDecimal[] whole = seconds.abs().divideAndRemainder(BigDecimal.valueOf(DAY));
+      int minutes = whole[1].intValue() / 60;
+      BigDecimal rest = whole[1].subtract(BigDecimal.valueOf(minutes * 60L));
+      String text =
+          String.format(
+              Locale.ROOT,
+              "%s%s %02d:%02d:%s",
+              seconds.signum() < 0 ? "-" : "",
+              whole[0].toBigInteger(),
+              minutes / 60,
+              minutes % 60,
+              rest.setScale(9, RoundingMode.HALF_UP).toPlainString());
+      literals.add(Node.sql("INTERVAL # DAY TO SECOND", Node.string(text)));
+    }
+    return literals;
+  }
+}

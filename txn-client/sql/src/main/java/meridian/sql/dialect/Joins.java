@@ -1,0 +1,191 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// NATURAL and USING in joins of more than two tables. H2 looks for the common columns in one of
+/// the tables on the left only, so they are found here and compared with ON.
+final class Joins {
+  /// Words that end a FROM clause.
+  static final Set<String> AFTER_FROM =
+      Set.of(
+          "WHERE GROUP HAVING WINDOW QUALIFY ORDER LIMIT OFFSET FETCH FOR UNION EXCEPT INTERSECT SELECT VALUES RETURNING SET"
+              .split(" "));
+
+  private static final Set<String> JOIN_WORDS =
+      Set.of("NATURAL", "INNER", "LEFT", "RIGHT", "FULL", "OUTER", "CROSS");
+
+  private static final Set<String> NO_ALIAS = Set.of("JOIN", "ON", "USING", "USE", "WHEN", "WITH");
+
+  private final Function<String, List<Dialect.Column>> columnsOf;
+
+  /// A table, subquery or parenthesized join in a FROM clause.
+  ///
+  /// @param columns by their keys; none if they are not known
+  /// @param end the position after it
+  private record Item(Node alias, List<String> columns, boolean isJoin, int end) {}
+
+  Joins(Function<String, List<Dialect.Column>> columnsOf) {
+    this.columnsOf = columnsOf;
+  }
+
+  /// Whether tables follow a position in a query or a change.
+  static boolean isFrom(List<Node> level, int at) {
+    Node before = Node.at(level, at - 1);
+    Node first = level.getFirst();
+    return level.get(at).is("FROM")
+        ? !(before.is("DISTINCT") && Node.at(level, at - 2).isAny(Set.of("IS", "NOT")))
+        : level.get(at).is("USING")
+            && (first.is("MERGE") || first.is("DELETE"))
+            && Node.find(level, 0, "USING") == at;
+  }
+
+  static boolean startsAlias(Node node) {
+    return node.isName()
+        && !node.isAny(AFTER_FROM)
+        && !node.isAny(JOIN_WORDS)
+        && !node.isAny(NO_ALIAS);
+  }
+
+  List<Node> rewritten(List<Node> level) throws SQLException {
+    if (Node.find(level, 0, "JOIN") == level.size()) {
+      return level;
+    }
+    var out = new ArrayList<Node>();
+    var left = new ArrayList<Item>(List.of(item(level, 0)));
+    boolean hasRightJoin = false;
+    // The * of a parenthesized join is on another level.
+    boolean hasStar = Node.find(level, 0, "FROM") == level.size();
+    for (int i = 0; i < level.size(); i++) {
+      Node node = level.get(i);
+      if (!node.is("JOIN")) {
+        hasStar |=
+            node.is("*")
+                && Node.at(level, i + 1).isAny(Set.of(",", "FROM"))
+                && !Node.at(level, i - 1).is(".");
+        if (node.is(",") || isFrom(level, i)) {
+          left = new ArrayList<>(List.of(item(level, i + 1)));
+          hasRightJoin = false;
+        }
+        out.add(node);
+        continue;
+      }
+      var words = new ArrayList<Node>();
+      while (Node.at(out, out.size() - 1).isAny(JOIN_WORDS)) {
+        words.addFirst(out.removeLast());
+      }
+      if (Node.any(words, word -> word.is("FULL"))) {
+        throw Node.unsupported(
+            "FULL JOIN",
+            "use a LEFT JOIN, and add the other table's unmatched rows with UNION ALL");
+      }
+      boolean isRight = Node.any(words, word -> word.is("RIGHT"));
+      Item right = item(level, i + 1);
+      boolean isNatural = Node.at(words, 0).is("NATURAL");
+      boolean isUsing = Node.startsWith(level, right.end, "USING", "(");
+      boolean isOfTwo = left.size() == 1 && !left.getFirst().isJoin && !right.isJoin;
+      List<Node> table = level.subList(i, right.end);
+      if ((isNatural && !(isOfTwo && words.size() == 1)) || (isUsing && !isOfTwo)) {
+        List<String> common = isNatural ? common(left, right) : keys(level.get(right.end + 1));
+        out.addAll(Node.from(words, isNatural ? 1 : 0));
+        out.addAll(table);
+        out.addAll(condition(left, right, common, !isOfTwo && (isRight || hasRightJoin), hasStar));
+        i = isUsing ? right.end + 1 : right.end - 1;
+      } else {
+        out.addAll(words);
+        out.addAll(table);
+        i = right.end - 1;
+      }
+      hasRightJoin |= isRight;
+      left.add(right);
+    }
+    return out;
+  }
+
+  private static List<String> keys(Node names) {
+    return names.children().stream().filter(Node::isName).map(Node::key).toList();
+  }
+
+  private static List<String> common(List<Item> left, Item right) throws SQLException {
+    List<String> common =
+        left.stream()
+            .flatMap(item -> item.columns.stream())
+            .distinct()
+            .filter(right.columns::contains)
+            .toList();
+    if (common.isEmpty() || left.stream().anyMatch(item -> item.columns.isEmpty())) {
+      throw Node.unsupported("this NATURAL JOIN", "name the columns with JOIN ... ON");
+    }
+    return common;
+  }
+
+  private static List<Node> condition(
+      List<Item> left, Item right, List<String> common, boolean hasRightJoin, boolean hasStar)
+      throws SQLException {
+    Item first = left.getFirst();
+    boolean isOfFirst = first.columns.isEmpty() || first.columns.containsAll(common);
+    if (hasRightJoin || first.isJoin || right.isJoin || (hasStar && !isOfFirst)) {
+      throw refusal();
+    }
+    var out = new ArrayList<Node>();
+    for (String key : common) {
+      Node column = Node.quoted(key);
+      if (isOfFirst) {
+        out.addAll(Node.sql(out.isEmpty() ? "#" : ", #", column));
+      } else {
+        Item owner = owner(left, key).orElseThrow(Joins::refusal);
+        out.addAll(Node.sql(out.isEmpty() ? "ON" : "AND"));
+        out.addAll(Node.sql("#.# = #.#", owner.alias, column, right.alias, column));
+      }
+    }
+    return isOfFirst ? Node.sql("USING (#)", out) : out;
+  }
+
+  /// The first table with a column. After inner and left joins, the merged column has its value.
+  private static Optional<Item> owner(List<Item> left, String key) {
+    return left.stream()
+        .takeWhile(item -> !item.columns.isEmpty())
+        .filter(item -> item.columns.contains(key))
+        .findFirst();
+  }
+
+  private static SQLException refusal() {
+    return Node.unsupported(
+        "NATURAL or USING over more than two tables together with SELECT *, RIGHT JOIN, parentheses"
+            + " or a subquery",
+        "write JOIN ... ON");
+  }
+
+  private Item item(List<Node> level, int start) {
+    int at = start;
+    while (Node.at(level, at + 1).is(".")) {
+      at += 2;
+    }
+    Node name = Node.at(level, at++);
+    boolean isTable = name.isName() && !Node.at(level, at).is("(");
+    at += name.isName() && !isTable ? 1 : 0;
+    List<String> columns =
+        isTable
+            ? columnsOf.apply(name.value()).stream()
+                .map(column -> column.name().toUpperCase(Locale.ROOT))
+                .toList()
+            : List.of();
+    at += Node.at(level, at).is("AS") ? 1 : 0;
+    Node alias = startsAlias(Node.at(level, at)) ? level.get(at++) : name;
+    if (Node.at(level, at).is("(")) {
+      columns = keys(level.get(at++));
+    }
+    List<Node> inner = name.children();
+    while (inner.size() == 1 && inner.getFirst().is("(")) {
+      inner = inner.getFirst().children();
+    }
+    boolean isJoin =
+        Node.find(inner, 0, "JOIN") < inner.size() && Node.find(inner, 0, "FROM") == inner.size();
+    return new Item(alias, columns, isJoin, Math.min(at, level.size()));
+  }
+}

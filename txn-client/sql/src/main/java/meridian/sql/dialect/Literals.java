@@ -1,0 +1,115 @@
+package meridian.sql.dialect;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The values of PostgreSQL's string and `bytea` literals.
+public final class Literals {
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "(?s)\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))|''|['\\\\]");
+
+  private static final Pattern BYTE_ESCAPE = Pattern.compile("\\\\(\\\\|[0-3][0-7]{2})?");
+
+  private Literals() {}
+
+  /// The value of `$tag$...$tag$`.
+  static String dollarQuoted(String token) throws SQLException {
+    String tag = token.substring(0, token.indexOf('$', 1) + 1);
+    if (token.length() < 2 * tag.length() || !token.endsWith(tag)) {
+      throw Node.syntax("the closing " + tag + " is missing");
+    }
+    return token.substring(tag.length(), token.length() - tag.length());
+  }
+
+  /// The value of `E'...'`.
+  static String escaped(String token) throws SQLException {
+    if (token.length() < 3 || !token.endsWith("'")) {
+      throw Node.syntax("the closing quote of E'...' is missing");
+    }
+    String body = token.substring(2, token.length() - 1);
+    var text = new StringBuilder();
+    // Octal and hexadecimal escapes are bytes, and several in a row may be one character.
+    var bytes = new ByteArrayOutputStream();
+    int at = 0;
+    for (Matcher escape = ESCAPE.matcher(body); escape.find(); at = escape.end()) {
+      boolean isByte = escape.group(1) != null || escape.group(2) != null;
+      if (!isByte || escape.start() > at) {
+        text.append(drain(bytes)).append(body, at, escape.start());
+      }
+      if (escape.group(1) != null) {
+        bytes.write(Integer.parseInt(escape.group(1), 8));
+      } else if (escape.group(2) != null) {
+        bytes.write(Integer.parseInt(escape.group(2), 16));
+      } else {
+        text.append(character(escape));
+      }
+    }
+    return text.append(drain(bytes)).append(body, at, body.length()).toString();
+  }
+
+  private static String character(Matcher escape) throws SQLException {
+    String digits = escape.group(3) != null ? escape.group(3) : escape.group(4);
+    if (digits != null && Long.parseLong(digits, 16) <= Character.MAX_CODE_POINT) {
+      return Character.toString(Integer.parseInt(digits, 16));
+    }
+    String plain = escape.group(5);
+    if (digits != null || "u".equalsIgnoreCase(plain)) {
+      throw new SQLDataException("invalid Unicode escape: write \\uXXXX or \\UXXXXXXXX", "22025");
+    }
+    if (plain == null && escape.group().length() == 1) {
+      throw Node.syntax("the closing quote of E'...' is missing");
+    }
+    return switch (plain) {
+      case null -> "'";
+      case "b" -> "\b";
+      case "f" -> "\f";
+      case "n" -> "\n";
+      case "r" -> "\r";
+      case "t" -> "\t";
+      default -> plain;
+    };
+  }
+
+  private static CharSequence drain(ByteArrayOutputStream bytes) throws SQLException {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray()));
+    } catch (CharacterCodingException invalid) {
+      throw new SQLDataException("the byte escapes in E'...' are not UTF-8", "22021", invalid);
+    } finally {
+      bytes.reset();
+    }
+  }
+
+  /// The bytes that a text stands for, in PostgreSQL's hex format or its escape format.
+  public static byte[] bytea(String text) throws SQLException {
+    if (text.startsWith("\\x")) {
+      try {
+        return HexFormat.of().parseHex(text.substring(2).replaceAll("\\s", ""));
+      } catch (IllegalArgumentException invalid) {
+        throw new SQLDataException(
+            "invalid bytea: \\x must be followed by pairs of hexadecimal digits", "22P02", invalid);
+      }
+    }
+    var bytes = new ByteArrayOutputStream();
+    int at = 0;
+    for (Matcher escape = BYTE_ESCAPE.matcher(text); escape.find(); at = escape.end()) {
+      String code = escape.group(1);
+      if (code == null) {
+        throw new SQLDataException(
+            "invalid bytea: write a backslash as \\\\, and a byte as \\ooo in octal", "22P02");
+      }
+      bytes.writeBytes(text.substring(at, escape.start()).getBytes(StandardCharsets.UTF_8));
+      bytes.write(code.length() == 1 ? '\\' : Integer.parseInt(code, 8));
+    }
+    bytes.writeBytes(text.substring(at).getBytes(StandardCharsets.UTF_8));
+    return bytes.toByteArray();
+  }
+}

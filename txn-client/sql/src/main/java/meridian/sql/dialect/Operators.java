@@ -1,0 +1,245 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Operators that H2 lacks, or evaluates differently from PostgreSQL.
+final class Operators {
+  static final String JSON_GET = "MERIDIAN_JSON_GET";
+  private static final String JSON_TEXT = "MERIDIAN_JSON_TEXT";
+
+  /// A factor that gives a quotient 20 more decimal places.
+  private static final String WIDE_ONE = "1.00000000000000000000";
+
+  private static final Set<String> SUMS = Set.of("+", "-");
+  private static final Set<String> PRODUCTS = Set.of("*", "/", "%");
+  private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
+  private static final Set<String> BEFORE_MATCH = Set.of("+", "-", "*", "/", "%", "||");
+
+  private final List<Term> in;
+  private final List<Term> out = new ArrayList<>();
+  private int at;
+
+  private Operators(List<Term> in) {
+    this.in = in;
+  }
+
+  /// Translates the expressions of one level, whose inner levels have been translated.
+  static List<Node> translated(List<Node> level, Function<String, SqlType> columns)
+      throws SQLException {
+    var operators = new Operators(Terms.of(level, columns));
+    while (operators.at < operators.in.size()) {
+      operators.step();
+    }
+    return Term.nodes(operators.out);
+  }
+
+  /// The type of one term, of arithmetic on exact numbers, or of a timestamp plus an interval.
+  static SqlType typeOf(List<Term> terms) {
+    if (terms.size() == 1) {
+      return terms.getFirst().type();
+    }
+    List<SqlType> types =
+        terms.stream().filter(term -> !term.isAny(ARITHMETIC)).map(Term::type).toList();
+    if (types.isEmpty()) {
+      return SqlType.UNKNOWN;
+    }
+    if (Set.of(SqlType.INTEGER, SqlType.NUMERIC).containsAll(types)) {
+      return types.contains(SqlType.NUMERIC) ? SqlType.NUMERIC : SqlType.INTEGER;
+    }
+    boolean isShifted =
+        Set.of(SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ).contains(types.getFirst())
+            && types.stream().skip(1).allMatch(type -> type == SqlType.INTERVAL);
+    return isShifted ? types.getFirst() : SqlType.UNKNOWN;
+  }
+
+  private Term last(int back) {
+    return Term.at(out, out.size() - back);
+  }
+
+  private Term next(int ahead) {
+    return Term.at(in, at + ahead);
+  }
+
+  private void emit(SqlType type, String template, Object... parts) throws SQLException {
+    out.add(Term.of(Node.sql(template, parts), type));
+  }
+
+  private void step() throws SQLException {
+    Term term = in.get(at++);
+    boolean isBinary = term.nodes().size() == 1 && !out.isEmpty() && at < in.size();
+    switch (isBinary ? term.first().word() : "") {
+      case "->", "->>" -> json(term.is("->"));
+      case "/" -> divide(term);
+      case "+", "-" -> add(term);
+      case "~", "~*", "!~", "!~*" -> match(term.first().word(), ARITHMETIC);
+      case "REGEXP" -> regexp(term);
+      case "=", "<>", "!=", "<", "<=", ">", ">=" -> compare(term);
+      case "IN" -> in(term);
+      default -> {
+        if (isMixedInterval(term)) {
+          throw Node.unsupported(
+              "an interval of both months and days, except directly after + or -",
+              "write two intervals");
+        }
+        out.add(term);
+      }
+    }
+  }
+
+  private void json(boolean givesJson) throws SQLException {
+    int start = at;
+    at = Math.min(at + (next(0).is("-") ? 2 : 1), in.size());
+    List<Node> key = Term.nodes(in.subList(start, at));
+    if (last(2).isAny(BEFORE_MATCH) || next(0).isAny(ARITHMETIC)) {
+      // PostgreSQL would apply the other operator first, which is hardly ever meant.
+      throw Node.unsupported("-> or ->> beside another operator", "put it in parentheses");
+    }
+    List<Node> json = out.removeLast().nodes();
+    if (givesJson) {
+      emit(SqlType.JSON, "CAST(" + JSON_GET + "(#, #) AS JSON)", json, key);
+    } else {
+      emit(SqlType.UNKNOWN, JSON_TEXT + "(#, #)", json, key);
+    }
+  }
+
+  /// H2 gives a quotient twice as many decimal places as the divisor's type has digits: three for
+  /// `1 / 7.0`. A factor of one widens the type and keeps an integer division an integer division.
+  /// H2 folds constants, though, and then the dividend has to be widened.
+  private void divide(Term operator) throws SQLException {
+    int start = at;
+    int operand = next(0).isAny(SUMS) ? 1 : 0;
+    Term divisor = next(operand);
+    List<Node> inner = divisor.first().children();
+    boolean isWide =
+        Node.startsWith(inner, inner.size() - 2, "*", "1")
+            || Node.any(last(1).nodes(), node -> node.is(WIDE_ONE))
+            || divisor.is(Node.Kind.PARAMETER)
+            || divisor.is(Node.Kind.SIGN)
+            || divisor.is(Node.Kind.STRING);
+    if (isWide || divisor.type() == SqlType.INTEGER || divisor.type() == SqlType.INTERVAL) {
+      out.add(operator);
+    } else if (divisor.type() == SqlType.NUMERIC) {
+      emit(SqlType.UNKNOWN, "*");
+      emit(SqlType.NUMERIC, WIDE_ONE);
+      out.add(operator);
+    } else {
+      at += operand + 1;
+      out.add(operator);
+      emit(SqlType.UNKNOWN, "(# * 1)", Term.nodes(in.subList(start, at)));
+    }
+  }
+
+  /// A date plus an interval is a timestamp; H2 would drop the time of day.
+  private void add(Term operator) throws SQLException {
+    Term right = next(0);
+    boolean isScaled = next(1).isAny(PRODUCTS);
+    boolean isInterval =
+        right.first().is("INTERVAL") || (next(1).is("*") && next(2).first().is("INTERVAL"));
+    if (isInterval && !last(2).isAny(ARITHMETIC) && last(1).type() == SqlType.DATE) {
+      emit(SqlType.TIMESTAMP, "CAST(# AS TIMESTAMP)", out.removeLast().nodes());
+    }
+    if (isMixedInterval(right) && !isScaled && last(1).type() != SqlType.INTERVAL) {
+      at++;
+      for (List<Node> part : Node.split(right.nodes(), ",")) {
+        out.add(operator);
+        out.add(Term.of(part, SqlType.INTERVAL));
+      }
+    } else {
+      out.add(operator);
+    }
+  }
+
+  private static boolean isMixedInterval(Term term) {
+    return term.first().is("INTERVAL") && Node.find(term.nodes(), 0, ",") < term.nodes().size();
+  }
+
+  private void regexp(Term word) throws SQLException {
+    boolean isNegated = last(1).is("NOT") && out.size() > 1;
+    Term left = last(isNegated ? 2 : 1);
+    boolean isOperand = !left.is(Node.Kind.WORD) || Terms.isFunction(left.first());
+    boolean isPattern = next(0).is(Node.Kind.STRING) || next(0).is(Node.Kind.PARAMETER);
+    if (!isPattern || !isOperand) {
+      out.add(word); // it may be the name of a column
+      return;
+    }
+    if (isNegated) {
+      out.removeLast();
+    }
+    match(isNegated ? "!~" : "~", BEFORE_MATCH);
+  }
+
+  /// The function can be cancelled, and H2's operator cannot.
+  ///
+  /// @param tighter the operators that belong to the pattern
+  private void match(String operator, Set<String> tighter) throws SQLException {
+    int first = out.size() - 1;
+    while (first >= 2 && out.get(first - 1).isAny(BEFORE_MATCH)) {
+      first -= 2;
+    }
+    List<Term> operand = out.subList(first, out.size());
+    List<Node> text = Term.nodes(operand);
+    operand.clear();
+    int start = at++;
+    while (next(0).isAny(tighter) && at + 1 < in.size()) {
+      at += 2;
+    }
+    String call = "REGEXP_LIKE(#, #" + (operator.endsWith("*") ? ", 'i')" : ")");
+    emit(
+        SqlType.UNKNOWN,
+        operator.startsWith("!") ? "(NOT " + call + ")" : call,
+        text,
+        Term.nodes(in.subList(start, at)));
+  }
+
+  private void compare(Term operator) throws SQLException {
+    if (operator.is("=") && next(0).is("ALL") && next(1).is("(") && isColumn(last(1).nodes())) {
+      // Through an index H2 would look up the subquery's values, and find no row if it has none.
+      List<Node> column = out.removeLast().nodes();
+      emit(SqlType.UNKNOWN, "COALESCE(#, #)", column, column);
+    }
+    if (hasEscapes(last(1)) && !last(2).is("||") && next(0).type() == SqlType.BINARY) {
+      out.add(Casts.bytes(out.removeLast()));
+    }
+    boolean isBytes = hasEscapes(next(0)) && last(1).type() == SqlType.BINARY;
+    out.add(operator);
+    if (isBytes) {
+      out.add(Casts.bytes(in.get(at++)));
+    }
+  }
+
+  private void in(Term operator) throws SQLException {
+    Term left = last(last(1).is("NOT") ? 2 : 1);
+    out.add(operator);
+    if (next(0).is("(")
+        && !Node.at(next(0).first().children(), 0).is("SELECT")
+        && Node.any(next(0).nodes(), Operators::hasEscapes)
+        && left.type() == SqlType.BINARY) {
+      Node list = in.get(at++).first();
+      var values = new ArrayList<Node>();
+      for (Node node : list.children()) {
+        Term value = Term.of(List.of(node), SqlType.UNKNOWN);
+        values.addAll((hasEscapes(node) ? Casts.bytes(value) : value).nodes());
+      }
+      out.add(Term.of(List.of(list.with(values)), SqlType.UNKNOWN));
+    }
+  }
+
+  private static boolean hasEscapes(Term term) {
+    return term.nodes().size() == 1 && hasEscapes(term.first());
+  }
+
+  private static boolean hasEscapes(Node node) {
+    return node.kind() == Node.Kind.STRING && node.text().indexOf('\\') >= 0;
+  }
+
+  private static boolean isColumn(List<Node> nodes) {
+    return (nodes.size() == 1 && nodes.getFirst().is("("))
+        ? isColumn(nodes.getFirst().children())
+        : !nodes.isEmpty() && nodes.stream().allMatch(node -> node.isName() || node.is("."));
+  }
+}

@@ -1,0 +1,74 @@
+package meridian.sql.dialect;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// An operand with its casts and other suffixes, or one operator or keyword.
+///
+/// @param lazyType a column's type takes a search, which few rules need
+record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
+  static final Term NONE = of(List.of(Node.NONE), SqlType.UNKNOWN);
+
+  /// As much of a type as the text and the definitions show.
+  enum SqlType {
+    UNKNOWN,
+    INTEGER,
+    NUMERIC,
+    DATE,
+    TIMESTAMP,
+    TIMESTAMPTZ,
+    INTERVAL,
+    BINARY,
+    JSON;
+
+    /// The type that a name in SQL stands for.
+    ///
+    /// @param name in capitals
+    static SqlType named(String name) {
+      return switch (name.split("[ (]", 2)[0]) {
+        case "SMALLINT", "INT", "INTEGER", "BIGINT" -> INTEGER;
+        case "NUMERIC", "DECIMAL", "DEC" -> NUMERIC;
+        case "DATE" -> DATE;
+        case "TIMESTAMP", "DATETIME" -> name.contains("WITH TIME") ? TIMESTAMPTZ : TIMESTAMP;
+        case "TIMESTAMPTZ" -> TIMESTAMPTZ;
+        case "INTERVAL" -> INTERVAL;
+        case "BYTEA", "BINARY", "VARBINARY", "BLOB" -> BINARY;
+        case "JSON", "JSONB" -> JSON;
+        default -> UNKNOWN;
+      };
+    }
+  }
+
+  static Term of(List<Node> nodes, SqlType type) {
+    return new Term(nodes, () -> type);
+  }
+
+  SqlType type() {
+    return lazyType.get();
+  }
+
+  Node first() {
+    return nodes.getFirst();
+  }
+
+  boolean is(String word) {
+    return nodes.size() == 1 && first().is(word);
+  }
+
+  boolean isAny(Set<String> words) {
+    return nodes.size() == 1 && first().isAny(words);
+  }
+
+  boolean is(Node.Kind kind) {
+    return nodes.size() == 1 && first().kind() == kind;
+  }
+
+  static Term at(List<Term> terms, int index) {
+    return index >= 0 && index < terms.size() ? terms.get(index) : NONE;
+  }
+
+  static List<Node> nodes(List<Term> terms) {
+    return terms.stream().flatMap(term -> term.nodes.stream()).toList();
+  }
+}

@@ -1,0 +1,211 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Groups the nodes of a level into [Term]s, and translates what lies within one term: typed
+/// literals, casts, calls and AT TIME ZONE. It is no parser: what it does not know stays a term of
+/// its own, and is written out as it came.
+final class Terms {
+  /// Words that are neither an operand nor the name of a function.
+  private static final Set<String> KEYWORDS =
+      Set.of(
+          ("SELECT FROM WHERE AND OR NOT ON IN AS BY WHEN THEN ELSE SET VALUES HAVING JOIN USING LIKE"
+                  + " ILIKE REGEXP BETWEEN IS ALL ANY SOME DISTINCT UNION EXCEPT INTERSECT LIMIT OFFSET"
+                  + " RETURNING DEFAULT CHECK ESCAPE QUALIFY FOR CALL UPDATE")
+              .split(" "));
+
+  private static final Set<String> LITERAL_TYPES =
+      Set.of(
+          "DATE", "TIME", "TIMESTAMP", "TIMESTAMPTZ", "JSON", "JSONB", "BYTEA", "UUID", "INTERVAL");
+
+  private static final Set<String> UNITS =
+      Set.of("YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND");
+
+  /// Functions whose result has the type of their first argument.
+  private static final Set<String> KEEP_TYPE =
+      Set.of("MIN", "MAX", "ABS", "ROUND", "NULLIF", "COALESCE", "GREATEST", "LEAST");
+
+  private final List<Node> level;
+  private final Function<String, SqlType> columns;
+  private int at;
+
+  private Terms(List<Node> level, Function<String, SqlType> columns) {
+    this.level = level;
+    this.columns = columns;
+  }
+
+  /// @param columns the type of a column, by the key of its name
+  static List<Term> of(List<Node> level, Function<String, SqlType> columns) throws SQLException {
+    var reader = new Terms(level, columns);
+    var terms = new ArrayList<Term>(level.size());
+    while (reader.at < level.size()) {
+      terms.add(reader.term());
+    }
+    return terms;
+  }
+
+  /// Whether parentheses after a node would hold arguments.
+  static boolean isFunction(Node node) {
+    return node.isName() && !node.isAny(KEYWORDS);
+  }
+
+  private Node peek(int ahead) {
+    return Node.at(level, at + ahead);
+  }
+
+  private boolean take(String... words) {
+    boolean isNext = Node.startsWith(level, at, words);
+    at += isNext ? words.length : 0;
+    return isNext;
+  }
+
+  private Term term() throws SQLException {
+    Term term = operand();
+    while (Node.startsWith(level, at, "AT", "TIME", "ZONE") && at + 3 < level.size()) {
+      at += 3;
+      term = Casts.atTimeZone(term, operand());
+    }
+    return term;
+  }
+
+  private Term operand() throws SQLException {
+    Term term = primary();
+    while (true) {
+      int start = at;
+      if (peek(0).is("::") && peek(1).isName()) {
+        at++;
+        List<Node> type = typeName();
+        term = Casts.cast(term, type, Node.sql("#::#", term.nodes(), type));
+      } else if (take("[") || take("FILTER", "(") || take("OVER", "(")) {
+        var nodes = new ArrayList<>(term.nodes());
+        nodes.addAll(level.subList(start, at));
+        term = Term.of(nodes, SqlType.UNKNOWN);
+      } else {
+        return term;
+      }
+    }
+  }
+
+  private List<Node> typeName() {
+    int start = at;
+    boolean isInterval = peek(0).is("INTERVAL");
+    at += peek(1).is(".") && peek(2).isName() ? 3 : 1;
+    var unused = take("VARYING") || take("PRECISION");
+    unused = take("(");
+    unused = take("WITH", "TIME", "ZONE") || take("WITHOUT", "TIME", "ZONE");
+    if (isInterval) {
+      takeUnits();
+    }
+    return level.subList(start, at);
+  }
+
+  private void takeUnits() {
+    while (peek(0).isAny(UNITS) || (peek(0).is("TO") && peek(1).isAny(UNITS))) {
+      at += peek(1).is("(") ? 2 : 1;
+    }
+  }
+
+  private Term primary() throws SQLException {
+    int start = at;
+    Node node = peek(0);
+    if (node.isAny(LITERAL_TYPES)) {
+      List<Node> type = typeName();
+      if (peek(0).kind() == Node.Kind.STRING && !(node.is("INTERVAL") && type.size() > 1)) {
+        return typedLiteral(start, type);
+      }
+      at = start;
+    }
+    at++;
+    if (node.is("CASE")) {
+      return caseExpression(start);
+    }
+    if (node.kind() == Node.Kind.NUMBER) {
+      boolean isExact = node.text().matches("[\\d_]*\\.[\\d_]*");
+      SqlType other = node.text().matches("\\d+") ? SqlType.INTEGER : SqlType.UNKNOWN;
+      return Term.of(List.of(node), isExact ? SqlType.NUMERIC : other);
+    }
+    if (node.is("(")) {
+      return new Term(List.of(node), () -> typeOf(node.children()));
+    }
+    if (!isFunction(node)) {
+      boolean isBytes = node.text().regionMatches(true, 0, "X'", 0, 2);
+      return Term.of(List.of(node), isBytes ? SqlType.BINARY : SqlType.UNKNOWN);
+    }
+    while (peek(0).is(".") && peek(1).isName()) {
+      at += 2;
+    }
+    Node name = level.get(at - 1);
+    if (take("(")) {
+      return call(level.subList(start, at));
+    }
+    return switch (name.word()) {
+      case "CURRENT_DATE" -> Term.of(level.subList(start, at), SqlType.DATE);
+      case "CURRENT_TIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMPTZ);
+      case "LOCALTIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMP);
+      default -> new Term(level.subList(start, at), () -> columns.apply(name.key()));
+    };
+  }
+
+  private Term typedLiteral(int start, List<Node> type) throws SQLException {
+    Term text = Term.of(List.of(level.get(at++)), SqlType.UNKNOWN);
+    if (type.getFirst().is("INTERVAL") && peek(0).isAny(UNITS)) {
+      takeUnits();
+      return Term.of(level.subList(start, at), SqlType.INTERVAL);
+    }
+    return Casts.cast(
+        text,
+        type,
+        type.getFirst().is("TIMESTAMPTZ")
+            ? Node.sql("TIMESTAMP WITH TIME ZONE #", text.nodes())
+            : level.subList(start, at));
+  }
+
+  private Term caseExpression(int start) throws SQLException {
+    for (int open = 1; open > 0 && at < level.size(); at++) {
+      open += peek(0).is("CASE") ? 1 : peek(0).is("END") ? -1 : 0;
+    }
+    List<Node> inner = Operators.translated(level.subList(start + 1, at), columns);
+    return Term.of(Node.sql("CASE #", inner), SqlType.UNKNOWN);
+  }
+
+  private Term call(List<Node> nodes) throws SQLException {
+    Node name = nodes.getFirst();
+    List<Node> arguments = nodes.getLast().children();
+    int as = Node.find(arguments, 0, "AS");
+    if (name.is("CAST") && as > 0 && as < arguments.size() - 1) {
+      List<Node> value = arguments.subList(0, as);
+      return Casts.cast(new Term(value, () -> typeOf(value)), Node.from(arguments, as + 1), nodes);
+    }
+    return new Term(
+        nodes.size() == 2 ? Calls.translated(name, arguments).orElse(nodes) : nodes,
+        () ->
+            switch (name.word()) {
+              case "NOW", "CURRENT_TIMESTAMP", Casts.IN_ZONE -> SqlType.TIMESTAMPTZ;
+              case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
+              case Casts.BYTEA, Operators.JSON_GET -> SqlType.BINARY;
+              case "COUNT" -> SqlType.INTEGER;
+              default -> name.isAny(KEEP_TYPE) ? commonType(arguments) : SqlType.UNKNOWN;
+            });
+  }
+
+  /// The type that all arguments share; integers beside a NUMERIC do not count.
+  private SqlType commonType(List<Node> arguments) {
+    List<SqlType> types = Node.split(arguments, ",").stream().map(this::typeOf).distinct().toList();
+    boolean isNumeric = types.equals(List.of(SqlType.NUMERIC, SqlType.INTEGER));
+    return types.size() == 1 || isNumeric ? types.getFirst() : SqlType.UNKNOWN;
+  }
+
+  /// The type of an expression that has been translated.
+  private SqlType typeOf(List<Node> expression) {
+    try {
+      return Operators.typeOf(of(expression, columns));
+    } catch (SQLException refused) {
+      return SqlType.UNKNOWN;
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Renames WITH queries. H2 looks for a table before it looks for a WITH query, so a table of the
+/// same name, even one created later, would take the query's place.
+final class WithQueries {
+  private static final String SUFFIX = "$with";
+  private static final Set<String> HAVE_FROM = Set.of("SELECT", "UPDATE", "DELETE", "MERGE");
+  private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
+
+  /// Whether the statement is new. A stored view is never refused.
+  private final boolean isNew;
+
+  WithQueries(boolean isNew) {
+    this.isNew = isNew;
+  }
+
+  List<Node> renamed(List<Node> statement) throws SQLException {
+    return Node.any(statement, node -> node.is("WITH"))
+        ? renamed(statement, Map.of(), false)
+        : statement;
+  }
+
+  /// @param outer the new names of the queries in scope, by the keys of their old names
+  /// @param isJoin whether the level stands where a table may
+  private List<Node> renamed(List<Node> level, Map<String, Node> outer, boolean isJoin)
+      throws SQLException {
+    var out = new ArrayList<Node>();
+    Map<String, Node> scope = outer;
+    boolean isQuery = false;
+    boolean isInFrom = isJoin;
+    boolean isTableNext = isJoin;
+    for (int i = 0; i < level.size(); i++) {
+      Node node = level.get(i);
+      Node next = Node.at(level, i + 1);
+      if (node.is("WITH") && body(level, next.is("RECURSIVE") ? i + 2 : i + 1) >= 0) {
+        scope = new HashMap<>(scope);
+        i = define(level, i, scope, out);
+        isInFrom = false;
+        isTableNext = false;
+        continue;
+      }
+      Node query = isTableNext && node.isName() ? scope.get(node.key()) : null;
+      if (query != null && !next.is(".") && !next.is("(") && !node.isAny(HAVE_FROM)) {
+        out.add(query);
+        if (!Joins.startsAlias(next) && !Node.at(level, i - 1).is("TABLE")) {
+          out.add(node.after(" "));
+        }
+      } else if (node.kind() == Node.Kind.GROUP) {
+        out.add(node.with(renamed(node.children(), scope, isTableNext)));
+      } else {
+        out.add(node);
+      }
+      isQuery |= node.isAny(HAVE_FROM);
+      boolean isFrom = isQuery && Joins.isFrom(level, i);
+      isInFrom = isFrom || (isInFrom && !node.isAny(Joins.AFTER_FROM));
+      isTableNext = isFrom || node.is("TABLE") || (isInFrom && (node.is("JOIN") || node.is(",")));
+    }
+    return out;
+  }
+
+  /// The position of the query in `name [(columns)] AS [[NOT] MATERIALIZED] (query)`, or -1.
+  private static int body(List<Node> level, int name) {
+    int at = Node.at(level, name + 1).is("(") ? name + 2 : name + 1;
+    if (!Node.at(level, name).isName() || !Node.at(level, at).is("AS")) {
+      return -1;
+    }
+    at += Node.at(level, at + 1).is("NOT") ? 2 : 1;
+    at += Node.at(level, at).is("MATERIALIZED") ? 1 : 0;
+    return Node.at(level, at).is("(") ? at : -1;
+  }
+
+  /// Writes a WITH clause, and adds its queries to the scope.
+  ///
+  /// @return the position of its last node
+  private int define(List<Node> level, int with, Map<String, Node> scope, List<Node> out)
+      throws SQLException {
+    boolean isRecursive = level.get(with + 1).is("RECURSIVE");
+    int name = isRecursive ? with + 2 : with + 1;
+    out.addAll(level.subList(with, name));
+    while (true) {
+      int body = body(level, name);
+      Node old = level.get(name);
+      Node fresh = Node.quoted(old.value().endsWith(SUFFIX) ? old.value() : old.value() + SUFFIX);
+      if (isRecursive) {
+        scope.put(old.key(), fresh);
+      }
+      List<Node> query = renamed(level.get(body).children(), scope, false);
+      scope.put(old.key(), fresh);
+      if (isNew) {
+        check(query, isRecursive && Node.any(query, fresh::equals));
+      }
+      Node columns = level.get(name + 1);
+      out.addAll(
+          Node.sql("## AS (#)", fresh, columns.is("(") ? List.of(columns) : List.of(), query));
+      if (!Node.at(level, body + 1).is(",") || body(level, body + 2) < 0) {
+        return body;
+      }
+      out.add(level.get(body + 1));
+      name = body + 2;
+    }
+  }
+
+  private static void check(List<Node> query, boolean isRecursive) throws SQLException {
+    if (Node.at(query, 0).isAny(CHANGES)) {
+      throw Node.unsupported(
+          query.getFirst().word() + " within WITH", "run it by itself, in the same transaction");
+    }
+    List<Node> level = query;
+    while (level.size() == 1 && level.getFirst().is("(")) {
+      level = level.getFirst().children();
+    }
+    for (int i = 0; isRecursive && i < level.size(); i++) {
+      if (level.get(i).is("UNION") && !Node.at(level, i + 1).is("ALL")) {
+        // H2 would keep the duplicates, and follow a cycle for ever.
+        throw Node.unsupported(
+            "UNION without ALL in a recursive query",
+            "use UNION ALL, limit the depth if the rows form a cycle, and SELECT DISTINCT from the"
+                + " result");
+      }
+    }
+  }
+}

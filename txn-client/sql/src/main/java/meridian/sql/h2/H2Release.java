@@ -1,0 +1,56 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Set;
+import org.h2.engine.Constants;
+import org.h2.engine.Mode;
+import org.h2.value.DataType;
+import org.h2.value.Value;
+
+/// What depends on the release of H2, which an application's build may replace with another.
+final class H2Release {
+  private static final String REQUIRED = "2.5.252";
+
+  /// The internal classes that this package extends are the same in these.
+  private static final Set<String> COMPATIBLE = Set.of("2.4", "2.5");
+
+  private H2Release() {}
+
+  static void check() throws SQLException {
+    String found = Constants.VERSION;
+    if (!COMPATIBLE.contains(found.substring(0, found.lastIndexOf('.')))) {
+      throw new SQLException(
+          "the driver needs H2 %s, and the class path has %s: set the version of com.h2database:h2 (in Spring Boot, the property h2.version)"
+              .formatted(REQUIRED, found),
+          "08001");
+    }
+  }
+
+  /// H2's PostgreSQL mode with more names of types. It is a copy, because the application may use
+  /// H2 too, and H2 has no public way to make one.
+  static Mode mode() {
+    Mode postgres = Mode.getInstance("PostgreSQL");
+    Mode mode;
+    try {
+      Constructor<Mode> make = Mode.class.getDeclaredConstructor(Mode.ModeEnum.class);
+      make.setAccessible(true);
+      mode = make.newInstance(postgres.getEnum());
+      for (Field field : Mode.class.getFields()) {
+        field.set(mode, field.get(postgres));
+      }
+    } catch (ReflectiveOperationException changed) {
+      throw new LinkageError("H2 " + Constants.VERSION + " is not " + REQUIRED, changed);
+    }
+    mode.datetimeTypes = true;
+    mode.disallowedTypes = Set.of("NUMBER", "VARCHAR_IGNORECASE");
+    mode.typeByNameMap = new HashMap<>(postgres.typeByNameMap);
+    mode.typeByNameMap.put("TINYINT", DataType.getDataType(Value.SMALLINT));
+    mode.typeByNameMap.put("BLOB", DataType.getDataType(Value.VARBINARY));
+    mode.typeByNameMap.put("CLOB", DataType.getDataType(Value.VARCHAR));
+    mode.typeByNameMap.put("TIMESTAMPTZ", DataType.getDataType(Value.TIMESTAMP_TZ));
+    return mode;
+  }
+}

@@ -1,0 +1,51 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import meridian.sql.dialect.Literals;
+import org.h2.message.DbException;
+import org.h2.result.Row;
+import org.h2.table.Column;
+import org.h2.value.DataType;
+import org.h2.value.Value;
+import org.h2.value.ValueJson;
+import org.h2.value.ValueVarbinary;
+
+/// Reads a text that is assigned to a binary or JSON column as PostgreSQL does. H2 would store the
+/// characters of `\x00ff`, and make a JSON string of `{"a": 1}`.
+final class TextInput {
+  private TextInput() {}
+
+  static void convert(Column[] columns, Row row) {
+    for (int i = 0; i < columns.length; i++) {
+      Value value = row.getValue(i);
+      if (value != null && DataType.isCharacterStringType(value.getValueType())) {
+        switch (columns[i].getType().getValueType()) {
+          case Value.BINARY, Value.VARBINARY -> row.setValue(i, bytes(value.getString()));
+          case Value.JSON -> row.setValue(i, json(value.getString()));
+          default -> {}
+        }
+      }
+    }
+  }
+
+  private static Value bytes(String text) {
+    try {
+      return ValueVarbinary.getNoCopy(Literals.bytea(text));
+    } catch (SQLException invalid) {
+      throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
+    }
+  }
+
+  /// A text that does not even start like a JSON object, array or string is stored as a JSON
+  /// string, on which programs for release 0.1.0 rely.
+  private static Value json(String text) {
+    try {
+      return ValueJson.fromJson(text);
+    } catch (DbException invalid) {
+      if (text.isBlank() || "{[\"".indexOf(text.strip().charAt(0)) < 0) {
+        return ValueJson.get(text);
+      }
+      throw invalid;
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import org.h2.message.DbException;
+
+/// Carries an error past H2's own handlers, to the end of the statement.
+public final class Uncatchable extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  Uncatchable(DbException error) {
+    super(DbException.toSQLException(error));
+  }
+
+  /// The error that was carried, if H2's error is about one; otherwise H2's.
+  public static SQLException unwrap(SQLException thrown) {
+    return thrown.getCause() instanceof Uncatchable carrier
+            && carrier.getCause() instanceof SQLException carried
+        ? carried
+        : thrown;
+  }
+}

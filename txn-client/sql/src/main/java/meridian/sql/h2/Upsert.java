@@ -1,0 +1,187 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import meridian.model.Key;
+import meridian.sql.dialect.Conflict;
+import meridian.sql.dialect.Dialect;
+import meridian.sql.dialect.H2Text;
+import org.h2.api.ErrorCode;
+import org.h2.command.dml.DataChangeStatement;
+import org.h2.constraint.ConstraintUnique;
+import org.h2.expression.Parameter;
+import org.h2.message.DbException;
+import org.h2.result.ResultTarget;
+import org.h2.result.Row;
+import org.h2.table.Column;
+import org.h2.table.DataChangeDeltaTable.ResultOption;
+import org.h2.util.HasSQL;
+import org.h2.value.Value;
+import org.h2.value.ValueNull;
+
+/// The writes of `INSERT ... ON CONFLICT`: each proposed row is inserted, passed over, or turned
+/// into an UPDATE of the row that it conflicts with.
+final class Upsert extends Writes {
+  private final KvTable target;
+
+  /// The unique indexes in which a conflict is no error.
+  private final List<KvIndex> arbiters;
+
+  private final Optional<H2Text> update;
+
+  /// The arbiter's entries of the rows that this run has inserted or updated.
+  private final Set<Key> written = new HashSet<>();
+
+  private IntFunction<Value> parameters = number -> ValueNull.INSTANCE;
+  private Optional<DataChangeStatement> prepared = Optional.empty();
+  private String preparedSql = "";
+
+  Upsert(Engine engine, Conflict conflict) throws SQLException {
+    this.target =
+        engine
+            .table(conflict.table())
+            .orElseThrow(() -> new SQLException(conflict.table() + " is not a table", "42809"));
+    this.arbiters = arbiters(target, conflict);
+    if (conflict.updates()) {
+      List<Dialect.Column> columns =
+          Arrays.stream(target.getColumns())
+              .map(
+                  c ->
+                      new Dialect.Column(c.getName(), c.getType().getSQL(HasSQL.DEFAULT_SQL_FLAGS)))
+              .toList();
+      List<String> key =
+          Arrays.stream(arbiters.getFirst().getColumns()).map(Column::getName).toList();
+      this.update = Optional.of(conflict.update(columns, key));
+      prepare(update.get().sql()); // its errors must not wait for the first conflict
+    } else {
+      this.update = Optional.empty();
+    }
+  }
+
+  private static List<KvIndex> arbiters(KvTable table, Conflict conflict) throws SQLException {
+    Set<Column> columns =
+        conflict.constraint().isPresent()
+            ? columnsOf(table, conflict.constraint().get())
+            : conflict.columns().stream().map(table::getColumn).collect(Collectors.toSet());
+    List<KvIndex> unique =
+        table.namedIndexes().stream()
+            .filter(index -> index.getIndexType().isUnique() && index.isFilled())
+            .filter(index -> columns.isEmpty() || columns.equals(Set.of(index.getColumns())))
+            .toList();
+    if (unique.isEmpty() && !columns.isEmpty()) {
+      throw new SQLException(
+          "ON CONFLICT (%s) matches no primary key or unique index of %s: create one, or use MERGE"
+              .formatted(String.join(", ", conflict.columns()), table.getName()),
+          "42P10");
+    }
+    return unique;
+  }
+
+  private static Set<Column> columnsOf(KvTable table, String constraint) throws SQLException {
+    for (var one : table.getConstraints()) {
+      if (one instanceof ConstraintUnique && one.getName().equalsIgnoreCase(constraint)) {
+        return one.getReferencedColumns(table);
+      }
+    }
+    throw new SQLException(
+        "table %s has no unique constraint %s".formatted(table.getName(), constraint), "42704");
+  }
+
+  @Override
+  void begin(IntFunction<Value> values) {
+    parameters = values;
+    written.clear();
+  }
+
+  @Override
+  void add(KvTable table, Row row) {
+    for (KvIndex index : arbiters) {
+      if (index.needsUniqueCheck(row) && table.isTaken(index, entry(index, row))) {
+        if (update.isEmpty() || !update(index, row)) {
+          throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 passes over the row
+        }
+        return;
+      }
+    }
+    unlessDuplicate(() -> table.writer().add(row));
+    remember(row);
+  }
+
+  /// Updates the row in conflict, and gives the proposed row its values for RETURNING.
+  ///
+  /// @return whether the WHERE condition allowed that
+  private boolean update(KvIndex index, Row proposed) {
+    if (written.contains(entry(index, proposed))) {
+      throw DbException.fromUser(
+          "21000",
+          "ON CONFLICT DO UPDATE would change a row of %s twice: remove the duplicates from the statement"
+              .formatted(target.getName()));
+    }
+    H2Text text = update.orElseThrow();
+    IntFunction<Value> values = n -> n < 0 ? proposed.getValue(-1 - n) : parameters.apply(n);
+    DataChangeStatement statement = prepare(TypedParameters.sql(text, values));
+    for (Parameter parameter : statement.getParameters()) {
+      parameter.setValue(values.apply(text.parameters().get(parameter.getIndex())));
+    }
+    var changed = new ChangedRow();
+    unlessDuplicate(() -> statement.update(changed, ResultOption.FINAL));
+    changed.row.ifPresent(
+        row -> {
+          System.arraycopy(row, 0, proposed.getValueList(), 0, row.length);
+          remember(proposed);
+        });
+    return changed.row.isPresent();
+  }
+
+  private DataChangeStatement prepare(String sql) {
+    if (!sql.equals(preparedSql)) {
+      prepared = Optional.of((DataChangeStatement) target.session().prepare(sql));
+      preparedSql = sql;
+    }
+    return prepared.orElseThrow();
+  }
+
+  private void remember(Row row) {
+    if (update.isPresent() && arbiters.getFirst().needsUniqueCheck(row)) {
+      written.add(entry(arbiters.getFirst(), row));
+    }
+  }
+
+  /// The entry of a unique index does not depend on the key of its row.
+  private static Key entry(KvIndex index, Row row) {
+    return index.entry(row, new byte[0]);
+  }
+
+  /// H2 would pass over every duplicate, also one outside the target of ON CONFLICT.
+  private static void unlessDuplicate(Runnable write) {
+    try {
+      write.run();
+    } catch (DbException failed) {
+      throw failed.getErrorCode() == ErrorCode.DUPLICATE_KEY_1 ? new Uncatchable(failed) : failed;
+    }
+  }
+
+  /// Receives the row that an UPDATE by a unique key has changed.
+  private static final class ChangedRow implements ResultTarget {
+    private Optional<Value[]> row = Optional.empty();
+
+    @Override
+    public void addRow(Value... values) {
+      row = Optional.of(values);
+    }
+
+    @Override
+    public long getRowCount() {
+      return row.isPresent() ? 1 : 0;
+    }
+
+    @Override
+    public void limitsWereApplied() {}
+  }
+}

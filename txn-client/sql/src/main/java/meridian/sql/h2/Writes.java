@@ -1,0 +1,39 @@
+package meridian.sql.h2;
+
+import java.util.List;
+import java.util.function.IntFunction;
+import org.h2.result.Row;
+import org.h2.value.Value;
+
+/// What becomes of the rows that H2 hands to a table during a statement. By default they are
+/// written at once.
+public sealed class Writes permits Upsert, Merge {
+  static final Writes DIRECT = new Writes();
+
+  Writes() {}
+
+  /// Starts a run of the statement.
+  ///
+  /// @param parameters its values, by the user's numbers
+  void begin(IntFunction<Value> parameters) {}
+
+  void add(KvTable table, Row row) {
+    table.writer().add(row);
+  }
+
+  void remove(KvTable table, Row row) {
+    table.writer().remove(row);
+  }
+
+  void replace(KvTable table, List<RowWriter.Update> rows, Runnable cancellationCheck) {
+    table.writer().replaceAll(rows, cancellationCheck);
+  }
+
+  /// Checks the foreign keys of a written row, and cascades.
+  void afterRow(Runnable constraints) {
+    constraints.run();
+  }
+
+  /// H2 has handed over the last row of a change.
+  void finish() {}
+}

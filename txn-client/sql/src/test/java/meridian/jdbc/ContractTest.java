@@ -1,0 +1,214 @@
+package meridian.jdbc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import meridian.model.Isolation;
+import meridian.sql.Cases;
+import meridian.sql.Local;
+import org.junit.jupiter.api.Test;
+
+/// What the JDBC specification promises of statements and their results.
+class ContractTest extends Cases {
+  @Test
+  void aParameterHasTheValueThatItWasSetTo() throws SQLException {
+    run("create table t(at timestamp, b bytea, j jsonb)");
+    var at = Timestamp.valueOf("2024-01-01 00:00:00");
+    var bytes = new byte[1];
+    try (PreparedStatement insert = c.prepareStatement("insert into t values (?, ?, ?)")) {
+      for (int i = 1; i <= 2; i++) {
+        at.setNanos(i * 100_000_000);
+        bytes[0]++;
+        insert.setTimestamp(1, at);
+        insert.setObject(2, bytes);
+        insert.setObject(3, "[" + i + "]", Types.OTHER);
+        insert.addBatch();
+      }
+      bytes[0] = 9;
+      insert.executeBatch();
+      insert.clearParameters();
+      assertThrows(SQLException.class, insert::addBatch);
+      assertThrows(SQLException.class, () -> insert.setInt(4, 1));
+      assertThrows(SQLException.class, () -> insert.execute("delete from t"));
+    }
+    gives(
+        "2024-01-01 00:00:00.1 01 [1];2024-01-01 00:00:00.2 02 [2]",
+        "select at, rawtohex(b), j from t order by at");
+  }
+
+  @Test
+  void returningWorksWithEveryWayToExecute() throws SQLException {
+    run("create table t(id serial primary key, n int)");
+    try (PreparedStatement insert =
+        c.prepareStatement("insert into t(n) values (?) returning id, ?")) {
+      assertEquals(2, insert.getParameterMetaData().getParameterCount());
+      assertEquals(Types.INTEGER, insert.getParameterMetaData().getParameterType(1));
+      insert.setInt(1, 7);
+      insert.setString(2, "x");
+      assertEquals(1, insert.executeUpdate());
+      assertEquals(List.of("1 x"), Local.rows(insert.getGeneratedKeys()));
+      insert.addBatch();
+      insert.addBatch();
+      assertEquals(2, insert.executeBatch().length);
+      assertEquals(List.of("2 x", "3 x"), Local.rows(insert.getGeneratedKeys()));
+    }
+  }
+
+  @Test
+  void severalStatementsAreOneTransaction() throws SQLException {
+    try (PreparedStatement s =
+        c.prepareStatement(
+            "create table t(n int primary key); insert into t values (?), (?); select n + ? from t;")) {
+      s.setInt(1, 1);
+      s.setInt(2, 2);
+      s.setInt(3, 10);
+      assertFalse(s.execute());
+      assertFalse(s.getMoreResults());
+      assertEquals(2, s.getUpdateCount());
+      assertTrue(s.getMoreResults());
+      assertEquals(List.of("11", "12"), Local.rows(s.getResultSet()));
+      assertFalse(s.getMoreResults());
+      assertEquals(-1, s.getUpdateCount());
+    }
+    fails("23505", "", "insert into t values (3); insert into t values (1)");
+    try (Statement s = c.createStatement()) {
+      s.execute("begin; insert into t values (4), (5)");
+      s.execute("commit");
+      assertEquals(0, s.getUpdateCount());
+      assertNull(s.getResultSet());
+    }
+    gives("1;2;4;5", "select n from t");
+  }
+
+  @Test
+  void aStreamedQueryStaysInItsSnapshot() throws SQLException {
+    run(
+        "create table t(id int primary key, n int)",
+        "insert into t select x, 1 from system_range(1, 300)");
+    try (Connection writer = local.connect();
+        Statement master = c.createStatement();
+        Statement detail = c.createStatement()) {
+      master.setFetchSize(10);
+      detail.setFetchSize(10);
+      ResultSet rows = master.executeQuery("select n from t");
+      int sum = 0;
+      while (rows.next()) {
+        if (rows.getRow() == 5) {
+          assertTrue(detail.executeQuery("select n from t").next());
+          Local.each(writer, "update t set n = 2"); // the fake store shows it to every later read
+        }
+        sum += rows.getInt("n");
+      }
+      assertEquals(300, sum);
+
+      ResultSet large = master.executeQuery("select a.n from t a, t b");
+      assertTrue(large.next());
+      detail.execute("select 1");
+      assertEquals("24000", assertThrows(SQLException.class, large::next).getSQLState());
+    }
+  }
+
+  @Test
+  void aTimeoutEndsComputingAndWaiting() throws SQLException {
+    run("create table t(id int primary key)");
+    c.setNetworkTimeout(Runnable::run, 100);
+    timesOut("select regexp_like(repeat('a', 60) || random(), '^(.*a){14}b')");
+    timesOut("select repeat('a', 60) ~ '^(.*a){14}b'");
+    timesOut("select count(*) from system_range(1, 100000) a, system_range(1, 100000) b");
+    c.setNetworkTimeout(Runnable::run, 0);
+    gives("1000", "select count(*) from system_range(1, 1000) where x > 0");
+
+    local.transport().lose(0, request -> true, reply -> false);
+    try (Statement s = c.createStatement()) {
+      s.setQueryTimeout(1);
+      assertTimeoutPreemptively(
+          Duration.ofSeconds(8),
+          () -> assertThrows(SQLTimeoutException.class, () -> s.execute("select * from t")));
+      assertEquals(0, c.createStatement().getQueryTimeout());
+    }
+  }
+
+  private void timesOut(String sql) {
+    assertTimeoutPreemptively(
+        Duration.ofSeconds(30),
+        () -> {
+          assertThrows(SQLTimeoutException.class, () -> c.createStatement().execute(sql));
+          assertFalse(Thread.currentThread().isInterrupted());
+        });
+  }
+
+  @Test
+  void noValueIsDeserialized() throws SQLException, IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new ObjectOutputStream(bytes)) {
+      out.writeObject(Duration.ZERO);
+    }
+    String hex = HexFormat.of().formatHex(bytes.toByteArray());
+    run("create view v as select cast(X'" + hex + "' as java_object) o");
+    try (ResultSet rows = c.createStatement().executeQuery("select o from v")) {
+      assertTrue(rows.next());
+      SQLException error = assertThrows(SQLException.class, () -> rows.getObject(1));
+      assertTrue(error.getMessage().contains("never deserialized"), error.getMessage());
+    }
+  }
+
+  @Test
+  void aWeakerLevelOfTheClientDoesNotWeakenSql() throws SQLException {
+    run("create table t(id int primary key)", "insert into t values (1), (2)");
+    try (Connection weak = MeridianDriver.connect(local.database().at(Isolation.READ_COMMITTED))) {
+      Local.each(weak, "begin", "select * from t", "delete from t where id = 1");
+      run("delete from t where id = 2");
+      assertEquals("40001", Local.state(weak, "commit"));
+    }
+  }
+
+  @Test
+  void aLargeSortLeavesTheApplicationItsHeap() throws IOException, InterruptedException {
+    Process child =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-cp",
+                System.getProperty("java.class.path"),
+                LargeSort.class.getName())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, child.waitFor(), output);
+    assertTrue(output.contains("53200 then ok"), output);
+  }
+
+  /// Runs in a JVM that ends at its first OutOfMemoryError.
+  static final class LargeSort {
+    public static void main(String[] arguments) throws SQLException {
+      try (var local = new Local(50);
+          Connection c = local.connect()) {
+        String sort =
+            "select count(*) from (select x, repeat(cast(x as varchar), 100)"
+                + " from system_range(1, 3000000) order by 2) t";
+        System.out.println(Local.state(c, sort) + " then " + Local.state(c, "select 1"));
+      }
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package meridian.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+
+/// Upserts, RETURNING, changes with joins, and cascades. The expected results are PostgreSQL's.
+class ChangesTest extends Cases {
+  @Test
+  void aSkippedRowLeavesNothing() throws SQLException {
+    run(
+        "create table team(id int primary key)",
+        "create table u(id int primary key, nick text unique, email text unique, team int references team)",
+        "create table bag(email text unique)",
+        "insert into u values (1, 'x', 'a', null)",
+        "insert into bag values ('a')");
+    gives("0 changed", "insert into u values (2, 'y', 'a', 999) on conflict do nothing");
+    gives("0 changed", "insert into u (select 3, 'z', 'a', null) on conflict do nothing");
+    gives("b", "insert into bag values ('a'), ('b'), ('b') on conflict do nothing returning *");
+    gives("1 x a null", "select * from u");
+    isIntact("u, bag");
+  }
+
+  @Test
+  void onlyAConflictInTheTargetIsSkipped() throws SQLException {
+    run(
+        "create table u(id int primary key, email text constraint one_email unique, g int)",
+        "insert into u values (1, 'a', 1), (2, 'b', 1)");
+    fails("23505", "", "insert into u values (3, 'a', 1) on conflict (id) do nothing");
+    fails("23505", "", "insert into u select 3, 'a', 1 on conflict (id) do nothing");
+    fails(
+        "23505", "", "insert into u values (2, 'a', 1) on conflict (id) do update set email = 'a'");
+    fails("42P10", "(g)", "insert into u values (3, 'c', 1) on conflict (g) do update set g = 2");
+    gives(
+        "1 a 7",
+        "insert into u values (3, 'a', 7) on conflict on constraint one_email do update set g = excluded.g returning *");
+    isIntact("u");
+  }
+
+  @Test
+  void anUpsertConvertsAndFillsLikeAnInsert() throws SQLException {
+    run("create table t(k varchar(4) primary key, s varchar(5), n int default 9)");
+    String upsert =
+        "insert into t(k, s) values (?, ?) on conflict (k) do update set s = excluded.s";
+    gives("1 changed", upsert, "anna", "x");
+    fails("22001", "", upsert, "annabel", "y");
+    fails("22001", "", upsert, "anna", "much too long");
+    gives(
+        "007;8",
+        "insert into t values ('a', '007', 1), ('b', 8, default) on conflict (k) do nothing returning s");
+    gives(
+        "9",
+        "insert into t(k) values ('a') on conflict (k) do update set n = excluded.n returning n");
+    fails("42000", "", "insert into t(k) values ('q'), 2 2 on conflict (k) do nothing");
+  }
+
+  @Test
+  void anUpsertSeesItsOwnRows() throws SQLException {
+    run("create table t(k text primary key, n int)");
+    gives("a 1", "insert into t values ('a', 1), ('a', 2) on conflict (k) do nothing returning *");
+    String update = " on conflict (k) do update set n = excluded.n";
+    fails("21000", "twice", "insert into t values ('b', 1), ('b', 2)" + update);
+    fails("21000", "twice", "insert into t values ('a', 1), ('a', 2)" + update);
+    gives("a 1", "select * from t");
+  }
+
+  @Test
+  void parametersKeepTheirPlaces() throws SQLException {
+    run(
+        "create table t(id int primary key, n int)",
+        "insert into t values (1, 10), (2, 20), (3, 30)");
+    gives("4", "delete from t where id = ? returning id + ?", 3, 1);
+    gives("107", "update t set n = ? where id = ? returning n + ?", 7, 2, 100);
+    String upsert =
+        "insert into t as old select ?, ? on conflict (id) do update set n = old.n + excluded.n * ?"
+            + " where old.n < ? returning id, n, ?";
+    gives("1 20 x", upsert, 1, 5, 2, 11, "x");
+    gives("", upsert, 1, 5, 2, 11, "x");
+    gives("2 7 2", "select $2, n, $2 from t where id = $2 and n = $1", 7, 2);
+  }
+
+  @Test
+  void aPreparedUpsertFollowsItsTable() throws SQLException {
+    run("create table t(id int primary key, d decimal(6, 2))", "insert into t values (1, 0)");
+    try (Connection other = local.connect();
+        PreparedStatement upsert =
+            c.prepareStatement(
+                "insert into t values (1, ?) on conflict (id) do update set d = excluded.d")) {
+      upsert.setBigDecimal(1, new BigDecimal("1.2345"));
+      assertEquals(1, upsert.executeUpdate());
+      Local.each(other, "alter table t alter column d type decimal(10, 4)");
+      assertEquals(1, upsert.executeUpdate());
+      gives("1.2345", "select d from t");
+      Local.each(other, "drop table t", "create table t(id int, d int)");
+      assertEquals("42P10", assertThrows(SQLException.class, upsert::execute).getSQLState());
+    }
+  }
+
+  @Test
+  void changesWithJoinsReadTheStateBeforeThem() throws SQLException {
+    run(
+        "create table t(id int primary key, n int)",
+        "create table s(id int)",
+        "insert into t values (1, 1), (2, 2), (3, 3)",
+        "insert into s values (1), (1)");
+    gives("2 changed", "update t set n = p.n from t p where p.id = t.id - 1");
+    gives("1;1;2", "select n from t order by id");
+    fails("21000", "several", "update t set n = n + 1 from s where s.id = t.id");
+    gives("1", "delete from t x using s where s.id = x.id returning x.id");
+    gives("9 9", "with w as (select 9 a) insert into t select a, a from w returning *");
+    fails("0A000", "subquery", "with w as (select 1) delete from t");
+  }
+
+  @Test
+  void aCascadeNeverMovesAChildTwice() throws SQLException {
+    run(
+        "create table p(id int primary key)",
+        "create table k(name text, p int references p on update cascade)",
+        "insert into p values (1), (2), (3)",
+        "insert into k values ('a', 1), ('b', 2), ('c', 3)");
+    fails("0A000", "unused values", "update p set id = id + 1");
+    fails("0A000", "unused values", "update p set id = 4 - id");
+    run("update p set id = id - 1", "update p set id = id + 10");
+    gives("a 10;b 11;c 12", "select * from k order by name");
+  }
+}
