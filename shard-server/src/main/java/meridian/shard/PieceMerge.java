@@ -2,7 +2,6 @@ package meridian.shard;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -97,7 +96,7 @@ final class PieceMerge {
   private static Optional<Version> newestCollected(
       List<Version> own, List<Version> sent, long sentAtSlot) {
     // By timestamp and kind: the sender may itself have put a deletion in the place of a value.
-    Map<Timestamp, Boolean> isValueAt = new HashMap<>();
+    Map<Timestamp, Boolean> isValueAt = new TreeMap<>();
     sent.forEach(version -> isValueAt.put(version.ts(), version.value().isPresent()));
     return own.stream()
         .filter(version -> version.slot() <= sentAtSlot)

@@ -87,6 +87,15 @@ final class Disks implements SimDisk.Stores {
     return disk;
   }
 
+  /// Flips one bit of the stored state: in the name of any cell, in an outcome, or in a version.
+  void rot(Chance chance) {
+    if (chance.percent(35)) {
+      disk.corruptName(chance);
+    } else if (!(chance.percent(25) && disk.corruptOutcome(chance))) {
+      disk.corruptVersion(chance);
+    }
+  }
+
   @Override
   public LogStore openLog() {
     return disk.openLog();

@@ -8,9 +8,14 @@ import meridian.model.ShardId;
 public final class CellNames {
   private CellNames() {}
 
-  /// Whether the cell holds a version of some key; links of long keys have no content to damage.
+  /// Whether name and head of a cell of the state are as they were written.
+  public static boolean isIntact(byte[] name, byte[] content) {
+    return NameCheck.isIntact(name, content);
+  }
+
+  /// Whether the cell holds a version of some key.
   public static boolean isVersion(byte[] name) {
-    return StateNames.isVersion(name);
+    return StateNames.isVersion(name) && !Layer.mayBeLink(name);
   }
 
   public static boolean isOutcome(byte[] name) {

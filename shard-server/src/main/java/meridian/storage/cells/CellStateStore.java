@@ -39,11 +39,11 @@ public final class CellStateStore implements StateStore {
 
   private static final int ERASED_CELLS = 20_000;
 
-  private final Cells cells;
+  private final CheckedCells cells;
   private final RecordFormat format;
 
   public CellStateStore(Cells cells, RecordFormat format) {
-    this.cells = cells;
+    this.cells = new CheckedCells(cells);
     this.format = format;
   }
 

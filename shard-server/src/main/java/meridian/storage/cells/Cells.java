@@ -1,5 +1,6 @@
 package meridian.storage.cells;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,6 +24,16 @@ public interface Cells extends AutoCloseable {
   /// Where the map is, for messages to people.
   String place();
 
+  /// Remembers, in memory, that the cell of this name lies under a damaged name. Any thread may
+  /// call it.
+  void noteRenamed(byte[] name);
+
+  /// The names that were noted since the last call.
+  List<byte[]> takeRenamed();
+
+  /// Records that the map can no longer be trusted, so that it is not opened again.
+  void markDamaged(String fault);
+
   @Override
   void close();
 
@@ -37,6 +48,15 @@ public interface Cells extends AutoCloseable {
     /// Goes to the next cell; false if there is none. Only after a seek that found something, and
     /// before any change.
     boolean next();
+
+    /// Goes to the cell before, under the same conditions; false if there is none.
+    boolean previous();
+
+    /// Goes to the first cell of all, without comparing names; false if there is none.
+    boolean first();
+
+    /// Goes to the last cell of all, without comparing names; false if there is none.
+    boolean last();
 
     /// The name of the cell gone to.
     byte[] name();
@@ -65,7 +85,8 @@ public interface Cells extends AutoCloseable {
   interface Writer extends Reader {
     void put(byte[] name, byte[] content);
 
-    /// Puts a cell unless there is one of this name; whether it did.
+    /// Puts a cell unless there is one of this name; whether it did. Afterwards `next` and
+    /// `previous` go on from the new cell, or else the cell that was there has been gone to.
     boolean putIfAbsent(byte[] name, byte[] content);
 
     /// Puts a cell after all others.
@@ -73,5 +94,8 @@ public interface Cells extends AutoCloseable {
 
     /// Takes a cell away, if it is there.
     void delete(byte[] name);
+
+    /// Takes away the cell gone to.
+    void deleteHere();
   }
 }

@@ -7,14 +7,13 @@ import java.util.Arrays;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.storage.CorruptRecord;
 
 /// Where the versions of keys lie. A cell's name is too short for every key, so keys are cut into
 /// chunks, and each chunk but the last leads into a layer of its own, as in a trie of ordered trees
 /// (Mao, Kohler, Morris, "Cache Craftiness for Fast Multicore Key-Value Storage", 2012). A key of
 /// one chunk, which is nearly every key, lies in its shard's first layer. The name of a deeper
-/// layer is a hash of the chunks that lead there: a link carries no content that could be lost, and
-/// the cells of a key are found without following any.
+/// layer is a hash of the chunks that lead there: a link carries nothing but a seal, and the cells
+/// of a key are found without following any.
 ///
 /// In a name, a zero byte of the chunk is written 00 ff; 00 00 ends a chunk that ends its key, and
 /// 00 01 one that is a link. So a key comes before the longer keys that begin with it, and they
@@ -119,6 +118,14 @@ final class Layer {
     return name[markAt(name) + 1] == LEADS_ON;
   }
 
+  /// Whether a name has the form of a link of any layer.
+  static boolean mayBeLink(byte[] name) {
+    return name.length > CHUNK_BYTES + 2
+        && StateNames.isVersion(name)
+        && name[name.length - 2] == 0
+        && name[name.length - 1] == LEADS_ON;
+  }
+
   /// The layer behind a link.
   Layer behind(byte[] link) {
     return new Layer(shard, keyOf(link).unsafeBytes());
@@ -138,8 +145,7 @@ final class Layer {
         && Arrays.equals(name, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  /// Where the zero stands that ends the chunk. Names are read before their seal is, so a damaged
-  /// one may come by.
+  /// Where the zero stands that ends the chunk.
   private int markAt(byte[] name) {
     for (int i = prefix.length; i + 1 < name.length; i++) {
       if (name[i] == 0 && name[i + 1] != ESCAPED_ZERO) {
@@ -147,7 +153,7 @@ final class Layer {
       }
       i += name[i] == 0 ? 1 : 0;
     }
-    throw new CorruptRecord(shard, "the name of a cell is damaged");
+    throw new NamesLost("the name of a record of " + shard + " is damaged");
   }
 
   /// Of the chunk of a key that lies in this layer, with room for more bytes after the mark.

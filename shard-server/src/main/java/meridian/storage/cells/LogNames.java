@@ -11,6 +11,9 @@ final class LogNames {
   private static final int ENTRY_NAME_BYTES = 1 + Long.BYTES;
   private static final int VOTE_NAME_BYTES = ENTRY_NAME_BYTES + 1;
 
+  /// Far beyond any real log, and far enough below where the number of a cell would overflow.
+  private static final long SEQUENCE_END = 1L << 60;
+
   /// The bound of the clock.
   static final byte[] CLOCK = {1};
 
@@ -55,6 +58,12 @@ final class LogNames {
 
   static boolean isVote(byte[] name) {
     return name.length == VOTE_NAME_BYTES && name[0] == ENTRY;
+  }
+
+  /// Whether the name of an entry or a vote has a number that a log can have come to.
+  static boolean hasSequence(byte[] name) {
+    long sequence = ByteBuffer.wrap(name).getLong(1);
+    return sequence > 0 && sequence < SEQUENCE_END;
   }
 
   static ShardId shardOf(byte[] groupName) {

@@ -79,7 +79,10 @@ final class LogRecovery {
   }
 
   private void readCell(byte[] name, byte[] content) {
-    if (LogNames.isEntry(name)) {
+    if ((LogNames.isEntry(name) || LogNames.isVote(name)) && !LogNames.hasSequence(name)) {
+      // Its place among the others is not known, nor which shards it may be the last entry of.
+      throw unusable("the name of a record is damaged");
+    } else if (LogNames.isEntry(name)) {
       readEntry(name, content);
     } else if (LogNames.isVote(name)) {
       readVote(name, content);

@@ -57,7 +57,7 @@ final class Seal {
         && intAt(start, CHECKSUM_BYTES + headBytes) == checksum(body, 0);
   }
 
-  private static boolean isHeadWhole(byte[] name, byte[] content, int headBytes) {
+  static boolean isHeadWhole(byte[] name, byte[] content, int headBytes) {
     return content.length >= bytesBeforeBody(headBytes)
         && intAt(content, 0) == headChecksum(name, content, headBytes);
   }

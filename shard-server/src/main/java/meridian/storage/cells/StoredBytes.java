@@ -7,7 +7,6 @@ import java.util.function.BooleanSupplier;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
-import meridian.storage.CorruptRecord;
 
 /// Tells how much the versions of a shard take. Nobody keeps count of that, so they are counted
 /// when somebody asks, some thousand cells at a time, between which others read. Any thread may
@@ -15,9 +14,9 @@ import meridian.storage.CorruptRecord;
 public final class StoredBytes {
   private static final int CELLS = 2_000;
 
-  private final Cells cells;
+  private final CheckedCells cells;
 
-  StoredBytes(Cells cells) {
+  StoredBytes(CheckedCells cells) {
     this.cells = cells;
   }
 
@@ -38,8 +37,6 @@ public final class StoredBytes {
   }
 
   /// Counts what lives in a range, for as long as there is time.
-  ///
-  /// @throws CorruptRecord if the name of a cell is damaged
   public LiveBytes live(ShardId shard, KeyRange keys, BooleanSupplier hasTime) {
     LiveBytes count = new LiveBytes(shard, keys);
     boolean more = true;
@@ -75,18 +72,11 @@ public final class StoredBytes {
         return new Slice(bytes, deeper, Optional.of(name));
       }
       bytes += name.length + reader.contentBytes();
-      behind(layer, name).ifPresent(deeper::add);
+      if (layer.isLink(name)) {
+        deeper.add(layer.behind(name));
+      }
       more = reader.next();
     }
     return new Slice(bytes, deeper, Optional.empty());
-  }
-
-  /// The layer to which a cell leads, if it does.
-  private static Optional<Layer> behind(Layer layer, byte[] name) {
-    try {
-      return layer.isLink(name) ? Optional.of(layer.behind(name)) : Optional.empty();
-    } catch (CorruptRecord damaged) {
-      return Optional.empty(); // which others find and mend
-    }
   }
 }

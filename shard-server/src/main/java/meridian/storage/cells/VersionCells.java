@@ -184,6 +184,12 @@ final class VersionCells {
     return Seal.seal(name, head, version.value().map(Value::unsafeBytes).orElse(new byte[0]));
   }
 
+  /// The content of a link's cell: a seal, which vouches for the name. A release that does not know
+  /// it never reads the content of a link.
+  static byte[] encodeLink(byte[] name) {
+    return Seal.seal(name, new byte[HEAD_BYTES], new byte[0]);
+  }
+
   /// The head of the version that was gone to, unless it is damaged.
   static Optional<ByteBuffer> head(Cells.Reader cells) {
     return Seal.head(
@@ -201,7 +207,7 @@ final class VersionCells {
     while (layer.isLink(name)) {
       Layer behind = layer.behind(name);
       if (!cells.seek(behind.start()) || !behind.holds(cells.name())) {
-        throw leadsNowhere(layer, name);
+        throw leadsNowhere(layer);
       }
       layer = behind;
       name = cells.name();
@@ -215,7 +221,7 @@ final class VersionCells {
       byte[] link = cells.name();
       Layer behind = layer.behind(link);
       if (!cells.seekBelow(behind.end()) || !behind.holds(cells.name())) {
-        throw leadsNowhere(layer, link);
+        throw leadsNowhere(layer);
       }
       layer = behind;
     }
@@ -223,9 +229,8 @@ final class VersionCells {
   }
 
   /// The last key of a layer takes its links along, so one that is left over tells of a loss.
-  private static CorruptRecord leadsNowhere(Layer layer, byte[] link) {
-    return new CorruptRecord(
-        layer.shard(), layer.keyOf(link), "no key is left of those that begin so");
+  private static NamesLost leadsNowhere(Layer layer) {
+    return new NamesLost("a link to long keys of " + layer.shard() + " leads to none");
   }
 
   private static Version read(Cells.Reader cells, byte[] name, ShardId shard, Key key) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.ShardId;
-import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.Tables;
 import meridian.storage.Version;
@@ -52,8 +51,19 @@ record VersionWriter(
         cells.put(name, content);
       }
     }
-    for (int depth = Layer.depthOf(key) - 1; depth >= 0 && !row.versions().isEmpty(); depth--) {
-      cells.put(Layer.of(shard, key, depth).link(key), NO_CONTENT);
+    if (!row.versions().isEmpty()) {
+      link(key);
+    }
+  }
+
+  /// Writes the links that lead to a key, where they are missing, damaged or without a seal.
+  private void link(Key key) {
+    for (int depth = Layer.depthOf(key) - 1; depth >= 0; depth--) {
+      byte[] name = Layer.of(shard, key, depth).link(key);
+      byte[] content = VersionCells.encodeLink(name);
+      if (!Arrays.equals(content, cells.get(name).orElse(NO_CONTENT))) {
+        cells.put(name, content);
+      }
     }
   }
 
@@ -172,7 +182,7 @@ record VersionWriter(
         dropped = seen.size() + (deletion ? 1 : 0);
       }
       seen.add(cells.name());
-      more = !isOver && cells.seekBelow(seen.getLast());
+      more = !isOver && cells.previous();
     }
     Optional<byte[]> oldest = seen.stream().skip(dropped).findFirst();
     drop(key, seen.subList(0, dropped), oldest.isPresent());
@@ -207,23 +217,22 @@ record VersionWriter(
   }
 
   /// Collects keys from one on, and says where to go on, if there are more. Where many are deleted
-  /// it goes further. What lies behind a damaged name waits for its repair: a sweep must not keep a
-  /// flush from being done.
+  /// it goes further.
   ///
   /// @param keysMin how many keys, if none is deleted
   /// @param keysMax how many keys, however many are
   Optional<Key> sweep(Key start, int keysMin, int keysMax) {
-    try {
-      Optional<Key> key = VersionCells.from(cells, shard, start);
-      int goal = keysMin;
-      for (int swept = 0; swept < Math.min(goal, keysMax) && key.isPresent(); swept++) {
-        goal += collect(key.get()).isEmpty() ? SWEPT_PER_DELETED : 0;
-        key = VersionCells.from(cells, shard, key.get().next());
+    Optional<Key> key = VersionCells.from(cells, shard, start);
+    int goal = keysMin;
+    for (int swept = 0; swept < Math.min(goal, keysMax) && key.isPresent(); swept++) {
+      if (collect(key.get()).isPresent()) {
+        link(key.get());
+      } else {
+        goal += SWEPT_PER_DELETED;
       }
-      return key;
-    } catch (CorruptRecord damaged) {
-      return Optional.empty();
+      key = VersionCells.from(cells, shard, key.get().next());
     }
+    return key;
   }
 
   /// Takes away the links that led to a key's layers and lead to nothing any more.

@@ -16,5 +16,6 @@
 /// ```
 ///
 /// Numbers are big-endian, so that their order is the order of their bytes. Every content is sealed
-/// with checksums over it and the cell it belongs into, see [Seal].
+/// with checksums over it and the cell it belongs into, see [Seal]. [CheckedCells] checks the names
+/// of the state's cells against them.
 package meridian.storage.cells;

@@ -2,12 +2,19 @@ package meridian.storage.lmdb;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
@@ -22,6 +29,8 @@ import org.lmdbjava.Txn;
 /// thread updates, another may read meanwhile: a read sees the last finished update, and keeps its
 /// snapshot no longer than it lasts, so that no pages are pinned.
 final class LmdbCells implements Cells {
+  private static final System.Logger LOG = System.getLogger("meridian.storage");
+
   /// With less room than this, an I/O error is the disk being full: LMDB reports a write that was
   /// cut short for want of room as such. Trying again is safe even if it was a sync that failed,
   /// since the next transaction writes all its pages anew, and every one before it was synced.
@@ -56,6 +65,8 @@ final class LmdbCells implements Cells {
   /// For names in write transactions.
   private final ByteBuffer nameIn = ByteBuffer.allocateDirect(NAME_BYTES_MAX);
 
+  private final NavigableSet<byte[]> renamed = new ConcurrentSkipListSet<>(Arrays::compareUnsigned);
+
   private long mapBytes;
 
   /// Guarded by `gate`.
@@ -81,6 +92,7 @@ final class LmdbCells implements Cells {
     try {
       LmdbFile file = new LmdbFile(folder);
       LmdbFile.Meta meta = file.check();
+      new DamageMark(folder).check();
       UncleanEnds ends = new UncleanEnds(folder);
       if (ends.areMany() || meta.lastPage() * meta.pageBytes() <= SMALL_BYTES) {
         file.checkPages();
@@ -163,6 +175,27 @@ final class LmdbCells implements Cells {
   @Override
   public String place() {
     return folder.toString();
+  }
+
+  @Override
+  public void noteRenamed(byte[] name) {
+    if (renamed.add(name)) {
+      LOG.log(
+          Level.WARNING,
+          "One bit has flipped in the name of a record in {0}. The name was restored from its"
+              + " checksum. Check the disk and the memory of this machine.",
+          folder);
+    }
+  }
+
+  @Override
+  public List<byte[]> takeRenamed() {
+    return Stream.generate(renamed::pollFirst).takeWhile(Objects::nonNull).toList();
+  }
+
+  @Override
+  public void markDamaged(String fault) {
+    new DamageMark(folder).write(fault);
   }
 
   @Override

@@ -53,6 +53,21 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
   }
 
   @Override
+  public boolean previous() {
+    return cursor.prev();
+  }
+
+  @Override
+  public boolean first() {
+    return cursor.first();
+  }
+
+  @Override
+  public boolean last() {
+    return cursor.last();
+  }
+
+  @Override
   public byte[] name() {
     return copy(cursor.key(), Cells.NAME_BYTES_MAX, Cells.NAME_BYTES_MAX);
   }
@@ -107,6 +122,7 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
       cursor.reserve(in(name), content.length, PutFlags.MDB_NOOVERWRITE).put(content);
       return true;
     } catch (Dbi.KeyExistsException there) {
+      var _ = cursor.seek(SeekOp.MDB_GET_CURRENT);
       return false;
     }
   }
@@ -119,6 +135,11 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
   @Override
   public void delete(byte[] name) {
     dbi.delete(txn, in(name));
+  }
+
+  @Override
+  public void deleteHere() {
+    cursor.delete();
   }
 
   @Override

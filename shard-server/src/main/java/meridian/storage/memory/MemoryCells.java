@@ -4,39 +4,55 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import meridian.model.Digest;
 import meridian.model.Invariant;
 import meridian.storage.LogStore;
+import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
-import org.jspecify.annotations.Nullable;
 
 /// Cells in memory. An update is seen at once and durable after the next `sync`; what was not
 /// synced can be lost. Contents are never written to, so that copies may share them.
+///
+/// The cells lie in a row and are found by binary search, as within a page of LMDB. So a cell whose
+/// name is damaged stays in its place, and misleads searches and writes as it would there.
 final class MemoryCells {
-  private final NavigableMap<byte[], byte[]> cells = new TreeMap<>(Arrays::compareUnsigned);
+  private final List<Cell> cells = new ArrayList<>();
 
   /// What the updates since the last sync have changed, oldest first.
   private final Deque<List<Change>> unsynced = new ArrayDeque<>();
 
   private boolean full;
 
+  /// Why a process has given the cells up, if one has.
+  private Optional<String> damage = Optional.empty();
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Cell(byte[] name, byte[] content) {}
+
   /// A change as it must be undone.
-  private record Change(byte[] name, Optional<byte[]> before) {}
+  ///
+  /// @param before the cell that was at the index, unless one was inserted there
+  private record Change(int index, Optional<Cell> before, boolean isRemoval) {}
 
   /// A way to the cells, for one run of one process: a crash shuts it.
   final class Handle implements Cells {
     private final boolean syncsAtOnce;
+    private final NavigableSet<byte[]> renamed = new TreeSet<>(Arrays::compareUnsigned);
     private boolean open = true;
 
+    /// @throws StoreUnusable if the cells were given up
     Handle(boolean syncsAtOnce) {
+      if (damage.isPresent()) {
+        throw StoreUnusable.damaged(damage.get());
+      }
       this.syncsAtOnce = syncsAtOnce;
     }
 
@@ -71,6 +87,23 @@ final class MemoryCells {
     }
 
     @Override
+    public void noteRenamed(byte[] name) {
+      renamed.add(name);
+    }
+
+    @Override
+    public List<byte[]> takeRenamed() {
+      List<byte[]> taken = List.copyOf(renamed);
+      renamed.clear();
+      return taken;
+    }
+
+    @Override
+    public void markDamaged(String fault) {
+      damage = Optional.of(fault);
+    }
+
+    @Override
     public void close() {
       open = false;
     }
@@ -87,7 +120,8 @@ final class MemoryCells {
 
   MemoryCells copy() {
     MemoryCells copy = new MemoryCells();
-    copy.cells.putAll(cells);
+    copy.cells.addAll(cells);
+    copy.damage = damage;
     copy.unsynced.addAll(unsynced);
     copy.full = full;
     return copy;
@@ -111,57 +145,93 @@ final class MemoryCells {
 
   void wipe() {
     cells.clear();
+    damage = Optional.empty();
     unsynced.clear();
   }
 
   /// The names of cells in order.
   List<byte[]> names() {
-    return List.copyOf(cells.keySet());
+    return names((_, _) -> true);
+  }
+
+  /// The same of some cells, chosen by name and content.
+  List<byte[]> names(BiPredicate<byte[], byte[]> which) {
+    return cells.stream().filter(c -> which.test(c.name(), c.content())).map(Cell::name).toList();
   }
 
   /// Alters one bit of a content.
   void flip(byte[] name, int bit) {
-    cells.computeIfPresent(
-        name,
-        (_, content) -> {
-          byte[] flipped = content.clone();
-          flipped[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-          return flipped;
-        });
+    int index = indexOf(name);
+    cells.set(index, new Cell(name, flipped(cells.get(index).content(), bit)));
+  }
+
+  /// Alters one bit of a name.
+  void flipName(byte[] name, int bit) {
+    int index = indexOf(name);
+    cells.set(index, new Cell(flipped(name, bit), cells.get(index).content()));
   }
 
   /// Has a write go to the wrong place: one cell gets another's content.
   void misdirect(byte[] from, byte[] to) {
-    Optional.ofNullable(cells.get(from))
-        .ifPresent(content -> cells.computeIfPresent(to, (_, _) -> content));
+    cells.set(indexOf(to), new Cell(to, cells.get(indexOf(from)).content()));
   }
 
   int bitsOf(byte[] name) {
-    return Optional.ofNullable(cells.get(name)).map(content -> content.length).orElse(0)
-        * Byte.SIZE;
+    return cells.get(indexOf(name)).content().length * Byte.SIZE;
   }
 
   void addTo(Digest digest) {
     digest.add(cells.size());
-    cells.forEach((name, content) -> digest.add(name).add(content));
+    cells.forEach(cell -> digest.add(cell.name()).add(cell.content()));
+  }
+
+  /// By the array that `names` gave: a damaged name may equal another, and mislead a search.
+  @SuppressWarnings("ReferenceEquality")
+  private int indexOf(byte[] name) {
+    return IntStream.range(0, cells.size())
+        .filter(index -> cells.get(index).name() == name)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static byte[] flipped(byte[] bytes, int bit) {
+    byte[] copy = bytes.clone();
+    copy[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+    return copy;
   }
 
   private void undo(List<Change> changes) {
     for (Change change : changes.reversed()) {
-      change
-          .before()
-          .ifPresentOrElse(
-              before -> cells.put(change.name(), before), () -> cells.remove(change.name()));
+      if (change.before().isEmpty()) {
+        cells.remove(change.index());
+      } else if (change.isRemoval()) {
+        cells.add(change.index(), change.before().get());
+      } else {
+        cells.set(change.index(), change.before().get());
+      }
     }
+  }
+
+  /// The index of the cell of a name, or else -1 less the index at which it would lie.
+  private int search(byte[] name) {
+    int low = 0;
+    int high = cells.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = Arrays.compareUnsigned(cells.get(middle).name(), name);
+      if (order == 0) {
+        return middle;
+      }
+      low = order < 0 ? middle + 1 : low;
+      high = order < 0 ? high : middle - 1;
+    }
+    return -1 - low;
   }
 
   /// Looks at the cells and changes them.
   private final class View implements Cells.Writer {
     private final List<Change> changes;
-    private Optional<Map.Entry<byte[], byte[]>> here = Optional.empty();
-
-    /// What follows `here`, while cells are read in a row and nothing is changed.
-    private Optional<Iterator<Map.Entry<byte[], byte[]>>> following = Optional.empty();
+    private int here = -1;
 
     private View(List<Change> changes) {
       this.changes = changes;
@@ -169,46 +239,52 @@ final class MemoryCells {
 
     @Override
     public boolean seek(byte[] name) {
-      return moveTo(cells.ceilingEntry(name));
+      return moveTo(ceiling(name));
     }
 
     @Override
     public boolean seekBelow(byte[] name) {
-      return moveTo(cells.lowerEntry(name));
+      return moveTo(ceiling(name) - 1);
+    }
+
+    private int ceiling(byte[] name) {
+      int found = search(name);
+      return found < 0 ? -1 - found : found;
     }
 
     @Override
     public boolean next() {
-      if (following.isEmpty()) {
-        following = Optional.of(cells.tailMap(name(), false).entrySet().iterator());
-      }
-      Iterator<Map.Entry<byte[], byte[]>> rest = following.get();
-      here = rest.hasNext() ? Optional.of(rest.next()) : Optional.empty();
-      return here.isPresent();
+      return moveTo(here + 1);
     }
 
-    private boolean moveTo(Map.@Nullable Entry<byte[], byte[]> entry) {
-      here = Optional.ofNullable(entry);
-      following = Optional.empty();
-      return here.isPresent();
+    @Override
+    public boolean previous() {
+      return moveTo(here - 1);
     }
 
-    /// Before a change, which would spoil the iterator and the entry that it has given.
-    private void stopFollowing() {
-      if (following.isPresent()) {
-        here = here.map(Map.Entry::copyOf);
-        following = Optional.empty();
-      }
+    @Override
+    public boolean first() {
+      return moveTo(0);
+    }
+
+    @Override
+    public boolean last() {
+      return moveTo(cells.size() - 1);
+    }
+
+    private boolean moveTo(int index) {
+      here = index;
+      return index >= 0 && index < cells.size();
     }
 
     @Override
     public byte[] name() {
-      return here.orElseThrow().getKey();
+      return cells.get(here).name();
     }
 
     @Override
     public byte[] content() {
-      return here.orElseThrow().getValue();
+      return cells.get(here).content();
     }
 
     @Override
@@ -230,7 +306,8 @@ final class MemoryCells {
 
     @Override
     public Optional<byte[]> get(byte[] name) {
-      return Optional.ofNullable(cells.get(name));
+      int found = search(name);
+      return found < 0 ? Optional.empty() : Optional.of(cells.get(found).content());
     }
 
     @Override
@@ -240,36 +317,46 @@ final class MemoryCells {
 
     @Override
     public void put(byte[] name, byte[] content) {
-      Invariant.check(
-          name.length > 0 && name.length <= Cells.NAME_BYTES_MAX,
-          "a name of %s bytes",
-          name.length);
-      stopFollowing();
-      changes.add(new Change(name, Optional.ofNullable(cells.put(name, content))));
+      if (!putIfAbsent(name, content)) {
+        Cell before = cells.set(here, new Cell(name, content));
+        changes.add(new Change(here, Optional.of(before), false));
+      }
     }
 
     @Override
     public boolean putIfAbsent(byte[] name, byte[] content) {
-      boolean absent = !cells.containsKey(name);
-      if (absent) {
-        put(name, content);
+      Invariant.check(
+          name.length > 0 && name.length <= Cells.NAME_BYTES_MAX,
+          "a name of %s bytes",
+          name.length);
+      int found = search(name);
+      here = found < 0 ? -1 - found : found;
+      if (found < 0) {
+        cells.add(here, new Cell(name, content));
+        changes.add(new Change(here, Optional.empty(), false));
       }
-      return absent;
+      return found < 0;
     }
 
     @Override
     public void append(byte[] name, byte[] content) {
       Invariant.check(
-          cells.isEmpty() || Arrays.compareUnsigned(cells.lastKey(), name) < 0,
+          cells.isEmpty() || Arrays.compareUnsigned(cells.getLast().name(), name) < 0,
           "appended a name that is not above all others");
       put(name, content);
     }
 
     @Override
     public void delete(byte[] name) {
-      stopFollowing();
-      Optional.ofNullable(cells.remove(name))
-          .ifPresent(before -> changes.add(new Change(name, Optional.of(before))));
+      if (moveTo(search(name))) {
+        deleteHere();
+      }
+    }
+
+    @Override
+    public void deleteHere() {
+      changes.add(new Change(here, Optional.of(cells.remove(here)), true));
+      here = -1;
     }
   }
 }

@@ -96,6 +96,17 @@ public final class MemoryDisk {
     return corrupt(state, CellNames::isOutcome, random);
   }
 
+  /// Flips a bit of the name of some cell of the state, of any kind; false if there is none.
+  public boolean corruptName(RandomGenerator random) {
+    List<byte[]> names = state.names(CellNames::isIntact);
+    if (names.isEmpty()) {
+      return false;
+    }
+    byte[] name = names.get(random.nextInt(names.size()));
+    state.flipName(name, random.nextInt(name.length * Byte.SIZE));
+    return true;
+  }
+
   /// Flips a bit of some log entry; false if there is none. The next start will find it.
   public boolean corruptLogEntry(RandomGenerator random) {
     return corrupt(log, CellNames::isLogEntry, random);
@@ -112,8 +123,8 @@ public final class MemoryDisk {
     return corrupt(log, name -> CellNames.isBallots(name, shard), random);
   }
 
-  /// Overwrites some version with another's content; false if there are no two. Reads of it will
-  /// throw CorruptRecord.
+  /// Overwrites some version with another's content; false if there are no two. Its name can no
+  /// longer be trusted then.
   public boolean misdirectVersion(RandomGenerator random) {
     return misdirect(state, CellNames::isVersion, random);
   }
@@ -142,14 +153,17 @@ public final class MemoryDisk {
     return log;
   }
 
+  MemoryCells state() {
+    return state;
+  }
+
   private void close() {
     logHandle.ifPresent(MemoryCells.Handle::close);
     stateHandle.ifPresent(MemoryCells.Handle::close);
   }
 
-  private static boolean misdirect(
-      MemoryCells cells, Predicate<byte[]> which, RandomGenerator random) {
-    List<byte[]> names = withContent(cells, which);
+  private boolean misdirect(MemoryCells cells, Predicate<byte[]> which, RandomGenerator random) {
+    List<byte[]> names = candidates(cells, which);
     if (names.size() < 2) {
       return false;
     }
@@ -159,13 +173,15 @@ public final class MemoryDisk {
     return true;
   }
 
-  private static List<byte[]> withContent(MemoryCells cells, Predicate<byte[]> which) {
-    return cells.names().stream().filter(which.and(name -> cells.bitsOf(name) > 0)).toList();
+  /// A second flipped bit in the name or head of a cell would cost the whole state (rule M3).
+  private List<byte[]> candidates(MemoryCells cells, Predicate<byte[]> which) {
+    return cells.names(
+        (name, content) ->
+            which.test(name) && (cells.equals(log) || CellNames.isIntact(name, content)));
   }
 
-  private static boolean corrupt(
-      MemoryCells cells, Predicate<byte[]> which, RandomGenerator random) {
-    List<byte[]> names = withContent(cells, which);
+  private boolean corrupt(MemoryCells cells, Predicate<byte[]> which, RandomGenerator random) {
+    List<byte[]> names = candidates(cells, which);
     if (names.isEmpty()) {
       return false;
     }

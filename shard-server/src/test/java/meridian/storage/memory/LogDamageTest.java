@@ -188,6 +188,35 @@ class LogDamageTest {
     assertTrue(refused > 500 && reported > 1_000, refused + " and " + reported);
   }
 
+  /// The same for every bit of every name. A log that opens can be written again, and the damaged
+  /// record goes.
+  @Test
+  void noBitOfANameMayFlipUnnoticed() {
+    MemoryDisk whole = disk;
+    int opened = 0;
+    for (byte[] name : whole.log().names()) {
+      for (int bit = 0; bit < name.length * Byte.SIZE; bit++) {
+        disk = whole.copy();
+        disk.log().flipName(name, bit);
+        MemoryLogStore log;
+        try {
+          log = disk.openLog();
+        } catch (StoreUnusable refused) {
+          continue;
+        }
+        var recovered = log.recovered();
+        assertTrue(recovered.values().stream().anyMatch(RecoveredLog::damaged));
+        recovered.forEach(
+            (shard, one) -> assertTrue(one.damaged() || one.equals(before.get(shard))));
+        long next = Samples.recovered(recovered, A).slotLast() + 1;
+        log.commit(List.of(append(A, next)));
+        assertEquals(next, Samples.recovered(disk.openLog(), A).slotLast());
+        opened++;
+      }
+    }
+    assertTrue(opened > 0);
+  }
+
   private void assertDamagedAfter(
       SortedMap<ShardId, RecoveredLog> recovered, ShardId shard, long slot) {
     RecoveredLog log = Samples.recovered(recovered, shard);

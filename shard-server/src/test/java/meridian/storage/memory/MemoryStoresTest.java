@@ -144,7 +144,8 @@ class MemoryStoresTest {
     assertFalse(disk.misdirectVersion(random));
     StateStoreContract.flush(store, 2, 0, Key.utf8("b"), Optional.of(Value.utf8("two")));
     assertTrue(disk.misdirectVersion(random));
-    assertThrows(CorruptRecord.class, () -> store.rows(SHARD, KeyRange.ALL, false, 9));
+    assertThrows(StoreUnusable.class, () -> store.rows(SHARD, KeyRange.ALL, false, 9));
+    assertTrue(assertThrows(StoreUnusable.class, disk::openState).isDamage());
   }
 
   @ParameterizedTest
