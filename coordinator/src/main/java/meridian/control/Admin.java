@@ -70,7 +70,7 @@ public final class Admin {
   public Node join(long disk, Watched.Change<ClusterMap, Refused> joining) throws Refused {
     local.use(Feature.CONFIGURATIONS);
     // A rebuilt directory may have lost numbers that are in use.
-    await(() -> Rebuilds.awaited(local.map()).stream().noneMatch(host::isUp));
+    await(() -> Rebuilds.awaitedServers(local.map()).stream().noneMatch(host::isUp));
     Node node = local.change(joining).ofDisk(disk).orElseThrow();
     local.note("%s joins in %s at %s".formatted(node.id(), node.region(), node.address()));
     return node;
@@ -106,7 +106,7 @@ public final class Admin {
   }
 
   /// Only the leader of a shard knows of a copy that has just begun. So a running server is first
-  /// closed to new orders, and retired once the leaders have had time to report (rule N12).
+  /// closed to new orders, and retired once the leaders have had time to report (rule N7).
   private void retire(NodeId id) throws Refused {
     local.refresh();
     State before = known(id, local.map()).state();

@@ -89,11 +89,24 @@ public final class LocalMap {
   /// Reads the map from the directory.
   void refresh() throws Refused {
     store();
-    ClusterMap now = directory.look();
+    ClusterMap now = look();
     if (rebuiltHere(now).isPresent()) {
       change(recovered -> recovered);
     } else {
       adopt(now);
+    }
+  }
+
+  /// Servers do not dial a standalone coordinator. It may lack the address of the directory's
+  /// leader, and must then learn it from another replica.
+  private ClusterMap look() {
+    try {
+      return directory.look();
+    } catch (MeridianException noLeader) {
+      if (host.self().isEmpty()) {
+        take(directory.peek());
+      }
+      throw noLeader;
     }
   }
 
@@ -121,11 +134,12 @@ public final class LocalMap {
 
   private static ClusterMap checkedAfterRebuild(ClusterMap before, ClusterMap after)
       throws Refused {
-    List<NodeId> awaited = List.copyOf(Rebuilds.awaited(before));
+    List<String> awaited = Rebuilds.awaited(before);
     if (!awaited.isEmpty() && !after.cuts().cessions().equals(before.cuts().cessions())) {
       throw new Refused(
-          "the directory was rebuilt, and may have lost a split that %s knows: start, upgrade or retire each"
-              .formatted(MapText.names(awaited)));
+          "the rebuilt directory has not heard from %s, which may know of a split that it has lost:"
+                  .formatted(String.join(" ", awaited))
+              + " rebuild each shard, and start, upgrade or retire each server");
     }
     return after;
   }
@@ -140,7 +154,7 @@ public final class LocalMap {
         .findFirst();
   }
 
-  /// A map from the directory with what a rebuild made it lose (rule N10).
+  /// A map from the directory with what a rebuild made it lose (rule N9).
   ///
   /// @param known this node's map from before the read
   private ClusterMap recovered(ClusterMap read, ClusterMap known) throws Refused {

@@ -73,7 +73,7 @@ public final class MapSync {
         .orElse(map);
   }
 
-  /// Gives a rebuilt directory the cessions in this server's logs (rule N10).
+  /// Gives a rebuilt directory the cessions in this server's logs (rule N9).
   private void mergeLogs(NodeId self) throws Refused {
     List<LocalReplica> replicas = host.replicas();
     ClusterMap known = local.map();
@@ -86,8 +86,9 @@ public final class MapSync {
     ClusterMap all = map;
     for (LocalReplica replica : replicas) {
       if (replica.logged().isPresent()) {
-        all = Rebuilds.merged(all, replica.shard(), replica.logged().get());
+        all = Rebuilds.merged(all, replica.logged().get());
       }
+      all = replica.serves() ? Rebuilds.heard(all, replica.shard(), replica.range()) : all;
     }
     return Rebuilds.heard(all, self);
   }

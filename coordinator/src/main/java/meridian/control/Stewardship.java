@@ -114,7 +114,7 @@ public final class Stewardship {
   private void changeClocks(ClusterMap map, long nowMillis) throws Refused {
     ClockRule rule = rule(map);
     ClockBound wanted = host.wantedClocks(map);
-    if (ClockSteward.isReached(rule, wanted) || !Rebuilds.awaited(map).isEmpty()) {
+    if (ClockSteward.isReached(rule, wanted) || !Rebuilds.awaitedServers(map).isEmpty()) {
       return;
     }
     boolean isKnownToAll = ClockRows.isKnownToAll(host.directory(), map, rule);

@@ -10,18 +10,25 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.node.Stamp;
 
 /// Finds the servers whose clocks a starting node must hear before it serves clients (rule K3).
 ///
 /// It needs a majority of the servers that hold replicas. Its map may list servers that are gone
 /// for good, and it cannot read a newer map without the time. So after a wait, a majority of the
 /// directory's members is enough. They report their number themselves, also after a rebuild.
+///
+/// A standalone coordinator may have the address of only one member of a directory that has moved.
+/// That member's clock is enough if the coordinator's own clock agrees with it.
 final class ClockQuorum {
   private static final long ASK_MICROS = 100_000;
   private static final long WAIT_MICROS = 3_000_000;
 
+  private static final long AGREEMENT_MILLIS = 1_000;
+
   private final NodeId self;
   private final Router router;
+  private final DirectorySearch search;
   private long askedMicros = Long.MIN_VALUE / 2;
 
   /// The newest configuration of the directory that was reported, its size, and who reported it.
@@ -29,14 +36,19 @@ final class ClockQuorum {
 
   private int members = Integer.MAX_VALUE;
   private final SortedSet<NodeId> reporters = new TreeSet<>();
+  private boolean isOwnClockConfirmed;
 
-  ClockQuorum(NodeId self, Router router) {
+  ClockQuorum(NodeId self, Router router, DirectorySearch search) {
+    this.search = search;
     this.self = self;
     this.router = router;
   }
 
   /// The number of servers of which a majority must be heard.
   int servers() {
+    if (isOwnClockConfirmed && !self.isServer() && configuration > 0) {
+      return 1;
+    }
     int holders = router.servers().size();
     return reporters.size() > members / 2 ? Math.min(holders, members) : holders;
   }
@@ -49,26 +61,16 @@ final class ClockQuorum {
     askedMicros = now.monotonicMicros();
     SortedSet<NodeId> asked = new TreeSet<>();
     for (ShardMap.Shard shard : router.map().shards()) {
-      shard.replicas().stream().filter(asked::add).forEach(server -> ask(server, shard.id(), out));
+      shard.replicas().stream()
+          .filter(asked::add)
+          .forEach(server -> out.send(server, new ParticipantMessage.WhoLeads(shard.id(), 0)));
     }
     if (now.monotonicMicros() >= WAIT_MICROS) {
-      askDirectory(out);
+      search.askAll(out);
     }
   }
 
-  /// The directory may have moved to any server, this one included.
-  private void askDirectory(Effects out) {
-    SortedSet<NodeId> all = router.servers();
-    all.addAll(router.reached());
-    all.add(self);
-    all.stream().filter(NodeId::isServer).forEach(server -> ask(server, ShardId.DIRECTORY, out));
-  }
-
-  private static void ask(NodeId server, ShardId shard, Effects out) {
-    out.send(server, new ParticipantMessage.WhoLeads(shard, 0));
-  }
-
-  void on(CoordinatorMessage.PromisedTo m, NodeId from) {
+  void on(CoordinatorMessage.PromisedTo m, NodeId from, Stamp sent, Now now) {
     if (!m.shard().equals(ShardId.DIRECTORY) || m.ballot().configuration() < configuration) {
       return;
     }
@@ -78,5 +80,7 @@ final class ClockQuorum {
     }
     members = router.members(ShardId.DIRECTORY, m.members());
     reporters.add(from);
+    isOwnClockConfirmed =
+        Math.abs(sent.time().millis() - now.machineMicros() / 1_000) <= AGREEMENT_MILLIS;
   }
 }

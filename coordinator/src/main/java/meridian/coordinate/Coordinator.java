@@ -8,6 +8,7 @@ import meridian.commit.SequencerMessage;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
@@ -47,6 +48,7 @@ public final class Coordinator implements Node {
   private boolean knowsTime = true;
 
   private final ClockQuorum clockQuorum;
+  private final DirectorySearch search;
 
   /// Of a cluster in which nobody vouches for clocks.
   public Coordinator(NodeId self, RegionId region, Hlc hlc, Router router, Patience patience) {
@@ -89,7 +91,8 @@ public final class Coordinator implements Node {
     this.router = router;
     this.load = new LoadCount(self, router);
     this.keeper = new SnapshotKeeper(router);
-    this.clockQuorum = new ClockQuorum(self, router);
+    this.search = new DirectorySearch(self, router);
+    this.clockQuorum = new ClockQuorum(self, router, search);
     this.rule = rule;
     this.commitWait = new CommitWait(rule.bound());
     this.canvass = new Canvass(hlc, router, load, rule.bound());
@@ -155,6 +158,7 @@ public final class Coordinator implements Node {
         fetches.tick(now, out);
         load.tick(now, out);
         keeper.tick(now, out);
+        search.tick(now, out);
         if (!knowsTime) {
           clockQuorum.ask(now, out);
         }
@@ -202,6 +206,10 @@ public final class Coordinator implements Node {
           programs.on(m, deliver.from(), now, out);
         }
       }
+      case CoordinatorMessage.PromisedTo m when m.id() == 0 -> {
+        search.on(m, deliver.from());
+        clockQuorum.on(m, deliver.from(), deliver.sent(), now);
+      }
       case CoordinatorMessage m -> onShard(m, deliver.from(), now, out);
       default -> {}
     }
@@ -230,7 +238,12 @@ public final class Coordinator implements Node {
                   true,
                   true,
                   true));
-      case ClientMessage.Read m -> fetches.on(m, client, now, out);
+      case ClientMessage.Read m -> {
+        if (client.equals(NodeId.DIRECTORY_CLIENT)) {
+          search.began(now);
+        }
+        fetches.on(m, client, now, out);
+      }
       case ClientMessage.Commit m -> commits.on(m, client, now, out);
       case ClientMessage.Execute m -> programs.on(m, client, now, out);
       case ClientMessage.Resolve m -> {
@@ -259,11 +272,13 @@ public final class Coordinator implements Node {
         }
       }
       case CoordinatorMessage.Busy m -> collector.on(m, now);
-      case CoordinatorMessage.ReadReply m -> fetches.on(m, from, now, out);
-      case CoordinatorMessage.PromisedTo m -> {
-        clockQuorum.on(m, from);
+      case CoordinatorMessage.ReadReply m -> {
+        if (m.shard().equals(ShardId.DIRECTORY)) {
+          search.answered();
+        }
         fetches.on(m, from, now, out);
       }
+      case CoordinatorMessage.PromisedTo m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ReadRefused m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ReadAtVote m -> {
         collector.on(m, now, out);

@@ -12,7 +12,7 @@ import meridian.directory.Steward.Step;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 
-/// Carries out the steps of a [Steward], one at a time (rule N11). It keeps to a step while that
+/// Carries out the steps of a [Steward], one at a time (rule N10). It keeps to a step while that
 /// makes progress: loads change all the time, and a copy that restarts for each change never ends.
 /// It withdraws a step that stalls, and any other step when a dead server is to be replaced.
 public final class Mover {

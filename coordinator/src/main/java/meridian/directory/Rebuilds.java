@@ -1,6 +1,6 @@
 package meridian.directory;
 
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,22 +16,23 @@ import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 
-/// How the map recovers when the directory is rebuilt from a replica that lagged (rule N10).
+/// How the map recovers when the directory is rebuilt from a replica that lagged (rule N9).
 ///
 /// Such a directory has lost changes that other nodes have seen and acted on. Each rebuild begins a
 /// new *generation*:
 ///
 /// 1. The transaction that records it raises all counters of changes above any earlier value.
 /// 2. Each node merges what it knows from earlier generations into the directory.
-/// 3. No split or merge is planned until every server has done so: it could reuse a shard number.
+/// 3. No split or merge is planned until every server has done so, and the leader of every shard
+///    has confirmed its keys: it could reuse a shard number.
 public final class Rebuilds {
   /// A rebuild raises the number of a configuration by at least this. A lost majority may have gone
   /// through some configurations that no survivor knows, but not so many.
@@ -44,7 +45,8 @@ public final class Rebuilds {
   private static final List<Key> COUNTERS =
       List.of(MapRows.CHANGES, Key.tuple("users"), Key.tuple("procedures"));
 
-  /// A setting that operators cannot change: the servers that have yet to merge what they know.
+  /// A setting that operators cannot change: the names of the servers and shards that have yet to
+  /// report.
   private static final String AWAITED = "rebuild.awaited";
 
   private Rebuilds() {}
@@ -78,38 +80,65 @@ public final class Rebuilds {
     };
   }
 
-  /// The map at the start of a generation. It awaits all servers but the directory's lost members.
+  /// The map at the start of a generation. It awaits all shards, and all servers but the
+  /// directory's lost members.
   public static ClusterMap begun(ClusterMap map, Configuration directory, Predicate<NodeId> isUp) {
-    List<NodeId> awaited =
+    Stream<NodeId> servers =
         map.nodes().keySet().stream()
-            .filter(node -> isUp.test(node) || !map.directory().contains(node))
-            .toList();
-    return awaiting(map.with(ShardId.DIRECTORY, directory), awaited);
+            .filter(node -> isUp.test(node) || !map.directory().contains(node));
+    return awaitingShards(awaiting(map.with(ShardId.DIRECTORY, directory), servers));
   }
 
   /// The servers that may know something that the directory has lost.
-  public static SortedSet<NodeId> awaited(ClusterMap map) {
-    return Stream.of(map.wishes().settings().getOrDefault(AWAITED, "").split(" ", -1))
-        .filter(number -> !number.isEmpty())
-        .map(number -> new NodeId(Long.parseLong(number)))
-        .filter(id -> map.node(id).filter(node -> node.state() != State.RETIRED).isPresent())
-        .collect(Collectors.toCollection(TreeSet::new));
+  public static List<NodeId> awaitedServers(ClusterMap map) {
+    SortedSet<String> names = names(map);
+    return map.nodes().values().stream()
+        .filter(node -> node.state() != State.RETIRED && names.contains(node.id().toString()))
+        .map(Node::id)
+        .toList();
+  }
+
+  /// The names of those servers, and of the shards whose logs may hold a lost cession.
+  public static List<String> awaited(ClusterMap map) {
+    SortedSet<String> names = names(map);
+    return Stream.concat(awaitedServers(map).stream(), map.shards().keySet().stream())
+        .map(Object::toString)
+        .filter(names::contains)
+        .toList();
   }
 
   /// The map after a server has merged all that it knows.
   public static ClusterMap heard(ClusterMap map, NodeId server) {
-    SortedSet<NodeId> awaited = awaited(map);
-    return awaited.remove(server) ? awaiting(map, awaited) : map;
+    return without(map, server.toString());
   }
 
-  private static ClusterMap awaiting(ClusterMap map, Collection<NodeId> servers) {
+  /// The map after the leader of a shard has reported its keys.
+  public static ClusterMap heard(ClusterMap map, ShardId id, KeyRange keys) {
+    boolean agrees = map.shard(id).filter(known -> known.shard().range().equals(keys)).isPresent();
+    return agrees ? without(map, id.toString()) : map;
+  }
+
+  private static SortedSet<String> names(ClusterMap map) {
+    return new TreeSet<>(List.of(map.wishes().settings().getOrDefault(AWAITED, "").split(" ", -1)));
+  }
+
+  private static ClusterMap without(ClusterMap map, String name) {
+    List<String> awaited = new ArrayList<>(awaited(map));
+    return awaited.remove(name) ? withNames(map, awaited.stream()) : map;
+  }
+
+  private static ClusterMap awaitingShards(ClusterMap map) {
+    return awaiting(map, map.shardMap().all().stream().map(ShardMap.Shard::id));
+  }
+
+  private static ClusterMap awaiting(ClusterMap map, Stream<?> more) {
+    return withNames(map, Stream.concat(awaited(map).stream(), more.map(Object::toString)));
+  }
+
+  private static ClusterMap withNames(ClusterMap map, Stream<String> names) {
     SortedMap<String, String> settings = new TreeMap<>(map.wishes().settings());
-    settings.remove(AWAITED);
-    if (!servers.isEmpty()) {
-      settings.put(
-          AWAITED,
-          servers.stream().map(id -> String.valueOf(id.number())).collect(Collectors.joining(" ")));
-    }
+    settings.put(AWAITED, names.distinct().sorted().collect(Collectors.joining(" ")));
+    settings.remove(AWAITED, "");
     return map.with(new Wishes(map.automation(), map.wishes().policies(), settings));
   }
 
@@ -126,21 +155,20 @@ public final class Rebuilds {
 
   private static ClusterMap withNodes(ClusterMap map, ClusterMap earlier) {
     ClusterMap all = map;
-    SortedSet<NodeId> awaited = awaited(map);
     for (Node node : earlier.nodes().values()) {
       if (map.node(node.id()).isEmpty()) {
-        all = all.with(node);
-        awaited.add(node.id());
+        all = awaiting(all.with(node), Stream.of(node.id()));
       } else if (node.state() == State.RETIRED) {
         all = all.with(node);
       }
     }
-    return all.nodes().size() > map.nodes().size() ? awaiting(all, awaited) : all;
+    return all;
   }
 
   private static ClusterMap withShards(ClusterMap map, ClusterMap earlier) {
     ShardMap known = earlier.shardMap();
-    ClusterMap all = stage(earlier) > stage(map) ? map.with(known).with(earlier.cuts()) : map;
+    ClusterMap all =
+        stage(earlier) > stage(map) ? awaitingShards(map.with(known).with(earlier.cuts())) : map;
     for (Map.Entry<ShardId, Shard> each : earlier.shards().entrySet()) {
       Shard shard = each.getValue();
       all =
@@ -153,14 +181,11 @@ public final class Rebuilds {
     return all;
   }
 
-  /// A map with the cessions that a shard has logged, if the directory has lost them. A cession
-  /// that only the ceding shard has completed is left to the heir to report (rule H1).
-  public static ClusterMap merged(ClusterMap map, ShardId shard, ShardMap logged) {
-    Cessions cessions = logged.cessions();
-    boolean hasCeded =
-        cessions.plan().isEmpty()
-            && cessions.last().filter(made -> made.from().equals(shard)).isPresent();
-    return cessions.stage() > stage(map) && !hasCeded ? map.with(logged) : map;
+  /// A map with the cessions that a shard has logged, if the directory has lost them. The end of a
+  /// cession that the map has planned is left to the heir to report (rule H1).
+  public static ClusterMap merged(ClusterMap map, ShardMap logged) {
+    long known = stage(map) + (map.cuts().cessions().plan().isPresent() ? 1 : 0);
+    return logged.cessions().stage() > known ? awaitingShards(map.with(logged)) : map;
   }
 
   private static long stage(ClusterMap map) {

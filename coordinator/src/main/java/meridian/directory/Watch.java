@@ -19,6 +19,9 @@ public final class Watch<T> {
   /// How often nodes check for changes.
   public static final Duration INTERVAL = Duration.ofMillis(500);
 
+  /// A snapshot of this age waits for no other replica.
+  private static final Duration STALENESS = Duration.ofSeconds(2);
+
   /// @param askedNanos when the check began that confirmed it last
   /// @param sequence counts the checks that have ended
   private record Seen<T>(T what, long changes, long askedNanos, long sequence) {}
@@ -84,6 +87,13 @@ public final class Watch<T> {
             .map(last -> new Read<>(last.what(), changes))
             .orElseGet(() -> from.read(ReadOptions.STRICT, this::read));
     return take(now, askedNanos, known.map(Seen::sequence).orElse(0L));
+  }
+
+  /// Reads a recent value from any replica, without the leader. It does not become `current`.
+  ///
+  /// @throws MeridianException if no replica can be reached
+  public T peek() {
+    return directory.get().read(ReadOptions.maxStaleness(STALENESS), this::read).what();
   }
 
   private Read<T> read(ReadTransaction tx) {

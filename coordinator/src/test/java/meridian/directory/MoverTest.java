@@ -24,7 +24,7 @@ import meridian.model.NodeId;
 import meridian.paxos.Distances;
 import org.junit.jupiter.api.Test;
 
-/// When the steward keeps to an order, and when it withdraws it (rule N11).
+/// When the steward keeps to an order, and when it withdraws it (rule N10).
 class MoverTest {
   private static final long REPLACE_AFTER_MILLIS = 5_000;
   private static final Order DRAIN = new Order(S0, 0, nodes(1, 4, 3));

@@ -14,6 +14,7 @@ import java.util.List;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -21,7 +22,7 @@ import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import org.junit.jupiter.api.Test;
 
-/// What a directory gets back after a rebuild from a replica that lagged (rule N10).
+/// What a directory gets back after a rebuild from a replica that lagged (rule N9).
 class RebuildsTest {
   private static final ShardId S3 = new ShardId(3);
 
@@ -40,9 +41,13 @@ class RebuildsTest {
   @Test
   void everyServerButTheLostMembersIsAwaitedUntilItIsHeardOrRetired() {
     assertEquals(1, Rebuilds.generation(rebuilt));
-    assertEquals(nodes(3, 4), List.copyOf(Rebuilds.awaited(rebuilt)));
+    assertEquals(List.of("n3", "n4", "s1", "s2"), Rebuilds.awaited(rebuilt));
     ClusterMap heard = Rebuilds.heard(rebuilt, n(3));
-    assertEquals(nodes(4), List.copyOf(Rebuilds.awaited(heard)));
+    for (ShardMap.Shard shard : rebuilt.shardMap().shards()) {
+      assertEquals(heard, Rebuilds.heard(heard, shard.id(), KeyRange.ALL), "it has other keys");
+      heard = Rebuilds.heard(heard, shard.id(), shard.range());
+    }
+    assertEquals(List.of("n4"), Rebuilds.awaited(heard));
     assertTrue(Rebuilds.awaited(in(State.RETIRED, 4, heard)).isEmpty());
     assertTrue(Rebuilds.heard(heard, n(4)).wishes().settings().isEmpty());
   }
@@ -59,20 +64,22 @@ class RebuildsTest {
     assertEquals(earlier.shardMap(), merged.shardMap());
     assertEquals(nodes(3), merged.directory());
     assertEquals(rule, ClockRows.rule(merged, ClockBound.NONE));
-    assertEquals(nodes(3, 5), List.copyOf(Rebuilds.awaited(merged)));
+    assertEquals(List.of("n3", "n5", "s1", "s2", "s3"), Rebuilds.awaited(merged));
     assertEquals(merged, Rebuilds.merged(merged, earlier));
     assertEquals(merged, Rebuilds.merged(merged, Maps.ofServers(4)), "an older map adds nothing");
   }
 
   @Test
-  void aSplitComesBackFromTheLogOfItsHeir() throws Refused {
+  void aSplitComesBackFromTheLogOfAShard() throws Refused {
     ShardMap planned = planned(Maps.ofServers(4)).shardMap();
     ShardMap made = split(Maps.ofServers(4)).shardMap();
-    assertEquals(planned, Rebuilds.merged(rebuilt, S2, planned).shardMap());
-    assertEquals(rebuilt, Rebuilds.merged(rebuilt, S2, made), "the heir may lack the keys");
-    ClusterMap merged = Rebuilds.merged(rebuilt, S3, made);
+    ClusterMap underWay = Rebuilds.merged(rebuilt, planned);
+    assertEquals(planned, underWay.shardMap());
+    assertEquals(underWay, Rebuilds.merged(underWay, made), "the heir may lack the keys");
+    ClusterMap merged = Rebuilds.merged(rebuilt, made);
     assertEquals(made, merged.shardMap());
-    assertEquals(merged, Rebuilds.merged(merged, S2, planned));
+    assertTrue(Rebuilds.awaited(merged).contains("s3"));
+    assertEquals(merged, Rebuilds.merged(merged, planned));
   }
 
   @Test

@@ -1,0 +1,45 @@
+package meridian.control;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// The control plane reaches the world only through its host, so the simulator can run it.
+class IsolationTest {
+  private static final Path SOURCES = Path.of("src/main/java/meridian");
+
+  private static final Pattern WORLD =
+      Pattern.compile(
+          "System\\.(nanoTime|currentTimeMillis|getLogger)|Instant\\.now|\\bThread\\b"
+              + "|java\\.(io|net|nio\\.file|util\\.concurrent)\\b|meridian\\.runtime");
+
+  /// The thread with which a process runs a watch.
+  private static final String ADAPTER = "Watched.java";
+
+  @Test
+  void itUsesNoClockThreadFileOrSocket() throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (String name : List.of("control", "directory")) {
+      try (Stream<Path> all = Files.list(SOURCES.resolve(name))) {
+        all.filter(file -> !file.endsWith(ADAPTER)).forEach(files::add);
+      }
+    }
+    assertTrue(files.size() > 20, files::toString);
+    List<String> uses = new ArrayList<>();
+    for (Path file : files) {
+      WORLD
+          .matcher(Files.readString(file))
+          .results()
+          .forEach(use -> uses.add(file + ": " + use.group()));
+    }
+    assertEquals(List.of(), uses);
+  }
+}

@@ -1,0 +1,72 @@
+package meridian.simulate;
+
+import java.util.List;
+import meridian.model.NodeId;
+import meridian.sim.Chance;
+import meridian.sim.CrashPoint;
+import meridian.sim.Fault;
+import meridian.sim.Nemesis;
+import meridian.sim.SimNetwork.Rule;
+import meridian.sim.World;
+
+/// Short faults that strike whichever nodes the cluster has at the time.
+final class ControlFaults {
+  private static final long SECONDS = Operator.SECONDS;
+
+  private final ControlCluster cluster;
+  private final World world;
+  private final Chance chance;
+  private final Nemesis nemesis;
+  private final long gapMicrosMax;
+  private boolean isOn;
+
+  ControlFaults(ControlCluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.chance = world.chance("faults");
+    this.nemesis = new Nemesis(world, rot -> {});
+    this.gapMicrosMax = chance.pick(List.of(3 * SECONDS, 8 * SECONDS));
+    strike();
+  }
+
+  void start() {
+    isOn = true;
+  }
+
+  /// Ends all faults. Afterwards no crash is pending, so a server that is removed stays down.
+  void stop() {
+    isOn = false;
+    nemesis.heal();
+    cluster.nodes().forEach(node -> cluster.site(node).setMapFileBroken(false));
+  }
+
+  private void strike() {
+    world.after(chance.between(SECONDS / 2, gapMicrosMax), this::strike);
+    if (!isOn) {
+      return;
+    }
+    NodeId node = chance.pick(cluster.nodes());
+    List<NodeId> others = cluster.nodes().stream().filter(any -> !any.equals(node)).toList();
+    long micros = chance.between(SECONDS / 10, 4 * SECONDS);
+    switch ((int) chance.between(0, 5)) {
+      case 0, 1 ->
+          nemesis.begin(new Fault.Crash(node, chance.pick(List.of(CrashPoint.values())), micros));
+      case 2 -> nemesis.begin(new Fault.Pause(node, micros));
+      case 3 ->
+          nemesis.begin(new Fault.Links("partition", Rule.apart(List.of(node), others, 0), micros));
+      case 4 ->
+          nemesis.begin(
+              new Fault.Links(
+                  "lossy",
+                  new Rule(List.of(node), others, 200_000, 100_000, SECONDS, 0, true),
+                  micros));
+      default -> breakMapFile(node, 3 * micros);
+    }
+  }
+
+  private void breakMapFile(NodeId node, long micros) {
+    world.tally().count("fault: MAP file not writable");
+    cluster.site(node).setMapFileBroken(true);
+    world.after(micros, () -> cluster.site(node).setMapFileBroken(false));
+  }
+}

@@ -1,0 +1,307 @@
+package meridian.simulate;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
+import meridian.control.Admin;
+import meridian.control.Chore;
+import meridian.control.Host;
+import meridian.control.LocalMap;
+import meridian.control.LocalReplica;
+import meridian.control.MapSync;
+import meridian.control.Stewardship;
+import meridian.control.Traffic;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.net.HostPort;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+import meridian.node.Effects;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+import meridian.paxos.PaxosMessage;
+import meridian.server.NodeView;
+import meridian.sim.Machine;
+import meridian.storage.Feature;
+import meridian.storage.cells.CellStateStore;
+import meridian.txn.ClientMessage;
+import meridian.txn.Output;
+import meridian.txn.Session;
+import meridian.txn.SessionConfig;
+
+/// One life of a simulated process with the production control plane. Its threads run in turns
+/// within the node's steps, so they pause and die with the process.
+final class ControlledNode implements Node, Host {
+  /// As in production, the control plane sees replicas as they were up to this long ago.
+  private static final long VIEW_MICROS = 50_000;
+
+  private static final Options DIRECTORY = Options.defaults().withTimeout(Duration.ofSeconds(5));
+
+  /// A thread, with a client of the directory that yields its turn while it waits.
+  private record Worker(ApplicationThread thread, Database directory) {}
+
+  private final ControlCluster cluster;
+  private final ControlCluster.Site site;
+  private final Node node;
+  private final Session session;
+  private final LocalMap local;
+  private final Admin admin;
+  private final Traffic traffic = new Traffic();
+  private final List<Worker> workers = new ArrayList<>();
+  private final ArrayDeque<Runnable> unstarted = new ArrayDeque<>();
+  private final List<Effects.Send> outbox = new ArrayList<>();
+  private Optional<Worker> running = Optional.empty();
+  private List<LocalReplica> view = List.of();
+  private long viewedMicros;
+  private Now now;
+
+  /// The map by which this process dials and accepts other servers.
+  private ClusterMap followed;
+
+  ControlledNode(ControlCluster cluster, ControlCluster.Site site, Machine.Boot boot, Node node) {
+    this.cluster = cluster;
+    this.site = site;
+    this.node = node;
+    this.now = boot.now();
+    this.followed = firstMap();
+    this.session =
+        new Session(
+            SessionConfig.of(1), ControlClient.name(boot), boot.chance().split("directory client"));
+    this.local = new LocalMap(this, site.load(firstMap()));
+    this.admin = new Admin(this, local);
+    spawn(local::begin);
+    List<Chore> chores = new ArrayList<>(List.of(new MapSync(this, local).chore()));
+    if (boot.id().isServer()) {
+      var stored = ((CellStateStore) boot.state()).storedBytes();
+      chores.addAll(new Stewardship(this, local, stored, traffic).chores());
+    }
+    chores.forEach(chore -> spawn(() -> repeat(chore)));
+  }
+
+  LocalMap local() {
+    return local;
+  }
+
+  Admin admin() {
+    return admin;
+  }
+
+  ClusterMap followed() {
+    return followed;
+  }
+
+  /// Runs work on a new thread of this process, from its next step on.
+  void spawn(Runnable work) {
+    unstarted.add(work);
+  }
+
+  /// The process has died.
+  void kill() {
+    workers.forEach(worker -> inTurn(worker, worker.thread()::close));
+  }
+
+  /// Any other exception fails the run.
+  private void repeat(Chore chore) {
+    while (true) {
+      try {
+        chore.work().run();
+      } catch (Refused | MeridianException notNow) {
+        log(Level.DEBUG, chore.name() + " has to wait: " + notNow.getMessage());
+      }
+      sleep(chore.pause());
+    }
+  }
+
+  private void inTurn(Worker worker, Runnable turn) {
+    running = Optional.of(worker);
+    turn.run();
+    running = Optional.empty();
+  }
+
+  @Override
+  public void step(Input input, Now at, Effects out) {
+    now = at;
+    if (input instanceof Input.Deliver deliver) {
+      if (!isReceived(deliver)) {
+        return;
+      }
+      traffic.count(deliver.message());
+    }
+    node.step(input, at, out);
+    if (input instanceof Input.Tick) {
+      session.tick(at.monotonicMicros());
+      if (at.monotonicMicros() - viewedMicros >= VIEW_MICROS) {
+        viewedMicros = at.monotonicMicros();
+        view = Replicas.shards(node).stream().map(one -> NodeView.Replica.of(one).local()).toList();
+      }
+    }
+  }
+
+  private boolean isReceived(Input.Deliver deliver) {
+    boolean isWithheld =
+        deliver.message() instanceof PaxosMessage m
+            && site.withheld().equals(Optional.of(m.shard()));
+    return !isWithheld && cluster.areDialled(site.id(), deliver.from());
+  }
+
+  @Override
+  public void finish(Now at, Effects out) {
+    node.finish(at, out);
+    takeReplies(out.sends());
+    takeReplies(out.sendsAhead());
+    while (!unstarted.isEmpty()) {
+      ApplicationThread thread = new ApplicationThread(session);
+      Worker worker = new Worker(thread, Meridian.over(thread, DIRECTORY));
+      workers.add(worker);
+      inTurn(worker, () -> thread.start(unstarted.remove()));
+    }
+    workers.forEach(worker -> inTurn(worker, worker.thread()::proceed));
+    for (Output output : session.takeOutputs()) {
+      switch (output) {
+        case Output.Open open -> session.onUp(open.endpoint());
+        case Output.Send send ->
+            arrive(new Input.Deliver(NodeId.DIRECTORY_CLIENT, Timestamp.ZERO, send.request()));
+      }
+    }
+    outbox.forEach(send -> out.send(send.to(), send.message()));
+    outbox.clear();
+  }
+
+  private void takeReplies(List<Effects.Send> sends) {
+    for (var each = sends.iterator(); each.hasNext(); ) {
+      Effects.Send send = each.next();
+      if (send.to().equals(NodeId.DIRECTORY_CLIENT)) {
+        each.remove();
+        session.onReply(0, (ClientMessage.Reply) send.message());
+      }
+    }
+  }
+
+  private void arrive(Input input) {
+    cluster.world().machine(site.id()).arrive(input);
+  }
+
+  @Override
+  public Timestamp clock(Now at) {
+    return node.clock(at);
+  }
+
+  @Override
+  public ClockRule clockRule() {
+    return node.clockRule();
+  }
+
+  @Override
+  public void clockBounded(Timestamp bound) {
+    node.clockBounded(bound);
+  }
+
+  @Override
+  public Optional<NodeId> self() {
+    return Optional.of(site.id()).filter(NodeId::isServer);
+  }
+
+  @Override
+  public Optional<HostPort> address() {
+    return Optional.empty();
+  }
+
+  @Override
+  public ClusterMap firstMap() {
+    return cluster.plan().firstMap();
+  }
+
+  @Override
+  public ClockBound wantedClocks(ClusterMap map) {
+    return ControlPlan.wantedClocks(map);
+  }
+
+  @Override
+  public Database directory() {
+    return running.orElseThrow().directory();
+  }
+
+  @Override
+  public List<LocalReplica> replicas() {
+    return view;
+  }
+
+  @Override
+  public boolean isUp(NodeId server) {
+    return cluster.areConnected(site.id(), server);
+  }
+
+  @Override
+  public SortedMap<NodeId, Long> roundTripMicros() {
+    return cluster.roundTrips(site.id());
+  }
+
+  @Override
+  public void tellAll(PaxosMessage message) {
+    local.map().nodes().keySet().stream()
+        .filter(cluster::exists)
+        .forEach(server -> outbox.add(new Effects.Send(server, message)));
+  }
+
+  @Override
+  public void follow(ClusterMap map) {
+    followed = map;
+    cluster.maps().followed(site.id(), map);
+    arrive(cluster.plan().mapped(map));
+  }
+
+  @Override
+  public void store(ClusterMap map) {
+    site.store(map);
+  }
+
+  /// All servers run this release.
+  @Override
+  public boolean isInUse(Feature feature) {
+    return true;
+  }
+
+  @Override
+  public void begin(Feature feature) {}
+
+  @Override
+  public void force(Feature feature) {}
+
+  @Override
+  public long monotonicNanos() {
+    return 1_000 * now.monotonicMicros();
+  }
+
+  @Override
+  public Instant wallTime() {
+    return Instant.ofEpochMilli(now.wallMicros() / 1_000);
+  }
+
+  @Override
+  public void sleep(Duration duration) {
+    long due = monotonicNanos() + duration.toNanos();
+    running.orElseThrow().thread().beforeWaiting(() -> monotonicNanos() >= due);
+  }
+
+  @Override
+  public boolean isStopping() {
+    return false;
+  }
+
+  @Override
+  public void log(Level level, String line) {
+    cluster.trace("control", site.id(), line);
+  }
+}

@@ -1,0 +1,69 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.control.LocalReplica;
+import meridian.directory.ClockSteward;
+import meridian.directory.ClusterMap;
+import meridian.directory.Rebuilds;
+import meridian.model.NodeId;
+
+/// What must hold in a cluster without faults, once its plans have finished.
+final class Convergence {
+  private Convergence() {}
+
+  /// The first thing that is unfinished, or on which nodes, disks and the newest map disagree.
+  static Optional<String> complaint(ControlCluster cluster, ClusterMap map) {
+    if (map.cuts().isChanging()) {
+      return Optional.of("the end of " + map.cuts());
+    }
+    if (!ClockSteward.isReached(ControlPlan.rule(map), ControlPlan.wantedClocks(map))) {
+      return Optional.of("the step after " + ControlPlan.rule(map));
+    }
+    if (!Rebuilds.awaited(map).isEmpty()) {
+      return Optional.of("what " + Rebuilds.awaited(map) + " know from before the rebuild");
+    }
+    return Stream.concat(
+            cluster.nodes().stream().map(node -> ofNode(cluster, node, map)),
+            map.shards().values().stream().map(shard -> ofShard(cluster, shard)))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static Optional<String> ofNode(ControlCluster cluster, NodeId id, ClusterMap map) {
+    ControlledNode process = cluster.process(id).orElseThrow();
+    if (process.followed().changes() != map.changes() || !process.local().map().equals(map)) {
+      return Optional.of(id + " to follow map " + map.changes());
+    }
+    if (!id.isServer()) {
+      return Optional.empty();
+    }
+    if (!cluster.site(id).load(map).shardMap().equals(map.shardMap())) {
+      return Optional.of(id + " to store map " + map.changes());
+    }
+    if (map.node(id).isEmpty()) {
+      return Optional.of(id + " to be in the map");
+    }
+    return process.replicas().stream()
+        .filter(one -> map.shard(one.shard()).filter(in -> in.members().contains(id)).isEmpty())
+        .map(stray -> id + " to become a member of " + stray.shard() + ", or to erase it")
+        .findFirst();
+  }
+
+  private static Optional<String> ofShard(ControlCluster cluster, ClusterMap.Shard shard) {
+    List<LocalReplica> replicas =
+        shard.members().stream()
+            .flatMap(member -> cluster.process(member).stream())
+            .flatMap(process -> process.replicas().stream())
+            .filter(replica -> replica.shard().equals(shard.shard().id()))
+            .filter(replica -> replica.configuration().number() == shard.configuration())
+            .filter(replica -> replica.copies().isEmpty())
+            .toList();
+    boolean isSettled =
+        replicas.size() == shard.members().size()
+            && replicas.stream()
+                .anyMatch(one -> one.isSettled() && one.range().equals(shard.shard().range()));
+    return isSettled ? Optional.empty() : Optional.of("replicas and a leader as in " + shard);
+  }
+}

@@ -1,0 +1,151 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap;
+import meridian.directory.Rebuilds;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.sim.Chance;
+import meridian.simulate.Episodes.Kind;
+
+/// A majority of a shard is lost for good, and the operator follows the manual back to three
+/// replicas, with restarts between the steps.
+///
+/// Clients pause before the loss, so the survivors have every commit and the history must stay
+/// strictly serializable. The directory's survivors may lack its last changes.
+final class Disaster {
+  private static final List<Kind> FORGETTABLE =
+      List.of(Kind.JOIN, Kind.SPLIT, Kind.SPLIT, Kind.MERGE, Kind.CLOCKS);
+
+  private final ControlCluster cluster;
+  private final Operator operator;
+  private final ControlFaults faults;
+  private final Episodes episodes;
+  private final Chance chance;
+
+  Disaster(ControlCluster cluster, Operator operator, ControlFaults faults, Episodes episodes) {
+    this.cluster = cluster;
+    this.operator = operator;
+    this.faults = faults;
+    this.episodes = episodes;
+    this.chance = cluster.world().chance("disaster at " + cluster.world().nowMicros());
+  }
+
+  void play() {
+    faults.stop();
+    operator.change("no automation", map -> map.with(Automation.NONE));
+    converge();
+    ClusterMap map = operator.map();
+    ShardId struck =
+        chance.percent(75) ? ShardId.DIRECTORY : chance.pick(List.copyOf(map.shards().keySet()));
+    List<NodeId> members = new ArrayList<>(map.shard(struck).orElseThrow().members());
+    Collections.shuffle(members, chance);
+    List<NodeId> lost = List.copyOf(members.subList(0, Configuration.majority(members)));
+    if (map.shards().values().stream().noneMatch(shard -> lost.containsAll(shard.members()))) {
+      if (struck.equals(ShardId.DIRECTORY) && chance.percent(75)) {
+        holdBack(members.subList(lost.size(), members.size()));
+      }
+      lose(lost);
+      recover(lost);
+    }
+    faults.start();
+  }
+
+  private void converge() {
+    operator.awaitNo(() -> Convergence.complaint(cluster, operator.map()));
+  }
+
+  /// The directory changes without the replicas that will survive.
+  private void holdBack(List<NodeId> survivors) {
+    survivors.forEach(id -> cluster.site(id).setWithheld(Optional.of(ShardId.DIRECTORY)));
+    boolean isStored = chance.percent(70);
+    survivors.forEach(id -> cluster.site(id).setMapFileBroken(!isStored));
+    operator.pause(3 * SECONDS);
+    for (long left = chance.between(1, 3); left > 0; left--) {
+      episodes.play(isStored ? chance.pick(FORGETTABLE) : Kind.SPLIT);
+      operator.await("the end of a cession", () -> !operator.map().cuts().isChanging());
+    }
+    operator.pause(3 * SECONDS);
+    cluster.world().tally().count("fault: directory that lags");
+  }
+
+  private void lose(List<NodeId> lost) {
+    operator.stopClients();
+    operator.pause(5 * SECONDS);
+    cluster.trace("operator", NodeId.NONE, "loss of " + lost);
+    lost.forEach(cluster::remove);
+    cluster.servers().forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+    maybeRestart();
+    cluster.servers().forEach(id -> cluster.site(id).setMapFileBroken(false));
+    operator.pause(2 * SECONDS);
+  }
+
+  private void recover(List<NodeId> lost) {
+    rebuild(ShardId.DIRECTORY, lost);
+    // The rebuild of one shard may bring back another, to which it had ceded keys.
+    operator.await(
+        "all servers and shards to report",
+        () -> {
+          operator.map().shards().keySet().forEach(shard -> rebuild(shard, lost));
+          return Rebuilds.awaited(operator.map()).stream().allMatch(name -> isLost(name, lost));
+        });
+    operator.startClients();
+    maybeRestart();
+    operator.awaitService();
+    for (NodeId gone : lost) {
+      operator.join(cluster.site(gone).region());
+      maybeRestart();
+    }
+    for (ShardId shard : operator.map().shards().keySet()) {
+      operator.repeat(
+          "three replicas of " + shard,
+          Operator.ordering(planner -> planner.replicas(shard, 3)),
+          map -> map.shard(shard).filter(left -> left.members().size() < 3).isEmpty());
+      maybeRestart();
+    }
+    lost.forEach(episodes::replace);
+    lost.forEach(episodes::retire);
+    cluster.world().tally().count("fault: lost majority");
+  }
+
+  private static boolean isLost(String name, List<NodeId> lost) {
+    return lost.stream().anyMatch(server -> server.toString().equals(name));
+  }
+
+  /// The command may be given twice, and to different servers.
+  private void rebuild(ShardId id, List<NodeId> lost) {
+    if (hasMajority(operator.map(), id, lost)) {
+      return;
+    }
+    maybeRestart();
+    operator.repeat(
+        "the rebuild of " + id,
+        server -> server.admin().rebuild(id),
+        map -> hasMajority(map, id, lost));
+    cluster.world().tally().count("fault: rebuild");
+  }
+
+  private static boolean hasMajority(ClusterMap map, ShardId id, List<NodeId> lost) {
+    return map.shard(id)
+        .map(ClusterMap.Shard::members)
+        .map(
+            all ->
+                all.stream().filter(any -> !lost.contains(any)).count()
+                    >= Configuration.majority(all))
+        .orElse(true);
+  }
+
+  private void maybeRestart() {
+    if (chance.percent(40)) {
+      operator.restart(chance.flip() ? cluster.nodes() : List.of(chance.pick(cluster.nodes())));
+      operator.pause(chance.between(0, 2 * SECONDS));
+    }
+  }
+}

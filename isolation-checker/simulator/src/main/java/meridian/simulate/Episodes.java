@@ -1,0 +1,224 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+
+import java.time.Duration;
+import java.util.List;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap;
+import meridian.directory.ClusterMap.State;
+import meridian.directory.Refused;
+import meridian.model.Invariant;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.sim.Chance;
+
+/// What an operator does to a cluster in the course of its life.
+final class Episodes {
+  enum Kind {
+    JOIN,
+    MOVE,
+    RESIZE,
+    DRAIN,
+    UNDRAIN,
+    RETIRE_COPYING,
+    LOSE,
+    SPLIT,
+    MERGE,
+    AUTOMATE,
+    CLOCKS,
+    RESTART,
+    DISASTER
+  }
+
+  private final ControlCluster cluster;
+  private final Operator operator;
+  private final ControlFaults faults;
+  private final Chance chance;
+
+  Episodes(ControlCluster cluster, Operator operator, ControlFaults faults) {
+    this.cluster = cluster;
+    this.operator = operator;
+    this.faults = faults;
+    this.chance = cluster.world().chance("episodes");
+  }
+
+  void play(Kind kind) {
+    cluster.trace("episode", NodeId.NONE, kind.name());
+    switch (kind) {
+      case JOIN -> operator.join(anyRegion());
+      case MOVE -> move(anyShard(), chance.pick(cluster.servers()));
+      case RESIZE -> resize(anyShard(), chance.pick(List.of(3, 5)));
+      case DRAIN -> drain(chance.pick(cluster.servers()));
+      case UNDRAIN -> undrain(chance.pick(cluster.servers()));
+      case RETIRE_COPYING -> retireWhileCopying();
+      case LOSE -> lose(chance.pick(cluster.servers()));
+      case SPLIT -> split();
+      case MERGE -> merge();
+      case AUTOMATE -> automate();
+      case CLOCKS -> changeClocks();
+      case RESTART -> operator.restart(cluster.nodes());
+      case DISASTER -> new Disaster(cluster, operator, faults, this).play();
+    }
+  }
+
+  private RegionId anyRegion() {
+    return cluster.site(chance.pick(cluster.servers())).region();
+  }
+
+  private ClusterMap.Shard anyShard() {
+    return chance.pick(List.copyOf(operator.map().shards().values()));
+  }
+
+  private void count(String what) {
+    cluster.world().tally().count("fault: " + what);
+  }
+
+  /// Without waiting, so that the next episode overlaps it.
+  private void move(ClusterMap.Shard shard, NodeId to) {
+    NodeId from = chance.pick(shard.members());
+    operator
+        .ask(Operator.ordering(planner -> planner.move(shard.shard().id(), from, to)))
+        .ifPresent(orders -> count("move"));
+  }
+
+  private void resize(ClusterMap.Shard shard, int replicas) {
+    operator
+        .ask(Operator.ordering(planner -> planner.replicas(shard.shard().id(), replicas)))
+        .ifPresent(orders -> count("change of size"));
+  }
+
+  /// The steward moves the replicas, to a new server if no other can take them.
+  private void drain(NodeId server) {
+    operator.join(cluster.site(server).region());
+    operator.set(server, State.DRAINING);
+    retire(server);
+    count("drain");
+  }
+
+  /// Waits until a server has no replicas, retires it, and stops it.
+  void retire(NodeId server) {
+    operator.await(server + " to lose its replicas", () -> operator.map().replicasOf(server) == 0);
+    if (cluster.servers().contains(server)) {
+      // It cannot answer a command once it is retired.
+      operator.repeat(
+          "retiring " + server,
+          any -> any.admin().set(server, State.RETIRED),
+          map -> map.node(server).orElseThrow().state() == State.RETIRED);
+      remove(server);
+    } else {
+      operator.set(server, State.RETIRED);
+    }
+  }
+
+  private void remove(NodeId server) {
+    faults.stop();
+    cluster.remove(server);
+    faults.start();
+  }
+
+  private void undrain(NodeId server) {
+    operator.set(server, State.DRAINING);
+    operator.pause(chance.between(0, 2 * SECONDS));
+    operator.set(server, State.IN);
+    count("undrain");
+  }
+
+  /// Without faults, a server that is retired never becomes a member.
+  private void retireWhileCopying() {
+    ClusterMap.Shard shard = anyShard();
+    NodeId from = chance.pick(shard.members());
+    NodeId target = operator.join(cluster.site(from).region());
+    faults.stop();
+    operator.awaitNo(() -> Convergence.complaint(cluster, operator.map()));
+    var _ =
+        operator.ask(Operator.ordering(planner -> planner.move(shard.shard().id(), from, target)));
+    operator.pause(chance.skewed(SECONDS));
+    var _ = operator.ask(any -> any.admin().set(target, State.RETIRED));
+    operator.pause(3 * SECONDS);
+    if (operator.map().node(target).orElseThrow().state() == State.RETIRED) {
+      Invariant.check(!isMember(target), "%s is retired, and a member of a shard", target);
+      cluster.remove(target);
+    } else {
+      operator.set(target, State.IN);
+      count("refused retirement");
+    }
+    faults.start();
+  }
+
+  private boolean isMember(NodeId server) {
+    return cluster.servers().stream()
+        .flatMap(id -> cluster.process(id).stream())
+        .flatMap(process -> process.replicas().stream())
+        .anyMatch(replica -> replica.configuration().isMember(server));
+  }
+
+  /// A server is lost for good. The steward replaces it, or else the operator does.
+  private void lose(NodeId server) {
+    remove(server);
+    if (chance.flip()) {
+      operator.restart(cluster.nodes());
+    }
+    operator.join(cluster.site(server).region());
+    if (operator.map().automation().replaceAfter().isZero()) {
+      replace(server);
+    }
+    retire(server);
+    count("lost server");
+  }
+
+  void replace(NodeId lost) {
+    operator.repeat(
+        "replacing " + lost,
+        Operator.ordering(planner -> planner.drain(List.of(lost))),
+        map -> map.replicasOf(lost) == 0);
+  }
+
+  private void split() {
+    Key at = Key.utf8(String.valueOf((char) chance.between('b', 'z')));
+    cut(
+        "split",
+        (map, server) -> server.admin().cutter(map).split(map.shardMap().owner(at).id(), at));
+  }
+
+  private void merge() {
+    List<ShardMap.Shard> shards = operator.map().shardMap().shards();
+    if (shards.size() > 1) {
+      int right = (int) chance.between(1, shards.size() - 1);
+      ShardId one = shards.get(right - 1).id();
+      ShardId other = shards.get(right).id();
+      cut("merge", (map, server) -> server.admin().cutter(map).merge(one, other));
+    }
+  }
+
+  private interface Cut {
+    ClusterMap of(ClusterMap map, ControlledNode server) throws Refused;
+  }
+
+  private void cut(String what, Cut cut) {
+    operator
+        .ask(server -> server.local().cut(what, map -> cut.of(map, server)))
+        .ifPresent(map -> count(what));
+  }
+
+  private void automate() {
+    boolean cuts = chance.flip();
+    Automation automation =
+        new Automation(
+            Duration.ofSeconds(chance.pick(List.of(0L, 3L, 8L))),
+            chance.flip(),
+            cuts ? 1_000 : 0,
+            0,
+            Duration.ofSeconds(cuts ? 5 : 0));
+    operator.change("to set " + automation, map -> map.with(automation));
+  }
+
+  private void changeClocks() {
+    long millis = chance.pick(List.of(0L, 10L, 20L, 40L));
+    operator.change("a clock bound of " + millis, map -> ControlPlan.withClockBound(map, millis));
+    count("change of the clock bound");
+  }
+}

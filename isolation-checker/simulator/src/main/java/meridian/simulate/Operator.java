@@ -1,0 +1,210 @@
+package meridian.simulate;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import meridian.client.MeridianException;
+import meridian.directory.ClusterMap;
+import meridian.directory.Planner;
+import meridian.directory.Refused;
+import meridian.directory.Watched;
+import meridian.model.Invariant;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.sim.Chance;
+import meridian.sim.World;
+
+/// Gives commands to simulated servers as `meridian admin` does, and lets time pass while it waits.
+final class Operator {
+  static final long SECONDS = 1_000_000;
+
+  /// Whatever is possible ends within this time, since no fault lasts longer than seconds.
+  private static final long DEADLINE_MICROS = 120 * SECONDS;
+
+  private static final long POLL_MICROS = 50_000;
+
+  /// Runs on a thread of a server.
+  interface Command<T> {
+    T run(ControlledNode server) throws Refused;
+  }
+
+  interface Planning {
+    List<Planner.Order> plan(Planner planner) throws Refused;
+  }
+
+  private final ControlCluster cluster;
+  private final World world;
+  private final Chance chance;
+  private long disks;
+  private String lastAnswer = "";
+
+  Operator(ControlCluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.chance = world.chance("operator");
+  }
+
+  void pause(long micros) {
+    world.runUntil(world.nowMicros() + micros);
+    // A standalone coordinator starts from the cluster file, and needs a replica of s0 there.
+    if (cluster.nodes().contains(ControlCluster.COORDINATOR)
+        && map().directory().stream().noneMatch(cluster.plan().firstMap().nodes()::containsKey)) {
+      cluster.remove(ControlCluster.COORDINATOR);
+    }
+  }
+
+  /// Waits for something, and fails the run if it does not come.
+  void await(String what, BooleanSupplier isDone) {
+    awaitNo(() -> isDone.getAsBoolean() ? Optional.empty() : Optional.of(what));
+  }
+
+  /// Waits until there is no complaint, and fails the run with one that remains.
+  void awaitNo(Supplier<Optional<String>> complaint) {
+    long deadline = world.nowMicros() + DEADLINE_MICROS;
+    for (Optional<String> left = complaint.get(); left.isPresent(); left = complaint.get()) {
+      Invariant.check(
+          world.nowMicros() < deadline,
+          "at %s s, still waiting for: %s; last answer: %s",
+          world.nowMicros() / SECONDS,
+          left.get(),
+          lastAnswer);
+      pause(POLL_MICROS);
+    }
+  }
+
+  /// The newest map that a running node has.
+  ClusterMap map() {
+    return cluster.nodes().stream()
+        .flatMap(node -> cluster.process(node).stream())
+        .map(process -> process.local().map())
+        .max(Comparator.comparingLong(ClusterMap::changes))
+        .orElse(cluster.plan().firstMap());
+  }
+
+  /// Gives a command to one server.
+  ///
+  /// @return nothing if it is refused, or its outcome is unknown
+  <T> Optional<T> ask(NodeId server, Command<T> command) {
+    Optional<ControlledNode> process = cluster.process(server);
+    List<Optional<T>> answer = new ArrayList<>();
+    process.ifPresent(node -> node.spawn(() -> answer.add(run(node, command))));
+    await(
+        "an answer of " + server,
+        () -> !answer.isEmpty() || process.isEmpty() || !cluster.process(server).equals(process));
+    return answer.stream().flatMap(Optional::stream).findFirst();
+  }
+
+  /// The same to any server that has no replica held back.
+  <T> Optional<T> ask(Command<T> command) {
+    List<NodeId> servers =
+        cluster.servers().stream().filter(id -> cluster.site(id).withheld().isEmpty()).toList();
+    return ask(chance.pick(servers), command);
+  }
+
+  private <T> Optional<T> run(ControlledNode server, Command<T> command) {
+    try {
+      return Optional.of(command.run(server));
+    } catch (Refused | MeridianException no) {
+      lastAnswer = String.valueOf(no.getMessage());
+      cluster.trace("refused", server.self().orElseThrow(), lastAnswer);
+      return Optional.empty();
+    }
+  }
+
+  /// Repeats a command until a server has carried it out.
+  <T> T insist(String what, Command<T> command) {
+    cluster.trace("operator", NodeId.NONE, what);
+    List<T> result = new ArrayList<>();
+    await(
+        what,
+        () -> {
+          ask(command).ifPresentOrElse(result::add, () -> pause(SECONDS / 2));
+          return !result.isEmpty();
+        });
+    return result.getFirst();
+  }
+
+  /// Repeats a command, which may be refused, until the map shows a result.
+  void repeat(String what, Command<?> command, Predicate<ClusterMap> isDone) {
+    cluster.trace("operator", NodeId.NONE, what);
+    await(
+        what,
+        () -> {
+          if (!isDone.test(map())) {
+            var _ = ask(command);
+            pause(SECONDS);
+          }
+          return isDone.test(map());
+        });
+  }
+
+  void change(String what, Watched.Change<ClusterMap, Refused> change) {
+    insist(what, server -> server.local().change(change));
+  }
+
+  /// Starts a new server.
+  NodeId join(RegionId region) {
+    long disk = ++disks;
+    var address = ControlPlan.address(NodeId.SERVER_MAX + disk);
+    NodeId id =
+        insist(
+                "a join in " + region,
+                server -> server.admin().join(disk, map -> map.joined(region, address, disk)))
+            .id();
+    Invariant.check(!cluster.exists(id), "a new server got the number of %s", id);
+    cluster.add(id, region);
+    world.tally().count("fault: join");
+    return id;
+  }
+
+  void set(NodeId id, ClusterMap.State state) {
+    insist(id + " to be " + state, server -> server.admin().set(id, state));
+  }
+
+  /// A command that plans changes of members, and orders the first.
+  static Command<List<Planner.Order>> ordering(Planning planning) {
+    return server -> {
+      List<Planner.Order> orders = planning.plan(server.admin().planner());
+      if (!orders.isEmpty()) {
+        server.admin().order(orders.getFirst(), false);
+      }
+      return orders;
+    };
+  }
+
+  /// Restarts nodes at the same time.
+  void restart(List<NodeId> nodes) {
+    cluster.trace("operator", NodeId.NONE, "restart of " + nodes);
+    nodes.forEach(node -> world.machine(node).crash());
+    pause(chance.between(0, SECONDS));
+    nodes.forEach(node -> world.machine(node).boot());
+    world.tally().count("fault: restart", nodes.size());
+  }
+
+  /// Waits until the client of each node has committed.
+  void awaitService() {
+    List<NodeId> nodes = cluster.nodes();
+    List<Long> before = nodes.stream().map(node -> cluster.client(node).commits()).toList();
+    for (int i = 0; i < nodes.size(); i++) {
+      NodeId node = nodes.get(i);
+      long commits = before.get(i);
+      await(
+          "a commit through " + node,
+          () -> cluster.client(node).commits() > commits || !cluster.nodes().contains(node));
+    }
+  }
+
+  /// Stops all clients, and waits for their transactions.
+  void stopClients() {
+    cluster.clients().forEach(client -> client.setWorking(false));
+    await("idle clients", () -> cluster.clients().stream().noneMatch(ControlClient::isBusy));
+  }
+
+  void startClients() {
+    cluster.nodes().forEach(node -> cluster.client(node).setWorking(true));
+  }
+}

@@ -1,0 +1,360 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap;
+import meridian.directory.ClusterMap.State;
+import meridian.directory.Planner;
+import meridian.directory.Rebuilds;
+import meridian.directory.Watch;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
+import org.junit.jupiter.api.Test;
+
+/// Schedules for the production control plane, in virtual time.
+class ControlPlaneTest {
+  private static final ShardId S0 = ShardId.DIRECTORY;
+  private static final ShardId S1 = new ShardId(1);
+  private static final ShardId S2 = new ShardId(2);
+  private static final ShardId S3 = new ShardId(3);
+  private static final Key USERS = Key.tuple("users");
+
+  private static NodeId n(int number) {
+    return new NodeId(number);
+  }
+
+  private static List<NodeId> nodes(int... numbers) {
+    return Arrays.stream(numbers).mapToObj(ControlPlaneTest::n).toList();
+  }
+
+  private static RegionId region(int number) {
+    return new RegionId("r" + number);
+  }
+
+  /// Plays a schedule, and judges the cluster as a random run does.
+  private static void play(
+      int servers, int replicas, BiConsumer<ControlCluster, Operator> schedule) {
+    ControlCluster cluster =
+        new ControlCluster(
+            1, ControlPlan.of(servers, replicas, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      Operator operator = new Operator(cluster);
+      operator.awaitService();
+      operator.change("no automation", map -> map.with(Automation.NONE));
+      schedule.accept(cluster, operator);
+      ControlSimulation.judge(cluster, operator);
+    } finally {
+      cluster.close();
+    }
+  }
+
+  private static void lose(ControlCluster cluster, Operator operator, List<NodeId> lost) {
+    operator.stopClients();
+    operator.pause(2 * SECONDS);
+    lost.forEach(cluster::remove);
+    cluster.servers().forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+    operator.pause(SECONDS);
+  }
+
+  private static void rebuild(Operator operator, ShardId id) {
+    operator.repeat(
+        "the rebuild of " + id,
+        server -> server.admin().rebuild(id),
+        map -> Rebuilds.generation(map.shard(id).orElseThrow().configuration()) > 0);
+  }
+
+  /// Rebuilds all shards, and retires the lost servers.
+  private static void recover(Operator operator, List<NodeId> lost) {
+    rebuild(operator, S0);
+    // The rebuild of one shard may bring back another.
+    for (int round = 0; round < 2; round++) {
+      operator.map().shards().keySet().forEach(shard -> rebuild(operator, shard));
+      operator.pause(2 * SECONDS);
+    }
+    lost.forEach(id -> operator.set(id, State.RETIRED));
+    operator.startClients();
+  }
+
+  private static void resize(Operator operator, ShardId id, int replicas) {
+    operator.repeat(
+        replicas + " replicas of " + id,
+        Operator.ordering(planner -> planner.replicas(id, replicas)),
+        map -> map.shard(id).orElseThrow().members().size() == replicas);
+  }
+
+  /// Gives a shard a single replica, which the planner would refuse.
+  private static void moveAll(Operator operator, ShardId id, NodeId server) {
+    operator.repeat(
+        id + " on " + server,
+        Operator.ordering(planner -> List.of(new Planner.Order(id, 0, List.of(server)))),
+        map -> map.shard(id).orElseThrow().members().equals(List.of(server)));
+  }
+
+  private static Operator.Command<ClusterMap> splitting(ShardId id, String at) {
+    return server ->
+        server.local().cut("a test", map -> server.admin().cutter(map).split(id, Key.utf8(at)));
+  }
+
+  private static void split(Operator operator, ShardId id, String at) {
+    operator.insist("a split", splitting(id, at));
+    operator.await("its end", () -> !operator.map().cuts().isChanging());
+  }
+
+  private static void holdBackDirectory(ControlCluster cluster, Operator operator, NodeId server) {
+    operator.pause(SECONDS);
+    cluster.site(server).setWithheld(Optional.of(ShardId.DIRECTORY));
+  }
+
+  @Test
+  void theWayBackToThreeReplicasWorksWithARestartAtEveryStep() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          lose(cluster, operator, nodes(1, 2));
+          for (ShardId shard : List.of(S0, S1, S2)) {
+            operator.restart(cluster.nodes());
+            rebuild(operator, shard);
+          }
+          operator.startClients();
+          for (int i = 1; i <= 2; i++) {
+            operator.restart(cluster.nodes());
+            operator.join(region(i));
+            operator.awaitService();
+          }
+          List.of(S0, S1, S2).forEach(shard -> resize(operator, shard, 3));
+          operator.restart(cluster.nodes());
+          operator.awaitService();
+          assertTrue(cluster.nodes().contains(ControlCluster.COORDINATOR));
+          cluster.world().machine(n(3)).crash();
+          long commits = cluster.client(n(4)).commits();
+          operator.await("commits without n3", () -> cluster.client(n(4)).commits() > commits + 1);
+          cluster.world().machine(n(3)).boot();
+        });
+  }
+
+  @Test
+  void aClusterThatHasShrunkServesAfterARestartWhileAServerIsDown() {
+    play(
+        5,
+        3,
+        (cluster, operator) -> {
+          Episodes episodes = new Episodes(cluster, operator, new ControlFaults(cluster));
+          nodes(4, 5).forEach(id -> operator.set(id, State.DRAINING));
+          operator.await(
+              "the drain",
+              () -> operator.map().replicasOf(n(4)) + operator.map().replicasOf(n(5)) == 0);
+          nodes(4, 5).forEach(cluster::remove);
+          nodes(4, 5).forEach(episodes::retire);
+          cluster.world().machine(n(3)).crash();
+          operator.restart(nodes(1));
+          long commits = cluster.client(n(1)).commits();
+          operator.await("commits at n1", () -> cluster.client(n(1)).commits() > commits);
+          cluster.world().machine(n(3)).boot();
+        });
+  }
+
+  @Test
+  void aNewServerFindsADirectoryThatHasLeftAllFiveServersOfTheClusterFile() {
+    play(
+        5,
+        5,
+        (cluster, operator) -> {
+          NodeId home = operator.join(region(1));
+          for (ShardId shard : List.of(S0, S1, S2)) {
+            moveAll(operator, shard, home);
+          }
+          nodes(1, 2, 3, 4, 5).forEach(cluster::remove);
+          operator.join(region(2));
+        });
+  }
+
+  @Test
+  void aRebuiltDirectoryGetsBackTheServersAndSplitsThatItLost() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          holdBackDirectory(cluster, operator, n(3));
+          assertEquals(n(4), operator.join(region(1)));
+          split(operator, S2, "t");
+          long users = operator.insist("users", server -> server.directory().add(USERS, 5));
+          operator.change("a clock bound", map -> ControlPlan.withClockBound(map, 10));
+          operator.await("reads", () -> ControlPlan.rule(operator.map()).readsByClock());
+          lose(cluster, operator, nodes(1, 2));
+          recover(operator, nodes(1, 2));
+          assertTrue(operator.insist("users", server -> server.directory().add(USERS, 0)) > users);
+          assertEquals(n(5), operator.join(region(2)));
+          split(operator, S1, "f");
+          assertEquals(new ShardId(4), operator.map().shardMap().owner(Key.utf8("f")).id());
+          assertTrue(ControlPlan.rule(operator.map()).version() >= 2);
+        });
+  }
+
+  @Test
+  void aSplitThatNoStoredMapHasComesBackFromTheLogs() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          holdBackDirectory(cluster, operator, n(3));
+          cluster.site(n(3)).setMapFileBroken(true);
+          split(operator, S2, "t");
+          lose(cluster, operator, nodes(1, 2));
+          operator.restart(cluster.nodes());
+          cluster.site(n(3)).setMapFileBroken(false);
+          assertEquals(Optional.empty(), operator.map().shard(S3));
+          recover(operator, nodes(1, 2));
+          assertEquals(nodes(3), operator.map().shard(S3).orElseThrow().members());
+        });
+  }
+
+  @Test
+  void noSplitIsPlannedWhileAServerMayKnowMoreThanTheRebuiltDirectory() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          operator.join(region(1));
+          lose(cluster, operator, nodes(1, 2));
+          cluster.world().machine(n(4)).crash();
+          recover(operator, nodes(1, 2));
+          assertEquals(Optional.empty(), operator.ask(n(3), splitting(S2, "t")));
+          cluster.world().machine(n(4)).boot();
+          split(operator, S2, "t");
+        });
+  }
+
+  /// n4 and n5 survive. The second command comes before n4 has read the map, and n5 is then lost.
+  @Test
+  void aSecondRebuildGoesOnFromTheFirst() {
+    play(
+        5,
+        5,
+        (cluster, operator) -> {
+          moveAll(operator, S0, n(4));
+          lose(cluster, operator, nodes(1, 2, 3));
+          var first = operator.ask(n(5), server -> server.admin().rebuild(S1)).orElseThrow();
+          assertEquals(nodes(4, 5), first.shard().members());
+          assertEquals(Optional.empty(), operator.ask(n(4), server -> server.admin().rebuild(S1)));
+          cluster.remove(n(5));
+          var second = operator.ask(n(4), server -> server.admin().rebuild(S1)).orElseThrow();
+          assertEquals(first.shard().configuration() + 1_000, second.shard().configuration());
+          rebuild(operator, S2);
+          operator.startClients();
+        });
+  }
+
+  @Test
+  void aSurvivorThatMissesARebuildLearnsOfItFromTheMap() {
+    play(
+        5,
+        3,
+        (cluster, operator) -> {
+          lose(cluster, operator, nodes(3, 4));
+          cluster.site(n(5)).setWithheld(Optional.of(S2));
+          rebuild(operator, S2);
+          cluster.site(n(5)).setWithheld(Optional.empty());
+          rebuild(operator, S1);
+          new Episodes(cluster, operator, new ControlFaults(cluster)).replace(n(3));
+          operator.startClients();
+        });
+  }
+
+  @Test
+  void aServerFollowsAMapThatItCannotStoreAndConfirmsNoClockRule() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          cluster.site(n(2)).setMapFileBroken(true);
+          operator.change("a clock bound", map -> ControlPlan.withClockBound(map, 10));
+          operator.pause(8 * SECONDS);
+          assertEquals(operator.map(), cluster.process(n(2)).orElseThrow().followed());
+          assertFalse(ControlPlan.rule(operator.map()).readsByClock());
+          cluster.site(n(2)).setMapFileBroken(false);
+        });
+  }
+
+  @Test
+  void aServerThatHasJustBegunToCopyIsNotRetired() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          NodeId target = operator.join(region(1));
+          operator.pause(2 * SECONDS);
+          operator.insist("a move", Operator.ordering(planner -> planner.move(S1, n(1), target)));
+          assertEquals(
+              Optional.empty(),
+              operator.ask(n(2), server -> server.admin().set(target, State.RETIRED)));
+          assertEquals(State.IN, operator.map().node(target).orElseThrow().state());
+        });
+  }
+
+  @Test
+  void aServerWithACopyThatStallsIsRetiredOnlyAfterTheCopyIsCancelled() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          NodeId target = operator.join(region(1));
+          cluster.site(target).setWithheld(Optional.of(S1));
+          operator.insist("a move", Operator.ordering(planner -> planner.move(S1, n(1), target)));
+          assertEquals(
+              Optional.empty(),
+              operator.ask(n(2), server -> server.admin().set(target, State.RETIRED)));
+          Planner.Order cancel =
+              new Planner.Order(S1, 0, operator.map().shard(S1).orElseThrow().members());
+          operator.insist("to cancel", Operator.ordering(planner -> List.of(cancel)));
+          operator.pause(2 * SECONDS);
+          assertTrue(
+              operator.ask(n(2), server -> server.admin().set(target, State.RETIRED)).isPresent());
+          cluster.remove(target);
+          Planner.Order late = new Planner.Order(S1, 0, nodes(2, 3, 4));
+          assertEquals(
+              Optional.empty(), operator.ask(n(2), Operator.ordering(planner -> List.of(late))));
+          assertEquals(
+              Optional.empty(), operator.ask(n(2), server -> server.admin().set(target, State.IN)));
+        });
+  }
+
+  @Test
+  void aWatchFollowsACounterThatHasGoneBack() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          Operator.Command<Long> goingBack =
+              server -> {
+                var watch =
+                    new Watch<Long>(USERS, (tx, changes) -> changes, server::directory, () -> 0);
+                server.directory().put(USERS, Value.number(7));
+                assertEquals(7, watch.look());
+                server.directory().put(USERS, Value.number(2));
+                return watch.look();
+              };
+          assertEquals(Optional.of(2L), operator.ask(goingBack));
+        });
+  }
+
+  @Test
+  void aSeedIsOneRun() {
+    Summary run = ControlSimulation.run(7, Optional.empty());
+    assertTrue(run.commits() > 20, run::line);
+    assertEquals(run, ControlSimulation.run(7, Optional.empty()));
+  }
+}
