@@ -95,12 +95,18 @@ public final class Admin {
   /// @return the result, for people
   public String set(NodeId id, State state) throws Refused {
     local.use(Feature.CONFIGURATIONS);
+    String result = id + " is " + state.name().toLowerCase(Locale.ROOT);
+    if (state == State.RETIRED && host.self().filter(id::equals).isPresent()) {
+      // A retired server cannot reach the directory any more.
+      local.note("an operator wants " + id + " retired");
+      retire(id);
+      return result;
+    }
     if (state == State.RETIRED) {
       retire(id);
     } else {
       local.change(map -> in(state, id, map));
     }
-    String result = id + " is " + state.name().toLowerCase(Locale.ROOT);
     local.note(result);
     return result;
   }

@@ -66,10 +66,7 @@ public final class MapSync {
   private static ClusterMap at(ClusterMap map, NodeId id, HostPort address) {
     return map.node(id)
         .filter(node -> node.disk() != 0)
-        .map(
-            node ->
-                map.with(
-                    new ClusterMap.Node(id, node.region(), address, node.disk(), node.state())))
+        .map(node -> map.with(node.at(address)))
         .orElse(map);
   }
 

@@ -9,10 +9,12 @@ import meridian.directory.ClockSteward;
 import meridian.directory.ClusterMap;
 import meridian.directory.CutSteward;
 import meridian.directory.Mover;
+import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.ReportRows;
 import meridian.directory.Reports;
+import meridian.directory.Succession;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.ClockBound;
@@ -87,11 +89,22 @@ public final class Stewardship {
       local.order(move.get().order());
       move.get().news().ifPresent(local::note);
     }
+    retireReplaced(map, reports);
     Optional<CutSteward.Step> cut = cutSteward.next(map, host::isUp, reports, nowMillis);
     if (cut.isPresent()) {
       local.use(Feature.CESSIONS);
       local.cut(
           cut.get().why(), before -> before.changes() == map.changes() ? cut.get().map() : before);
+    }
+  }
+
+  private void retireReplaced(ClusterMap map, Reports reports) throws Refused {
+    for (NodeId replaced : Succession.finished(map)) {
+      if (new Planner(map, host::isUp, reports).complaintAboutRetiring(replaced).isEmpty()) {
+        NodeId holder = Succession.holder(map, replaced);
+        new Admin(host, local).set(replaced, ClusterMap.State.RETIRED);
+        local.note(holder + " has replaced " + replaced);
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
@@ -122,10 +123,14 @@ public final class Planner {
                         .formatted(shard.shard().id(), names(leaving))));
   }
 
-  /// One replica of a node goes to whoever has fewest, if anybody can take it.
+  /// One replica of a node goes to the server that replaces it, or else to the best that can take
+  /// it.
   Optional<Order> relieve(Shard shard, NodeId node) {
-    return best(map, others(shard, node), allowed(shard).and(any -> !any.equals(node)))
-        .flatMap(next -> possible(shard, replaced(shard.members(), node, next)));
+    Predicate<NodeId> other = allowed(shard).and(any -> !any.equals(node));
+    return Stream.of(other.and(Succession.holder(map, node)::equals), other)
+        .flatMap(may -> best(map, others(shard, node), may).stream())
+        .flatMap(next -> possible(shard, replaced(shard.members(), node, next)).stream())
+        .findFirst();
   }
 
   /// One of two replicas in a region goes to a region that has none, if the shard survives the loss

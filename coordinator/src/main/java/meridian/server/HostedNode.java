@@ -172,7 +172,7 @@ public final class HostedNode {
         !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
     People people = new People(vertx, features, config.rights());
-    MapKeeper map = new MapKeeper(vertx, config, features);
+    MapKeeper map = new MapKeeper(config, features);
     Coordinator coordinator = coordinator(self, config, hlc, features, people, map);
     ServerNode node = new ServerNode(shards, coordinator);
     Connections connections = new Connections(config.others());
@@ -250,7 +250,7 @@ public final class HostedNode {
     int servers = config.cluster().nodes().size();
     Features features = Identities.ofCoordinator(config, self);
     People people = new People(vertx, features, config.rights());
-    MapKeeper map = new MapKeeper(vertx, config, features);
+    MapKeeper map = new MapKeeper(config, features);
     CoordinatorNode node =
         new CoordinatorNode(coordinator(self, config, hlc, features, people, map), hlc, servers);
     Overseer overseer = Overseer.of(self, config.region(), node);

@@ -26,7 +26,7 @@ public final class MapFile {
     JsonArray nodes = new JsonArray();
     for (ClusterMap.Node node : map.nodes().values()) {
       nodes.add(
-          new JsonObject()
+          MapJson.putReplaces(new JsonObject(), node)
               .put("node", node.id().toString())
               .put("region", node.region().name())
               .put("host", node.address().host())
@@ -84,7 +84,8 @@ public final class MapFile {
                   new RegionId(node.getString("region")),
                   new HostPort(node.getString("host"), node.getInteger("port")),
                   node.getLong("disk"),
-                  ClusterMap.State.valueOf(node.getString("state").toUpperCase(Locale.ROOT))));
+                  ClusterMap.State.valueOf(node.getString("state").toUpperCase(Locale.ROOT)),
+                  MapJson.replaces(node)));
     }
     for (Object each : json.getJsonArray("shards")) {
       JsonObject shard = (JsonObject) each;

@@ -1,9 +1,6 @@
 package meridian.server;
 
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.control.Admin;
@@ -21,26 +18,22 @@ import meridian.directory.Refused;
 import meridian.directory.Reports;
 import meridian.directory.Watched;
 import meridian.model.NodeId;
-import meridian.net.HostPort;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.Features;
-import meridian.runtime.NodeAdmission;
 import meridian.runtime.grpc.NodeServer;
 import meridian.storage.Feature;
 import meridian.storage.cells.StoredBytes;
 
 /// Runs the control plane in a real process, and is the way to it for the rest of the process. See
 /// [LocalMap] and [Admin] for what the methods do. Those that wait are not for an event loop.
-public final class MapKeeper implements NodeAdmission, AutoCloseable {
-  private final Vertx vertx;
+public final class MapKeeper implements AutoCloseable {
   private final NodeConfig config;
   private final ProcessHost host;
   private final LocalMap local;
   private final Admin admin;
   private final Upkeep sync;
 
-  MapKeeper(Vertx vertx, NodeConfig config, Features features) {
-    this.vertx = vertx;
+  MapKeeper(NodeConfig config, Features features) {
     this.config = config;
     this.host = new ProcessHost(config, features);
     this.local = new LocalMap(host, host.load());
@@ -56,9 +49,6 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
       NodeServer server, Supplier<List<NodeView.Replica>> view, Consumer<PaxosMessage> orders) {
     host.begin(server, view, orders);
     local.begin();
-    if (config.node().isPresent()) {
-      server.admission(this);
-    }
     sync.start();
   }
 
@@ -125,24 +115,6 @@ public final class MapKeeper implements NodeAdmission, AutoCloseable {
 
   static String names(List<NodeId> nodes) {
     return MapText.names(nodes);
-  }
-
-  @Override
-  public Future<Granted> admit(Request wanted, NodeId number) {
-    HostPort address = new HostPort(wanted.host(), wanted.port());
-    Optional<String> wrong = HostPort.complaintAbout(wanted.host());
-    if (wrong.isPresent()) {
-      return Future.failedFuture(new Refused(address + ": " + wrong.get()));
-    }
-    return vertx.executeBlocking(
-        () -> {
-          ClusterMap.Node joined =
-              admin.join(
-                  wanted.disk(),
-                  map -> map.joined(wanted.region(), address, wanted.disk(), number));
-          return new Granted(joined.id(), config.cluster().toYaml());
-        },
-        false);
   }
 
   @Override

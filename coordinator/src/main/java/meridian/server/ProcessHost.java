@@ -156,7 +156,6 @@ final class ProcessHost implements Host {
                     new Cluster.Member(
                         any.id(), any.region(), any.address().host(), any.address().port()))
             .toList();
-    config.node().ifPresent(self -> features.otherServers(members.size() - 1));
     // Nodes that took any free port are dialled by whoever started them.
     server.join(new Cluster(members.stream().filter(member -> member.port() != 0).toList()));
     server.hangUp(

@@ -40,9 +40,6 @@ public final class Features {
     return obstacle;
   }
 
-  /// Superseded: the gatekeeper learns the servers from `NodeServer.join` and `hangUp`.
-  public void otherServers(int count) {}
-
   /// Calls the gatekeeper, and publishes its state. Only for the node's event loop.
   public <T> T apply(Function<Gatekeeper, T> call) {
     try {
