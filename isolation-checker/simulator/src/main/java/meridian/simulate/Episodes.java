@@ -26,6 +26,7 @@ final class Episodes {
     UNDRAIN,
     RETIRE_COPYING,
     LOSE,
+    REPLACE,
     SPLIT,
     MERGE,
     AUTOMATE,
@@ -56,6 +57,7 @@ final class Episodes {
       case UNDRAIN -> undrain(chance.pick(cluster.servers()));
       case RETIRE_COPYING -> retireWhileCopying();
       case LOSE -> lose(chance.pick(cluster.servers()));
+      case REPLACE -> replaceInOneStep(chance.pick(cluster.servers()));
       case SPLIT -> split();
       case MERGE -> merge();
       case AUTOMATE -> automate();
@@ -168,6 +170,15 @@ final class Episodes {
     }
     retire(server);
     count("lost server");
+  }
+
+  private void replaceInOneStep(NodeId server) {
+    remove(server);
+    operator.joinInPlaceOf(server);
+    operator.await(
+        "the steward to retire " + server,
+        () -> operator.map().node(server).orElseThrow().state() == State.RETIRED);
+    count("replaced server");
   }
 
   void replace(NodeId lost) {

@@ -11,6 +11,7 @@ import meridian.client.MeridianException;
 import meridian.directory.ClusterMap;
 import meridian.directory.Planner;
 import meridian.directory.Refused;
+import meridian.directory.Succession;
 import meridian.directory.Watched;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
@@ -52,7 +53,9 @@ final class Operator {
     world.runUntil(world.nowMicros() + micros);
     // A standalone coordinator starts from the cluster file, and needs a replica of s0 there.
     if (cluster.nodes().contains(ControlCluster.COORDINATOR)
-        && map().directory().stream().noneMatch(cluster.plan().firstMap().nodes()::containsKey)) {
+        && map().directory().stream()
+            .filter(cluster.servers()::contains)
+            .noneMatch(cluster.plan().firstMap().nodes()::containsKey)) {
       cluster.remove(ControlCluster.COORDINATOR);
     }
   }
@@ -148,12 +151,34 @@ final class Operator {
 
   /// Starts a new server.
   NodeId join(RegionId region) {
+    var address = ControlPlan.address(NodeId.SERVER_MAX + disks);
+    return join(region, (map, disk, server) -> map.joined(region, address, disk));
+  }
+
+  /// Starts a new server with `--replaces`, at the address of the lost one.
+  NodeId joinInPlaceOf(NodeId lost) {
+    RegionId region = cluster.site(lost).region();
+    var address = map().node(lost).orElseThrow().address();
+    return join(
+        region,
+        (map, disk, server) ->
+            Succession.replacing(
+                map,
+                lost,
+                new Succession.Candidate(region, address, disk, NodeId.NONE),
+                server::isUp));
+  }
+
+  private interface Joining {
+    ClusterMap apply(ClusterMap map, long disk, ControlledNode server) throws Refused;
+  }
+
+  private NodeId join(RegionId region, Joining joining) {
     long disk = ++disks;
-    var address = ControlPlan.address(NodeId.SERVER_MAX + disk);
     NodeId id =
         insist(
                 "a join in " + region,
-                server -> server.admin().join(disk, map -> map.joined(region, address, disk)))
+                server -> server.admin().join(disk, map -> joining.apply(map, disk, server)))
             .id();
     Invariant.check(!cluster.exists(id), "a new server got the number of %s", id);
     cluster.add(id, region);
