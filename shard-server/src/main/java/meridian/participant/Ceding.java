@@ -1,6 +1,7 @@
 package meridian.participant;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
@@ -21,11 +22,14 @@ import meridian.node.Now;
 /// 2. It closes the keys, waits until nothing is undecided on them, and sends the rest (rule H4).
 /// 3. It logs the cession. Once that is applied it tells the heir (rules H5, H6).
 ///
+/// Until step 3 it may withdraw the plan instead (rule H10).
+///
 /// It lasts for one ballot and one cession. The next leader goes on from step 1 or step 3.
 final class Ceding {
   /// Keys that could not be ceded within this time are opened again, for as long.
   private static final long CLOSED_MICROS_MAX = 3_000_000;
 
+  private final Group group;
   private final Ledger ledger;
   private final Voter voter;
   private final RandomGenerator random;
@@ -42,7 +46,11 @@ final class Ceding {
 
   private boolean isHeirTold;
 
+  /// When the heir last had all that it was sent.
+  private OptionalLong progressMicros = OptionalLong.empty();
+
   Ceding(Group group, Ledger ledger, Voter voter, RandomGenerator random) {
+    this.group = group;
     this.ledger = ledger;
     this.voter = voter;
     this.random = random;
@@ -68,14 +76,44 @@ final class Ceding {
       cessions
           .plan()
           .filter(plan -> plan.from().equals(ledger.shard()))
-          .ifPresent(plan -> copy(map, plan, clock, now, out));
+          .ifPresent(
+              plan -> {
+                if (isToBeWithdrawn(cessions, now)) {
+                  end(map.withdrawn(), out);
+                } else {
+                  copy(map, plan, clock, now, out);
+                }
+              });
     } else if (!isHeirTold) {
       isHeirTold = true;
       cessions
           .last()
-          .filter(made -> made.from().equals(ledger.shard()))
+          .filter(made -> made.from().equals(ledger.shard()) && !made.isWithdrawal())
           .ifPresent(made -> tell(map, made, now, out));
     }
+  }
+
+  /// While a plan stands the shard collects no versions, so that deleting keys frees no space. A
+  /// stalled plan may hold versions back for as long again as they are kept in any case.
+  private boolean isToBeWithdrawn(Cessions logged, Now now) {
+    if (progressMicros.isEmpty() || call.isIdle()) {
+      progressMicros = OptionalLong.of(now.monotonicMicros());
+    }
+    Cessions told = group.map().cessions();
+    Cessions newest = told.stage() == logged.stage() ? told : logged;
+    return switch (newest.plan().orElseThrow().withdrawal()) {
+      case NEVER -> false;
+      case IF_STALLED ->
+          now.monotonicMicros() - progressMicros.getAsLong()
+              > 1_000 * group.closing().snapshotMillis();
+      case REQUESTED -> true;
+    };
+  }
+
+  /// Logs how the plan ends. The log decides between a cession and a withdrawal.
+  private void end(ShardMap map, Effects out) {
+    voter.append(new Command.Remap(map), out);
+    voter.close(KeyRange.NONE, out);
   }
 
   private void copy(ShardMap map, Cessions.Plan plan, Timestamp clock, Now now, Effects out) {
@@ -99,8 +137,7 @@ final class Ceding {
           now,
           out);
     } else if (isClosed) {
-      voter.append(new Command.Remap(map.ceded(voter.tail().beginMax())), out);
-      voter.close(KeyRange.NONE, out);
+      end(map.ceded(voter.tail().beginMax()), out);
     }
   }
 

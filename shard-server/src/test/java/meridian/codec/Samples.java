@@ -155,6 +155,8 @@ final class Samples {
     map =
         map.planning(new Cessions.Plan(low.id(), high.id(), low.range(), List.of()))
             .ceded(Timestamp.ofMillis(chance.nextInt(1_000)));
-    return map.planning(new Cessions.Plan(high.id(), map.nextId(), high.range(), high.replicas()));
+    return map.planning(
+        new Cessions.Plan(
+            high.id(), map.nextId(), high.range(), high.replicas(), Cessions.Withdrawal.REQUESTED));
   }
 }

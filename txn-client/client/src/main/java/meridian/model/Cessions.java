@@ -10,19 +10,38 @@ import java.util.Optional;
 /// @param count how many were made since the cluster began
 /// @param recent the last of them, the oldest first
 /// @param plan the next one, while its keys are copied
-public record Cessions(int count, List<Made> recent, Optional<Plan> plan) {
+/// @param withdrawnHeir the number of the last new shard whose plan was withdrawn, or 0. That shard
+///   is gone, and its number is not used again
+public record Cessions(int count, List<Made> recent, Optional<Plan> plan, int withdrawnHeir) {
   /// Of a cluster whose shards are those that it began with.
   public static final Cessions NONE = new Cessions(0, List.of(), Optional.empty());
 
   /// Far longer than shards remember outcomes.
   private static final long RECENT_MILLIS = 3_600_000;
 
+  /// Whether the ceding shard may give a plan up (rule H10).
+  public enum Withdrawal {
+    /// The heir has keys already, or some server is of a release that knows no withdrawals.
+    NEVER,
+    /// If the copy makes no progress.
+    IF_STALLED,
+    /// An operator wants it.
+    REQUESTED
+  }
+
   /// A shard is to cede its last keys, or all of them, to its heir.
   ///
   /// @param founders the first members of an heir that is new; nobody where it has keys already
-  public record Plan(ShardId from, ShardId heir, KeyRange keys, List<NodeId> founders) {
+  public record Plan(
+      ShardId from, ShardId heir, KeyRange keys, List<NodeId> founders, Withdrawal withdrawal) {
     public Plan {
       founders = List.copyOf(founders);
+      // An heir that lives on would keep copies that a later cession takes for current.
+      withdrawal = founders.isEmpty() ? Withdrawal.NEVER : withdrawal;
+    }
+
+    public Plan(ShardId from, ShardId heir, KeyRange keys, List<NodeId> founders) {
+      this(from, heir, keys, founders, Withdrawal.NEVER);
     }
 
     public boolean concerns(ShardId shard) {
@@ -30,16 +49,35 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan) {
     }
   }
 
-  /// A shard has ceded keys.
+  /// A shard has ceded keys; none if it has withdrawn the plan.
   ///
   /// @param cutoff it still answers for transactions that began up to then (rule H6)
-  public record Made(ShardId from, KeyRange keys, Timestamp cutoff) {}
+  public record Made(ShardId from, KeyRange keys, Timestamp cutoff) {
+    public boolean isWithdrawal() {
+      return keys.isEmpty();
+    }
+  }
 
   public Cessions {
     recent = List.copyOf(recent);
   }
 
-  /// Rises with each plan, and again when that is carried out.
+  /// Of a cluster that has withdrawn no plan.
+  public Cessions(int count, List<Made> recent, Optional<Plan> plan) {
+    this(count, recent, plan, 0);
+  }
+
+  Cessions planning(Plan next) {
+    return new Cessions(count, recent, Optional.of(next), withdrawnHeir);
+  }
+
+  /// The same with other terms for giving up the plan, if there is one.
+  public Cessions with(Withdrawal terms) {
+    return plan.map(p -> planning(new Plan(p.from(), p.heir(), p.keys(), p.founders(), terms)))
+        .orElse(this);
+  }
+
+  /// Rises with each plan, and again when that is carried out or withdrawn.
   public long stage() {
     return 2L * count + (plan.isPresent() ? 1 : 0);
   }
@@ -61,13 +99,22 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan) {
 
   /// The same once the plan is carried out. Cutoffs never decrease.
   Cessions made(Timestamp cutoffMin) {
-    Plan done = plan.orElseThrow();
+    return ended(plan.orElseThrow().keys(), cutoffMin, withdrawnHeir);
+  }
+
+  /// The same once the plan is withdrawn. That counts as a cession of no keys, so that maps stay in
+  /// one order.
+  Cessions withdrawn() {
+    return ended(KeyRange.NONE, Timestamp.ZERO, plan.orElseThrow().heir().number());
+  }
+
+  private Cessions ended(KeyRange keys, Timestamp cutoffMin, int lastWithdrawn) {
     Timestamp cutoff = Timestamp.max(cutoffMin, last().map(Made::cutoff).orElse(cutoffMin));
     List<Made> all = new ArrayList<>(recent);
-    all.add(new Made(done.from(), done.keys(), cutoff));
+    all.add(new Made(plan.orElseThrow().from(), keys, cutoff));
     while (all.size() > 1 && all.get(1).cutoff().plusMillis(RECENT_MILLIS).isBefore(cutoff)) {
       all.removeFirst();
     }
-    return new Cessions(count + 1, all, Optional.empty());
+    return new Cessions(count + 1, all, Optional.empty(), lastWithdrawn);
   }
 }

@@ -143,9 +143,10 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
   }
 
   /// The number of the next new shard. Keys pass only to higher numbers, so the highest is in the
-  /// map.
+  /// map, unless its plan was withdrawn.
   public ShardId nextId() {
-    return new ShardId(all().stream().mapToInt(shard -> shard.id().number()).max().orElse(0) + 1);
+    int highest = all().stream().mapToInt(shard -> shard.id().number()).max().orElse(0);
+    return new ShardId(Math.max(highest, cessions.withdrawnHeir()) + 1);
   }
 
   /// Whether a shard has ceded all its keys, and has gone since (rule H9).
@@ -175,7 +176,7 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
     if (isNew) {
       all.add(Shard.heir(plan.heir(), plan.founders()));
     }
-    return of(epoch, all, new Cessions(cessions.count(), cessions.recent(), Optional.of(plan)));
+    return of(epoch, all, cessions.planning(plan));
   }
 
   /// The same once the planned cession is made.
@@ -185,6 +186,15 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
         epoch,
         all().stream().map(shard -> shard.with(keysAfter(plan, shard))).toList(),
         cessions.made(cutoff));
+  }
+
+  /// The same once the planned cession to a new shard is withdrawn: that shard is dissolved.
+  public ShardMap withdrawn() {
+    ShardId heir = cessions.plan().orElseThrow().heir();
+    return of(
+        epoch,
+        all().stream().filter(shard -> !shard.id().equals(heir)).toList(),
+        cessions.withdrawn());
   }
 
   private static KeyRange keysAfter(Cessions.Plan plan, Shard shard) {

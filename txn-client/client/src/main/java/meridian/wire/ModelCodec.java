@@ -280,6 +280,7 @@ public final class ModelCodec {
     out.number(4, map.cessions().count());
     out.list(5, map.cessions().recent(), ModelCodec::cession);
     out.optional(6, map.cessions().plan(), ModelCodec::plan);
+    out.number(7, map.cessions().withdrawnHeir());
   }
 
   public static ShardMap shardMap(WireReader in) throws BadMessage {
@@ -288,7 +289,10 @@ public final class ModelCodec {
     List<ShardMap.Shard> keyless = in.list(3, ModelCodec::mapShard);
     var cessions =
         new Cessions(
-            in.smallNatural(4), in.list(5, ModelCodec::cession), in.optional(6, ModelCodec::plan));
+            in.smallNatural(4),
+            in.list(5, ModelCodec::cession),
+            in.optional(6, ModelCodec::plan),
+            in.smallNatural(7));
     try {
       return new ShardMap(epoch, shards, keyless, cessions);
     } catch (IllegalArgumentException incomplete) {
@@ -311,11 +315,20 @@ public final class ModelCodec {
     shard(out, 2, plan.heir());
     out.message(3, plan.keys(), ModelCodec::range);
     nodes(out, 4, plan.founders());
+    out.flag(5, plan.withdrawal() != Cessions.Withdrawal.NEVER);
+    out.flag(6, plan.withdrawal() == Cessions.Withdrawal.REQUESTED);
   }
 
   private static Cessions.Plan plan(WireReader in) throws BadMessage {
     return new Cessions.Plan(
-        shard(in, 1), shard(in, 2), in.message(3, ModelCodec::range), nodes(in, 4));
+        shard(in, 1), shard(in, 2), in.message(3, ModelCodec::range), nodes(in, 4), withdrawal(in));
+  }
+
+  private static Cessions.Withdrawal withdrawal(WireReader in) throws BadMessage {
+    if (!in.flag(5)) {
+      return Cessions.Withdrawal.NEVER;
+    }
+    return in.flag(6) ? Cessions.Withdrawal.REQUESTED : Cessions.Withdrawal.IF_STALLED;
   }
 
   private static void mapShard(WireWriter out, ShardMap.Shard shard) {

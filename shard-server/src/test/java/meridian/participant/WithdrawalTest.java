@@ -1,0 +1,103 @@
+package meridian.participant;
+
+import static meridian.participant.LeaderBench.ELSEWHERE;
+import static meridian.participant.LeaderBench.LAYOUT;
+import static meridian.participant.LeaderBench.PEER;
+import static meridian.participant.LeaderBench.SHARD;
+import static meridian.participant.LeaderBench.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.commit.ParticipantMessage;
+import meridian.model.Cessions;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import org.junit.jupiter.api.Test;
+
+/// A shard gives up a planned split (rule H10).
+class WithdrawalTest {
+  private static final ShardId HEIR = new ShardId(3);
+  private static final KeyRange KEYS = KeyRange.of(Key.utf8("g"), Key.utf8("m"));
+
+  private final LeaderBench bench = new LeaderBench();
+
+  private static ShardMap plan(long epoch, Cessions.Withdrawal terms) {
+    ShardMap planned =
+        LAYOUT.map().planning(new Cessions.Plan(SHARD, HEIR, KEYS, List.of(PEER), terms));
+    return ShardMap.of(epoch, planned.all(), planned.cessions());
+  }
+
+  /// The heir takes nothing meanwhile, as when its disk is full.
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i += 10) {
+      bench.skip(10_000_000);
+      bench.tick();
+      bench.chooseAll();
+    }
+  }
+
+  private ShardMap logged() {
+    return bench.ledger().map().orElseThrow();
+  }
+
+  @Test
+  void aStalledSplitIsWithdrawnAndVersionsAreCollectedAgain() {
+    bench.written("h", "1");
+    bench.learn(plan(2, Cessions.Withdrawal.IF_STALLED));
+    pass(80);
+    assertTrue(logged().cessions().plan().isPresent());
+    pass(220);
+    assertEquals(LAYOUT.map().all(), logged().all());
+    assertTrue(bench.ledger().horizonSlot() > 0);
+    assertEquals(List.of(), bench.take(ParticipantMessage.KeysCeded.class));
+  }
+
+  @Test
+  void aSplitThatEarlierReleasesTakePartInIsNeverWithdrawn() {
+    bench.learn(plan(2, Cessions.Withdrawal.NEVER));
+    pass(300);
+    assertTrue(logged().cessions().plan().isPresent());
+  }
+
+  @Test
+  void anOperatorsRequestOpensClosedKeysAgain() {
+    bench.prepared(bench.txn(), List.of(), put("h", "1"));
+    bench.learn(plan(2, Cessions.Withdrawal.IF_STALLED));
+    bench.tick();
+    bench.chooseAll();
+    bench.tick();
+    long id = bench.takeOne(ParticipantMessage.CopyKeys.class).id();
+    bench.from(PEER, new ParticipantMessage.HeirReply(SHARD, id, true, PEER));
+    bench.pass(60_000);
+    TxnPart early = bench.part(bench.txn(), List.of(), put("i", "1"));
+    bench.prepare(early);
+    assertEquals(Optional.of(Voter.MOVING), bench.refusal(early.txn()));
+
+    bench.learn(plan(3, Cessions.Withdrawal.REQUESTED));
+    bench.pass(60_000);
+    bench.chooseAll();
+    assertTrue(logged().isDissolved(HEIR));
+    bench.prepared(bench.txn(), List.of(), put("i", "1"));
+  }
+
+  @Test
+  void theNumberOfAWithdrawnHeirIsNotUsedAgain() {
+    ShardMap planned = plan(5, Cessions.Withdrawal.REQUESTED);
+    ShardMap known = planned.and(plan(2, Cessions.Withdrawal.REQUESTED).withdrawn());
+    assertTrue(known.isDissolved(HEIR));
+    assertEquals(new ShardId(4), known.nextId());
+    assertEquals(Optional.of(SHARD), known.ownerAt(Key.utf8("h"), Timestamp.ZERO));
+  }
+
+  @Test
+  void aMergeIntoAShardWithKeysIsNeverWithdrawn() {
+    var merge = new Cessions.Plan(SHARD, ELSEWHERE, KEYS, List.of(), Cessions.Withdrawal.REQUESTED);
+    assertEquals(Cessions.Withdrawal.NEVER, merge.withdrawal());
+  }
+}
