@@ -15,6 +15,7 @@ import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -190,6 +191,25 @@ final class Commands {
             () -> new ShellError(Exit.FAILED, "there is no table " + name + ": .tables names all"));
   }
 
+  static TableDefinition table(Catalog catalog, String name) {
+    if (!(named(catalog, name) instanceof TableDefinition table)) {
+      throw new ShellError(Exit.FAILED, name + " is no table");
+    }
+    return table;
+  }
+
+  static ColumnDefinition column(TableDefinition table, String name) {
+    return table.columns().stream()
+        .filter(column -> column.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(() -> new ShellError(Exit.FAILED, table.name() + " has no column " + name));
+  }
+
+  /// @param names masked, between commas
+  static List<ColumnDefinition> columns(TableDefinition table, Masked statement, String names) {
+    return Masked.split(names).stream().map(name -> column(table, statement.value(name))).toList();
+  }
+
   /// `.import FILE TABLE` as in sqlite3, and `\\copy TABLE from 'FILE'` as in psql, where `to` is
   /// the other way.
   private void importFile(List<String> arguments) throws SQLException {
@@ -218,11 +238,8 @@ final class Commands {
               var dump = new Dump(definitions, then, shell.out());
               if (name.isEmpty()) {
                 dump.all();
-              } else if (named(definitions.catalog(), name.get())
-                  instanceof TableDefinition table) {
-                dump.one(table);
               } else {
-                throw new ShellError(Exit.FAILED, name.get() + " is no table");
+                dump.one(table(definitions.catalog(), name.get()));
               }
             });
   }

@@ -40,7 +40,7 @@ final class Fields {
     OTHER;
 
     static Kind of(ColumnDefinition column) {
-      return switch (column.type().split("[ (]", 2)[0]) {
+      return switch (column.type().split("\\(", 2)[0].split(" ", 2)[0]) {
         case "CHARACTER" -> TEXT;
         case "JSON" -> JSON;
         case "BINARY" -> BINARY;

@@ -79,9 +79,7 @@ public final class Import {
     if (csv.header().isEmpty()) {
       throw new ShellError(Exit.FAILED, file + " is empty");
     }
-    if (!(Commands.named(session.catalog(), tableName) instanceof TableDefinition table)) {
-      throw new ShellError(Exit.FAILED, tableName + " is no table");
-    }
+    TableDefinition table = Commands.table(session.catalog(), tableName);
     Header header = Header.of(csv.header(), file, table);
     for (String name : header.ignored()) {
       err.println(

@@ -3,6 +3,8 @@ package meridian.shell.sql;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ final class SqlShell implements AutoCloseable {
   private final Commands commands;
   private final PrintWriter terminal;
   private final PrintWriter err;
+  private final ProgressLine progress;
   private final Style style;
   private final boolean isForPeople;
   private final boolean keepsGoing;
@@ -72,6 +75,8 @@ final class SqlShell implements AutoCloseable {
     this.out = out;
     this.err = err;
     this.isTiming = isForPeople;
+    this.progress = new ProgressLine(err, isForPeople, System::nanoTime);
+    session.upkeep().steps().onProgress(progress::report);
   }
 
   // --- texts ---
@@ -80,60 +85,16 @@ final class SqlShell implements AutoCloseable {
   ///
   /// @return the exit code of the first that failed, or OK
   int run(String text) {
-    var sql = new SqlText();
-    int code = Exit.OK;
-    for (String line : text.split("\n", -1)) {
-      int next = add(sql, line, "");
-      code = code == Exit.OK ? next : code;
-      if (isOver || (code != Exit.OK && !keepsGoing)) {
-        return code;
-      }
+    try {
+      return new Script(this, new StringReader(text), Optional.empty(), keepsGoing).run();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
     }
-    int last = sql.take().map(statement -> statement(statement, "")).orElse(Exit.OK);
-    return code == Exit.OK ? last : code;
   }
 
   /// Carries out a script, line by line as it comes.
   int runScript(BufferedReader script, String name) throws IOException {
-    var sql = new SqlText();
-    int code = Exit.OK;
-    int number = 0;
-    int begun = 1;
-    for (String line = script.readLine(); line != null; line = script.readLine()) {
-      number++;
-      begun = sql.isAtStart() ? number : begun;
-      String where = name + "line " + begun + ": ";
-      // Some editors begin a file with a mark that it is UTF-8.
-      boolean isMarked = number == 1 && line.startsWith("\uFEFF");
-      int next = add(sql, isMarked ? line.substring(1) : line, where);
-      code = code == Exit.OK ? next : code;
-      if (isOver || (code != Exit.OK && !keepsGoing)) {
-        return code;
-      }
-    }
-    if (sql.isWithin()) {
-      return fail(
-          new ShellError(Exit.USAGE, "the text ends within quotes or a comment"),
-          name + "line " + begun + ": ");
-    }
-    String where = name + "line " + begun + ": ";
-    int last = sql.take().map(statement -> statement(statement, where)).orElse(Exit.OK);
-    return code == Exit.OK ? last : code;
-  }
-
-  private int add(SqlText sql, String line, String where) {
-    if (sql.isAtStart() && Commands.isCommand(line)) {
-      return command(line.strip(), where);
-    }
-    int code = Exit.OK;
-    for (String statement : sql.add(line)) {
-      int next = statement(statement, where);
-      code = code == Exit.OK ? next : code;
-      if (isOver || (code != Exit.OK && !keepsGoing)) {
-        return code;
-      }
-    }
-    return code;
+    return new Script(this, script, Optional.of(name), keepsGoing).run();
   }
 
   /// Carries out the statements of a file.
@@ -169,7 +130,7 @@ final class SqlShell implements AutoCloseable {
 
   // --- one statement or command ---
 
-  private int command(String line, String where) {
+  int command(String line, String where) {
     try {
       commands.run(line);
       return checked();
@@ -178,12 +139,14 @@ final class SqlShell implements AutoCloseable {
     }
   }
 
-  private int statement(String sql, String where) {
+  int statement(String sql, String where) {
     long begun = System.nanoTime();
     try (Statement statement = connection.createStatement()) {
       isCancelled = false;
       running = Optional.of(statement);
+      progress.clear();
       boolean hasRows = statement.execute(sql);
+      progress.clear();
       if (hasRows) {
         try (ResultSet rows = statement.getResultSet()) {
           if (mode == Mode.TABLE && rows.getMetaData().getColumnLabel(1).equals("PLAN")) {
@@ -236,7 +199,14 @@ final class SqlShell implements AutoCloseable {
     return Exit.OK;
   }
 
-  private int fail(Exception error, String where) {
+  void notice(String text) {
+    progress.clear();
+    err.println("notice: " + text);
+    err.flush();
+  }
+
+  int fail(Exception error, String where) {
+    progress.clear();
     out.flush();
     Trouble trouble = Trouble.of(error);
     err.println(style.red("error: ") + where + trouble.text());
@@ -313,7 +283,9 @@ final class SqlShell implements AutoCloseable {
       }
     }
     if (!isWell) {
-      throw new ShellError(Exit.FAILED, table + " is damaged");
+      throw new ShellError(
+          Exit.FAILED,
+          table + " has problems\nhint: REINDEX TABLE rebuilds damaged and unfilled indexes");
     }
   }
 

@@ -16,6 +16,9 @@ class SqlTextTest {
     assertEquals(List.of("select 1 -- ; no\n+ 1"), cut("select 1 -- ; no\n+ 1;"));
     assertEquals(List.of("select /* ; /* ; */ ; */ 1"), cut("select /* ; /* ; */ ; */ 1;"));
     assertEquals(List.of("select $$a;'b$$"), cut("select $$a;'b$$;"));
+    assertEquals(List.of("select $t$a;$$;$t$, a$b$"), cut("select $t$a;$$;$t$, a$b$;"));
+    assertEquals(List.of("select E'it\\'s;''\\';'"), cut("select E'it\\'s;''\\';';"));
+    assertEquals(List.of("select date'\\'", "x"), cut("select date'\\';x;"));
     assertEquals(List.of("select 1-1, 4/2"), cut("select 1-1, 4/2;"));
     assertEquals(List.of("select 'two\nlines;'"), cut("select 'two\nlines;';"));
     assertEquals(List.of(), cut(";; -- nothing\n/* at all */;"));

@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import meridian.client.Snapshot;
 import meridian.sql.catalog.Catalog;
@@ -18,15 +20,18 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleWriter;
 import meridian.txn.Entry;
+import org.h2.engine.SessionLocal;
 import org.h2.result.Row;
+import org.h2.schema.Schema;
 import org.h2.table.Column;
+import org.h2.table.TableView;
 import org.h2.util.HasSQL;
 import org.h2.value.Value;
 
 /// Writes statements that make tables and their rows again, as they were at one moment: first the
 /// tables, then the rows, then what looks at rows. Of any size, since it holds a page at a time.
 public final class Dump {
-  private static final int ROWS_A_STATEMENT = 100;
+  private static final int ROWS_A_STATEMENT = 1_000;
 
   /// No transaction may write 10 MiB, and each statement will be one.
   private static final int CHARS_A_STATEMENT = 1_000_000;
@@ -60,7 +65,11 @@ public final class Dump {
     }
     tables.forEach(table -> text.createIndexes(table).forEach(this::statement));
     tables.forEach(table -> text.addForeignKeys(table).forEach(this::statement));
-    catalog.all(ViewDefinition.class).forEach(view -> text.create(view).forEach(this::statement));
+    var written = new TreeSet<Long>();
+    catalog.all(ViewDefinition.class).forEach(view -> view(view, written));
+    for (Definition.Unknown unknown : catalog.all(Definition.Unknown.class)) {
+      text.create(unknown).forEach(out::println);
+    }
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       if (!sequence.isOfColumn()) {
         restart(sequence, "ALTER SEQUENCE " + SchemaText.name(sequence.name()));
@@ -76,6 +85,27 @@ public final class Dump {
     text.addForeignKeys(table).forEach(this::statement);
   }
 
+  /// Writes a view after the views that it reads, which may be younger.
+  private void view(ViewDefinition view, Set<Long> written) {
+    if (written.add(view.number())) {
+      for (long number : view.tables()) {
+        if (catalog.definitions().get(number) instanceof ViewDefinition read) {
+          view(read, written);
+        }
+      }
+      // A view can outlive what it reads, or precede it.
+      String create = isValid(view) ? "CREATE VIEW" : "CREATE FORCE VIEW";
+      text.create(view).forEach(sql -> statement(sql.replaceFirst("^CREATE VIEW", create)));
+    }
+  }
+
+  private boolean isValid(ViewDefinition view) {
+    SessionLocal session = engine.session();
+    Schema schema = engine.database().getSchema(Engine.SCHEMA);
+    return schema.findTableOrView(session, view.name()) instanceof TableView made
+        && !made.isInvalid();
+  }
+
   private void statement(String sql) {
     out.println(sql + ";");
   }
@@ -83,6 +113,7 @@ public final class Dump {
   private void createTable(TableDefinition table) {
     statement(text.createTable(table, false));
     text.comments(table).forEach(this::statement);
+    text.unfinished(table).forEach(out::println);
   }
 
   /// Has a sequence go on after the numbers that it has given out.
@@ -159,7 +190,7 @@ public final class Dump {
 
   private static String literal(Value value) {
     return switch (value.getValueType()) {
-      case Value.CHAR, Value.VARCHAR -> "'" + value.getString().replace("'", "''") + "'";
+      case Value.CHAR, Value.VARCHAR -> SchemaText.literal(value.getString());
       default ->
           value.getSQL(new StringBuilder(), HasSQL.DEFAULT_SQL_FLAGS | HasSQL.NO_CASTS).toString();
     };

@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
@@ -21,6 +22,9 @@ import org.h2.util.ParserUtil;
 public final class SchemaText {
   private static final String NAMED_BY_H2 = "CONSTRAINT_";
 
+  private static final Pattern SCHEMA_OR_QUOTED =
+      Pattern.compile("((?<![.\"])\"" + Engine.SCHEMA + "\"\\.)|'[^']*+'|\"[^\"]*+\"");
+
   private final Catalog catalog;
 
   public SchemaText(Catalog catalog) {
@@ -30,6 +34,30 @@ public final class SchemaText {
   /// A name, in quotes only where it needs them.
   public static String name(String name) {
     return ParserUtil.isSimpleIdentifier(name, false, false) ? name : Ddl.quoted(name);
+  }
+
+  /// A text in SQL, in one line. Editors and version control change raw line breaks, and half of a
+  /// surrogate pair has no UTF-8.
+  static String literal(String text) {
+    if (text.codePoints().noneMatch(SchemaText::needsEscape)) {
+      return Ddl.literal(text);
+    }
+    var escaped = new StringBuilder();
+    text.codePoints()
+        .forEach(
+            c ->
+                escaped.append(
+                    needsEscape(c) || c == '\\' ? "\\%04x".formatted(c) : Character.toString(c)));
+    return "U&" + Ddl.literal(escaped.toString());
+  }
+
+  private static boolean needsEscape(int c) {
+    return Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE;
+  }
+
+  /// A query as H2 prints it, without the schema before its names.
+  private static String unqualified(String query) {
+    return SCHEMA_OR_QUOTED.matcher(query).replaceAll(one -> one.group(1) == null ? "$0" : "");
   }
 
   /// All that makes a table, view or sequence.
@@ -47,10 +75,7 @@ public final class SchemaText {
         var all = new ArrayList<String>();
         all.add(
             "CREATE VIEW %s(%s) AS\n%s"
-                .formatted(
-                    name(view.name()),
-                    names(view.columns()),
-                    view.query().replace("\"" + Engine.SCHEMA + "\".", "")));
+                .formatted(name(view.name()), names(view.columns()), unqualified(view.query())));
         comment("VIEW", name(view.name()), view.comment()).ifPresent(all::add);
         yield all;
       }
@@ -90,7 +115,7 @@ public final class SchemaText {
   private static Optional<String> comment(String kind, String name, String comment) {
     return comment.isEmpty()
         ? Optional.empty()
-        : Optional.of("COMMENT ON %s %s IS %s".formatted(kind, name, Ddl.literal(comment)));
+        : Optional.of("COMMENT ON %s %s IS %s".formatted(kind, name, literal(comment)));
   }
 
   /// Adds what `createTable` has left out.

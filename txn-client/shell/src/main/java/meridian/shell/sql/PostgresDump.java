@@ -1,0 +1,224 @@
+package meridian.shell.sql;
+
+import java.math.BigInteger;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
+
+/// Translates the plain-text output of `pg_dump`, and other scripts for PostgreSQL.
+final class PostgresDump implements Source {
+  private static final String NO_MEANING = "it has no meaning here";
+
+  private static final Pattern SETTING =
+      Masked.pattern(
+          "SET (lock_timeout|idle_in_transaction_session_timeout|transaction_timeout"
+              + "|client_encoding|standard_conforming_strings|check_function_bodies|xmloption"
+              + "|client_min_messages|row_security|default_tablespace|default_table_access_method"
+              + "|default_with_oids|default_toast_compression|escape_string_warning)"
+              + "(?: ?= ?| TO )(\\S+)");
+
+  /// Every dump begins with this, or with `\restrict`.
+  private static final Pattern EMPTY_SEARCH_PATH =
+      Masked.pattern("SELECT pg_catalog\\.set_config\\(<string>, <string>, false\\)");
+
+  private static final Pattern OF_DATABASE =
+      Masked.pattern(
+          "(?:CREATE|ALTER|DROP) DATABASE .*|SET search_path ?= ?public(?:, ?pg_catalog)?");
+
+  private static final Pattern MEANINGLESS =
+      Masked.pattern(
+          "ALTER .* OWNER TO <name>|ALTER SEQUENCE <name> OWNED BY .*|SET statement_timeout = 0"
+              + "|COMMENT ON (?!TABLE |COLUMN |VIEW ).*|(?:CREATE|DROP) SCHEMA (?:IF EXISTS )?public"
+              + "|CREATE EXTENSION IF NOT EXISTS plpgsql .*|(?:VACUUM|ANALYZE)\\b.*"
+              + "|ALTER TABLE .* (?:CLUSTER ON|REPLICA IDENTITY|SET STATISTICS|SET STORAGE) .*");
+
+  private static final Pattern RIGHTS =
+      Masked.pattern("(?:GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SET SESSION AUTHORIZATION) .*");
+
+  private static final Pattern SCHEMA = Masked.pattern("(?<![\\w.$])(public|\"\\d+\")\\.");
+
+  private static final Pattern ADD_IDENTITY =
+      Masked.pattern(
+          "ALTER TABLE (<name>) ALTER COLUMN (<name>) ADD (GENERATED (?:ALWAYS|BY DEFAULT) AS"
+              + " IDENTITY) \\( SEQUENCE NAME (<name>) (.*)\\)");
+
+  private static final Pattern SETVAL =
+      Masked.pattern(
+          "SELECT (?:pg_catalog\\.)?setval\\((<string>), ?(-?\\d+)(?:, ?(true|false))?\\)");
+
+  private static final Pattern NEXTVAL = Masked.pattern("\\bnextval\\((<string>)::regclass\\)");
+  private static final Pattern DEFINITION = Masked.pattern("(?:CREATE|ALTER) .*");
+  private static final Pattern LITERAL =
+      Masked.pattern("N?(<string>)|[+-]?[\\d.]+(?:e[+-]?\\d+)?|true|false");
+
+  /// How PostgreSQL prints definitions, and what that is called here.
+  private static final List<Map.Entry<Pattern, String>> SPELLINGS =
+      List.of(
+          spelling("^(ALTER TABLE (?:IF EXISTS )?)ONLY ", "$1"),
+          spelling("^CREATE UNLOGGED ", "CREATE "),
+          spelling("^((?:CREATE|ALTER) TABLE .*\\)) WITH \\(\\w+=[^()]*\\)$", "$1"),
+          spelling(" NOT VALID$|(?<=\\)) STORED\\b", ""),
+          spelling("(?<!\\w)time without time zone", "time(6)"), // the default here is 0
+          spelling("::(?:text|character varying|bpchar)\\[]|::bpchar", ""),
+          spelling(" !~~\\* ", " NOT ILIKE "),
+          spelling(" !~~ ", " NOT LIKE "),
+          spelling(" ~~\\* ", " ILIKE "),
+          spelling(" ~~ ", " LIKE "));
+
+  private final SqlSession session;
+
+  /// The columns that are numbered by the sequences that the dump names.
+  private final Map<String, Identity> identities = new HashMap<>();
+
+  /// Whether `pg_dump` has written the script, whose users then belong to another cluster.
+  private boolean isOfPgDump;
+
+  private record Identity(String table, String column) {}
+
+  PostgresDump(SqlSession session) {
+    this.session = session;
+  }
+
+  private static Map.Entry<Pattern, String> spelling(String theirs, String ours) {
+    return Map.entry(Masked.pattern(theirs), ours);
+  }
+
+  /// Whether a masked statement shows that its script is for PostgreSQL.
+  static boolean recognizes(String text) {
+    return Stream.of(SETTING, EMPTY_SEARCH_PATH, OF_DATABASE)
+        .anyMatch(pattern -> pattern.matcher(text).matches());
+  }
+
+  /// Whether a line is one of psql's commands for connections, of which there is only one here.
+  static boolean isConnectionCommand(String line) {
+    return line.strip().matches("\\\\(restrict|unrestrict|connect|c)\\s.*");
+  }
+
+  @Override
+  public Masked mask(String sql) {
+    return new Masked(sql, false);
+  }
+
+  @Override
+  public String unqualified(Masked statement) {
+    return SCHEMA
+        .matcher(statement.text())
+        .replaceAll(one -> statement.value(one.group(1)).equalsIgnoreCase("public") ? "" : "$0");
+  }
+
+  @Override
+  public Optional<String> field(Masked statement, String literal, Fields.Kind column) {
+    Matcher known = LITERAL.matcher(literal);
+    return known.matches()
+        ? Optional.of(known.group(1) == null ? literal : statement.value(known.group(1)))
+        : Optional.empty();
+  }
+
+  @Override
+  public Translation translate(Masked statement) throws SQLException {
+    String text = unqualified(statement);
+    if (recognizes(text) || MEANINGLESS.matcher(text).matches()) {
+      checkSetting(statement, text);
+      isOfPgDump |= EMPTY_SEARCH_PATH.matcher(text).matches();
+      return Translation.skip(statement.restore(text), NO_MEANING);
+    }
+    if (isOfPgDump && RIGHTS.matcher(text).matches()) {
+      return Translation.skip(statement.restore(text), "grant rights to this cluster's users");
+    }
+    Matcher setval = SETVAL.matcher(text);
+    if (setval.matches()) {
+      return restart(statement, setval);
+    }
+    if (DEFINITION.matcher(text).matches()) {
+      text = respelled(statement, text);
+    }
+    Matcher identity = ADD_IDENTITY.matcher(text);
+    return identity.matches() ? addIdentity(statement, identity) : Translation.of(statement, text);
+  }
+
+  /// Refuses the settings that would change what the literals of the script mean.
+  private static void checkSetting(Masked statement, String text) throws SQLException {
+    Matcher setting = SETTING.matcher(text);
+    if (!setting.matches()) {
+      return;
+    }
+    String value = statement.value(setting.group(2));
+    String name = setting.group(1).toLowerCase(Locale.ROOT);
+    if (name.equals("client_encoding") && !value.matches("(?i)UTF-?8|UNICODE|SQL_ASCII")) {
+      throw new SQLException(
+          "the script is in " + value + ": write it with pg_dump --encoding=UTF8", "22021");
+    }
+    if (name.equals("standard_conforming_strings") && !value.matches("(?i)on|true")) {
+      throw new SQLException(
+          "backslashes in literals are plain characters here: write the script with"
+              + " standard_conforming_strings = on",
+          "0A000");
+    }
+  }
+
+  private static String respelled(Masked statement, String text) {
+    String ours = text;
+    for (Map.Entry<Pattern, String> spelling : SPELLINGS) {
+      ours = spelling.getKey().matcher(ours).replaceAll(spelling.getValue());
+    }
+    return NEXTVAL
+        .matcher(ours)
+        .replaceAll(call -> "NEXT VALUE FOR " + statement.name(sequence(statement, call.group(1))));
+  }
+
+  /// The name in a literal such as `'public."Order_id_seq"'`.
+  private static String sequence(Masked statement, String literal) {
+    var name = new Masked(statement.value(literal), false);
+    return name.value(name.text().substring(name.text().lastIndexOf('.') + 1));
+  }
+
+  private Translation addIdentity(Masked statement, Matcher added) throws SQLException {
+    var identity = new Identity(statement.value(added.group(1)), statement.value(added.group(2)));
+    identities.put(statement.value(added.group(4)), identity);
+    return Translation.run(
+        statement.restore(
+            "ALTER TABLE %s ALTER COLUMN %s %s %s(%s)"
+                .formatted(
+                    added.group(1),
+                    added.group(2),
+                    column(session.catalog(), identity).type(),
+                    added.group(3),
+                    added.group(5))));
+  }
+
+  private Translation restart(Masked statement, Matcher setval) throws SQLException {
+    String name = sequence(statement, setval.group(1));
+    Catalog catalog = session.catalog();
+    Optional<Definition> found = catalog.named(name).map(Definition.class::cast);
+    if (identities.containsKey(name)
+        && column(catalog, identities.get(name)).filling()
+            instanceof Filling.Identity(long number, boolean isAlways)) {
+      found = Optional.of(catalog.get(number));
+    }
+    if (!(found.orElse(null) instanceof Definition.Sequence sequence)) {
+      throw new SQLException("there is no sequence " + name, "90036");
+    }
+    long step = "false".equalsIgnoreCase(setval.group(3)) ? 0 : sequence.step();
+    return Translation.run(
+        "ALTER SEQUENCE %s RESTART WITH %d"
+            .formatted(
+                Ddl.quoted(sequence.name()),
+                new BigInteger(setval.group(2)).add(BigInteger.valueOf(step))));
+  }
+
+  private static ColumnDefinition column(Catalog catalog, Identity identity) {
+    return Commands.column(Commands.table(catalog, identity.table()), identity.column());
+  }
+}

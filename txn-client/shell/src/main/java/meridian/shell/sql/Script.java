@@ -1,0 +1,243 @@
+package meridian.shell.sql;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import meridian.shell.Exit;
+import meridian.shell.ShellError;
+import meridian.sql.catalog.TableDefinition;
+
+/// One run of a script: statements and commands, or the dump of another database.
+final class Script {
+  private final SqlShell shell;
+  private final Lines lines;
+
+  /// What precedes the line numbers in messages; nothing for a text without line numbers.
+  private final Optional<String> name;
+
+  private final boolean keepsGoing;
+  private final SqlText sql = new SqlText();
+
+  /// Known from the first statement that only that database has.
+  private Optional<Source> source = Optional.empty();
+
+  /// Holds the rows of the latest INSERT statements or lines of COPY.
+  private Optional<RowLoader> loader = Optional.empty();
+
+  /// That of the first failure.
+  private int exitCode = Exit.OK;
+
+  Script(SqlShell shell, Reader text, Optional<String> name, boolean keepsGoing) {
+    this.shell = shell;
+    this.lines = new Lines(text);
+    this.name = name;
+    this.keepsGoing = keepsGoing;
+  }
+
+  /// Runs it line by line as it comes, the last statement even without a semicolon.
+  int run() throws IOException {
+    String where = "";
+    while (goesOn()) {
+      Optional<Lines.Line> line = lines.next();
+      if (line.isEmpty()) {
+        end(where);
+        break;
+      }
+      where = sql.isAtStart() ? where(line.get()) : where;
+      if (sql.isAtStart() && Commands.isCommand(line.get().text())) {
+        command(line.get().text().strip(), where);
+      } else {
+        for (String statement : sql.add(line.get().text(), line.get().end())) {
+          statement(statement, where);
+        }
+      }
+    }
+    return exitCode;
+  }
+
+  private void end(String where) throws IOException {
+    boolean isCutOff = sql.isWithin();
+    Optional<String> last = sql.take();
+    if (!isCutOff && last.isPresent()) {
+      statement(last.get(), where);
+    }
+    flush(where);
+    if (goesOn() && isCutOff) {
+      fail(new ShellError(Exit.USAGE, "the text ends within quotes or a comment"), where);
+    } else if (goesOn() && source.orElse(null) instanceof SqliteDump) {
+      fail(new ShellError(Exit.FAILED, "the dump ends before its COMMIT: it is incomplete"), where);
+    }
+  }
+
+  private boolean goesOn() {
+    return !shell.isOver() && (exitCode == Exit.OK || keepsGoing);
+  }
+
+  private String where(Lines.Line line) {
+    return name.map(file -> file + "line " + line.number() + ": ").orElse("");
+  }
+
+  private void note(int code) {
+    exitCode = exitCode == Exit.OK ? code : exitCode;
+  }
+
+  private boolean fail(Exception error, String where) {
+    note(shell.fail(error, where));
+    return goesOn();
+  }
+
+  private void command(String line, String where) {
+    finishRows(where);
+    if (!goesOn()) {
+      return;
+    }
+    if (PostgresDump.isConnectionCommand(line)) {
+      source = source.or(() -> Optional.of(new PostgresDump(shell.session())));
+      shell.notice(where + "skipped " + line.split("\\s", 2)[0] + ": a cluster has one database");
+    } else {
+      note(shell.command(line, where));
+    }
+  }
+
+  private void statement(String text, String where) throws IOException {
+    if (!goesOn()) {
+      return;
+    }
+    Masked masked = source.map(one -> one.mask(text)).orElseGet(() -> new Masked(text, false));
+    if (CopyText.hasData(masked)) {
+      copy(masked, where);
+      return;
+    }
+    source = source.or(() -> recognize(masked.text()));
+    if (source.isEmpty()) {
+      note(shell.statement(text, where));
+      return;
+    }
+    try {
+      translate(source.get(), masked, where);
+    } catch (ShellError | SQLException error) {
+      failAfterRows(error, where);
+    }
+    source = source.filter(one -> !(one instanceof SqliteDump dump && dump.isOver()));
+  }
+
+  private Optional<Source> recognize(String masked) {
+    if (SqliteDump.recognizes(masked)) {
+      return Optional.of(new SqliteDump(shell.connection()));
+    }
+    return PostgresDump.recognizes(masked)
+        ? Optional.of(new PostgresDump(shell.session()))
+        : Optional.empty();
+  }
+
+  private void translate(Source from, Masked statement, String where) throws SQLException {
+    Optional<LiteralInsert> insert = LiteralInsert.of(from, statement, this::table);
+    if (insert.isPresent()) {
+      load(insert.get(), where);
+      return;
+    }
+    finishRows(where);
+    if (!goesOn()) {
+      return;
+    }
+    Translation translation = from.translate(statement);
+    translation.notice().ifPresent(notice -> shell.notice(where + notice));
+    for (String text : translation.statements()) {
+      if (goesOn()) {
+        note(shell.statement(text, where));
+      }
+    }
+  }
+
+  // --- rows ---
+
+  /// Asks the store only for the first of a table's INSERT statements.
+  private Optional<TableDefinition> table(String tableName) throws SQLException {
+    if (loader.isPresent() && loader.get().table().name().equalsIgnoreCase(tableName)) {
+      return Optional.of(loader.get().table());
+    }
+    return shell.session().catalog().named(tableName).orElse(null) instanceof TableDefinition table
+        ? Optional.of(table)
+        : Optional.empty();
+  }
+
+  private void load(LiteralInsert insert, String where) {
+    boolean continues =
+        loader.isPresent()
+            && loader.get().table().number() == insert.table().number()
+            && loader.get().columns().equals(insert.columns());
+    if (!continues) {
+      finishRows(where);
+      loader = Optional.of(new RowLoader(shell.connection(), insert.table(), insert.columns()));
+    }
+    if (loader.orElseThrow().add(where, insert.rows())) {
+      flush(where);
+    }
+  }
+
+  /// Reads the data of a COPY to its end even if that fails, so that no row is run as SQL.
+  private void copy(Masked statement, String where) throws IOException {
+    finishRows(where);
+    try {
+      loader = Optional.of(CopyText.loader(statement, shell.connection()));
+    } catch (ShellError | SQLException error) {
+      fail(error, where);
+    }
+    while (goesOn()) {
+      Optional<Lines.Line> line = lines.next();
+      boolean isEnd = line.isPresent() && line.get().text().equals(CopyText.END);
+      // A last line without its line break may be cut off anywhere.
+      if (isEnd || line.isEmpty() || line.get().end().isEmpty()) {
+        finishRows(where);
+        if (!isEnd && goesOn()) {
+          fail(
+              new ShellError(Exit.FAILED, "the data of COPY ends without \\.: it is incomplete"),
+              where);
+        }
+        return;
+      }
+      loader.ifPresent(rows -> copyRow(rows, line.get()));
+    }
+  }
+
+  private void copyRow(RowLoader rows, Lines.Line line) {
+    String where = where(line);
+    try {
+      if (rows.add(where, List.of(CopyText.fields(line.text(), rows.columns().size())))) {
+        flush(where);
+      }
+    } catch (SQLException malformed) {
+      failAfterRows(malformed, where);
+    }
+  }
+
+  /// Everything before the line of an error is loaded.
+  private void failAfterRows(Exception error, String where) {
+    flush(where);
+    if (goesOn()) {
+      fail(error, where);
+    }
+  }
+
+  private void finishRows(String where) {
+    flush(where);
+    loader = Optional.empty();
+  }
+
+  private void flush(String where) {
+    if (loader.isEmpty() || !goesOn()) {
+      return;
+    }
+    try {
+      shell.interruptibly(
+          () -> {
+            loader.orElseThrow().flush(this::fail);
+            return true;
+          });
+    } catch (SQLException error) {
+      fail(error, where);
+    }
+  }
+}

@@ -1,0 +1,271 @@
+package meridian.shell.sql;
+
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Ddl;
+
+/// Translates the output of sqlite3's `.dump`.
+///
+/// That is one transaction in which children may precede their parents. Here its statements commit
+/// separately, and foreign keys are added at its end.
+final class SqliteDump implements Source {
+  private static final Pattern START = Masked.pattern("PRAGMA foreign_keys ?= ?OFF");
+  private static final Pattern MEANINGLESS =
+      Masked.pattern(
+          "(?:PRAGMA|ANALYZE) .*|(?:DELETE FROM|INSERT INTO) sqlite_(?:stat\\d|sequence)\\b.*");
+  private static final Pattern SEQUENCE =
+      Masked.pattern("INSERT INTO sqlite_sequence VALUES ?\\((<string>), ?(\\d{1,18})\\)");
+  private static final Pattern VIRTUAL =
+      Masked.pattern("INSERT INTO sqlite_(?:schema|master)\\b.*");
+  private static final Pattern TABLE =
+      Masked.pattern(
+          "CREATE TABLE (?:IF NOT EXISTS )?(<name>|<string>) ?\\((.*)\\)((?:,? ?(?:WITHOUT ROWID|STRICT))*)");
+  private static final Pattern TABLE_CONSTRAINT =
+      Masked.pattern("(?:CONSTRAINT <name> ?)?(PRIMARY KEY|UNIQUE|CHECK|FOREIGN KEY) ?\\((.*)");
+  private static final Pattern COLUMN =
+      Masked.pattern(
+          "(<name>) ?(.*?) ?(\\b(?:CONSTRAINT|PRIMARY|NOT|NULL|UNIQUE|CHECK|DEFAULT|COLLATE"
+              + "|REFERENCES|GENERATED|AS)\\b.*)?");
+  private static final Pattern REFERENCES =
+      Masked.pattern(
+          "(CONSTRAINT <name> )?(REFERENCES ?<name>(?: ?\\([^()]*\\))?"
+              + "(?: ON (?:DELETE|UPDATE) (?:SET NULL|SET DEFAULT|CASCADE|RESTRICT|NO ACTION))*"
+              + "(?: (?:NOT )?DEFERRABLE(?: INITIALLY \\w+)?)?)");
+  private static final Pattern PRIMARY_KEY = Masked.pattern("\\bPRIMARY KEY\\b");
+  private static final Pattern ONE_COLUMN = Masked.pattern(" ?(<name>)(?: ASC| DESC)? ?\\)");
+  private static final Pattern NOISE =
+      Masked.pattern(
+          " ?\\bAUTOINCREMENT\\b|(?<=PRIMARY KEY) (?:ASC|DESC)\\b| (?:STORED|VIRTUAL)\\b");
+  private static final Pattern NUMBER = Masked.pattern("[+-]?[\\d.]+(?:e[+-]?\\d+)?");
+  private static final Pattern BLOB = Masked.pattern("X(<string>)");
+  private static final Pattern STRING = Masked.pattern("<string>");
+
+  /// How a dump writes line breaks; since version 3.50 it uses `unistr`.
+  private static final Pattern REPLACE =
+      Masked.pattern("replace\\((.*),(<string>),char\\((10|13)\\)\\)");
+
+  private static final Pattern UNISTR = Masked.pattern("unistr\\((<string>)\\)");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u(\\p{XDigit}{4}))");
+
+  private final Connection connection;
+  private final List<String> foreignKeys = new ArrayList<>();
+
+  /// The INTEGER PRIMARY KEY columns by table. SQLite numbers them after their largest value.
+  private final Map<String, String> numbered = new LinkedHashMap<>();
+
+  /// The largest numbers that AUTOINCREMENT has given out, by table.
+  private final Map<String, Long> given = new HashMap<>();
+
+  private boolean isOver;
+
+  SqliteDump(Connection connection) {
+    this.connection = connection;
+  }
+
+  /// Whether a masked statement is the first of a dump.
+  static boolean recognizes(String text) {
+    return START.matcher(text).matches();
+  }
+
+  /// Whether the dump's last statement was translated.
+  boolean isOver() {
+    return isOver;
+  }
+
+  @Override
+  public Masked mask(String sql) {
+    return new Masked(sql, true);
+  }
+
+  @Override
+  public String unqualified(Masked statement) {
+    return statement.text();
+  }
+
+  @Override
+  public Optional<String> field(Masked statement, String literal, Fields.Kind column) {
+    Matcher blob = BLOB.matcher(literal);
+    if (blob.matches()) {
+      return Optional.of("\\x" + statement.value(blob.group(1)))
+          .filter(hex -> column == Fields.Kind.BINARY);
+    }
+    Optional<String> value =
+        NUMBER.matcher(literal).matches() ? Optional.of(literal) : text(statement, literal);
+    return column == Fields.Kind.BINARY
+        ? value.map(text -> "\\x" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)))
+        : value;
+  }
+
+  private static Optional<String> text(Masked statement, String literal) {
+    if (STRING.matcher(literal).matches()) {
+      return Optional.of(statement.value(literal));
+    }
+    Matcher replace = REPLACE.matcher(literal);
+    if (replace.matches()) {
+      String lineBreak = Character.toString(Integer.parseInt(replace.group(3)));
+      return text(statement, replace.group(1))
+          .map(text -> text.replace(statement.value(replace.group(2)), lineBreak));
+    }
+    Matcher unistr = UNISTR.matcher(literal);
+    return unistr.matches()
+        ? Optional.of(
+            ESCAPE.matcher(statement.value(unistr.group(1))).replaceAll(SqliteDump::unescaped))
+        : Optional.empty();
+  }
+
+  private static String unescaped(MatchResult escape) {
+    return Matcher.quoteReplacement(
+        escape.group(1) == null ? "\\" : Character.toString(Integer.parseInt(escape.group(1), 16)));
+  }
+
+  @Override
+  public Translation translate(Masked statement) throws SQLException {
+    String text = statement.text();
+    Matcher sequence = SEQUENCE.matcher(text);
+    if (sequence.matches()) {
+      given.put(statement.value(sequence.group(1)), Long.parseLong(sequence.group(2)));
+      return new Translation(List.of(), Optional.empty());
+    }
+    if (MEANINGLESS.matcher(text).matches()) {
+      return Translation.skip(statement.restore(text), "it has no meaning here");
+    }
+    if (VIRTUAL.matcher(text).matches()) {
+      throw Translation.unsupported("VIRTUAL TABLE", statement.restore(text));
+    }
+    Matcher table = TABLE.matcher(text);
+    if (table.matches()) {
+      return createTable(statement, table);
+    }
+    return switch (text.toUpperCase(Locale.ROOT)) {
+      case "BEGIN TRANSACTION" -> Translation.skip(text, "a dump is loaded in many transactions");
+      case "COMMIT" -> finish();
+      case "ROLLBACK" ->
+          throw new SQLException(
+              "the dump ends with ROLLBACK, since sqlite3 met errors: the loaded rows are incomplete",
+              "22000");
+      default -> Translation.of(statement, text);
+    };
+  }
+
+  private Translation createTable(Masked statement, Matcher table) throws SQLException {
+    String name = statement.value(table.group(1));
+    List<String> parts = Masked.split(NOISE.matcher(table.group(2)).replaceAll(""));
+    boolean hasRowId = !table.group(3).toUpperCase(Locale.ROOT).contains("ROWID");
+    var kept = new ArrayList<String>();
+    var keys = new ArrayList<String>();
+    Optional<String> identity = Optional.empty();
+    for (String part : parts) {
+      Matcher constraint = TABLE_CONSTRAINT.matcher(part);
+      Matcher column = COLUMN.matcher(part);
+      if (constraint.matches()) {
+        (constraint.group(1).equalsIgnoreCase("FOREIGN KEY") ? keys : kept).add(part);
+      } else if (!column.matches() || column.group(2).isEmpty()) {
+        throw Translation.unsupported(
+            "a column without a type (" + statement.restore(part) + ")", "CREATE TABLE " + name);
+      } else {
+        String columnName = statement.value(column.group(1));
+        String clauses = Objects.toString(column.group(3), "");
+        Matcher references = REFERENCES.matcher(clauses);
+        while (references.find()) {
+          keys.add(
+              "%sFOREIGN KEY(%s) %s"
+                  .formatted(
+                      Objects.toString(references.group(1), ""),
+                      column.group(1),
+                      references.group(2)));
+        }
+        boolean isIdentity =
+            hasRowId
+                && column.group(2).equalsIgnoreCase("INTEGER")
+                && (PRIMARY_KEY.matcher(clauses).find() || isKey(statement, parts, columnName));
+        identity = isIdentity ? Optional.of(columnName) : identity;
+        String type =
+            isIdentity ? "BIGINT GENERATED BY DEFAULT AS IDENTITY" : type(column.group(2));
+        kept.add(statement.name(columnName) + " " + type + " " + references.replaceAll(""));
+      }
+    }
+    identity.ifPresent(column -> numbered.put(name, column));
+    Optional<String> notice = Optional.empty();
+    for (String key : keys) {
+      Translation added =
+          Translation.of(statement, "ALTER TABLE " + statement.name(name) + " ADD " + key);
+      foreignKeys.addAll(added.statements());
+      notice = notice.or(added::notice);
+    }
+    String create = "CREATE TABLE %s(%s)".formatted(statement.name(name), String.join(", ", kept));
+    return new Translation(List.of(statement.restore(create)), notice);
+  }
+
+  /// Whether a table constraint makes this column alone the primary key.
+  private static boolean isKey(Masked statement, List<String> parts, String column) {
+    return parts.stream()
+        .map(TABLE_CONSTRAINT::matcher)
+        .filter(part -> part.matches() && part.group(1).equalsIgnoreCase("PRIMARY KEY"))
+        .map(key -> ONE_COLUMN.matcher(key.group(2)))
+        .anyMatch(key -> key.matches() && statement.value(key.group(1)).equalsIgnoreCase(column));
+  }
+
+  /// The type that holds what SQLite stores under a declared type: it has only 64-bit numbers, and
+  /// ignores lengths. The order of the tests is that of its rules for column affinity.
+  private static String type(String declared) {
+    String upper = declared.toUpperCase(Locale.ROOT);
+    if (upper.contains("INT")) {
+      return "BIGINT";
+    }
+    if (upper.matches(".*(CHAR|CLOB|TEXT).*")) {
+      return "VARCHAR";
+    }
+    if (upper.contains("BLOB")) {
+      return "VARBINARY";
+    }
+    if (upper.matches(".*(REAL|FLOA|DOUB).*")) {
+      return "DOUBLE PRECISION";
+    }
+    return switch (upper) {
+      case "DATETIME" -> "TIMESTAMP";
+      case "TIME" -> "TIME(6)";
+      default -> declared;
+    };
+  }
+
+  private Translation finish() throws SQLException {
+    isOver = true;
+    var statements = new ArrayList<String>();
+    Catalog catalog = connection.unwrap(SqlSession.class).catalog();
+    for (Map.Entry<String, String> one : numbered.entrySet()) {
+      if (catalog.named(one.getKey()).isEmpty()) {
+        continue; // its CREATE TABLE has failed
+      }
+      String table = Ddl.quoted(one.getKey());
+      String column = Ddl.quoted(one.getValue());
+      try (Statement query = connection.createStatement();
+          ResultSet rows = query.executeQuery("SELECT MAX(%s) FROM %s".formatted(column, table))) {
+        long last =
+            Math.max(rows.next() ? rows.getLong(1) : 0, given.getOrDefault(one.getKey(), 0L));
+        statements.add(
+            "ALTER TABLE %s ALTER COLUMN %s RESTART WITH %d"
+                .formatted(table, column, BigInteger.valueOf(last).add(BigInteger.ONE)));
+      }
+    }
+    statements.addAll(foreignKeys);
+    return new Translation(statements, Optional.empty());
+  }
+}

@@ -1,0 +1,180 @@
+package meridian.shell.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Loads what `pg_dump` 15 and sqlite3 3.40 have written. `shop.sql` is the source of the former.
+class ForeignDumpTest {
+  private static final String POSTGRES = "SET client_encoding = 'UTF8';\n";
+  private static final String SQLITE = "PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n";
+
+  private TestShell sql;
+
+  @BeforeEach
+  void open() throws SQLException {
+    sql = new TestShell(false);
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    sql.close();
+  }
+
+  private static String resource(String name) throws IOException {
+    try (InputStream in = ForeignDumpTest.class.getResourceAsStream(name)) {
+      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /// The rows of a query as CSV, without the header.
+  private String rows(String query) throws IOException {
+    return sql.run(query).split("\n", 2)[1];
+  }
+
+  private void assertRefused(String script, String cause) throws IOException {
+    String said = sql.failure(script);
+    assertTrue(said.contains(cause), said);
+  }
+
+  @Test
+  void aPgDumpLoadsWithItsValuesConstraintsAndSequences() throws IOException {
+    sql.run(resource("shop-copy.sql"));
+    String notices = sql.errors();
+    assertTrue(notices.contains("skipped SET lock_timeout = 0"), notices);
+    assertTrue(notices.contains("skipped GRANT SELECT"), notices);
+    assertTrue(notices.contains("a partial index is not supported"), notices);
+
+    assertEquals(
+        "\"one\r\ntwo\tthree \\ \\N\"\n\"\"\n\"x\n\\.\n.quit\n-- public.y; 😀\"\n",
+        rows("select lines from address order by id"));
+    assertEquals(
+        "0x00,6.00,,\naxe,0.00,NaN,0x\nsaw,23.99,1.1,0x00ff5c\n",
+        rows("select sku, gross, weight, photo from product order by sku"));
+    assertEquals(
+        "TRUE,2024-03-31 01:30:00.25+00,\"{\"\"a\"\":[1,\"\"x\\ny\"\"]}\"\n",
+        rows("select is_active, joined, settings from customer where id = 1"));
+    assertEquals(
+        "07:30:00.5,51.05\n,-Infinity\n,1.0E-300\n",
+        rows("select opens, latitude from warehouse order by id"));
+    assertEquals("12\n", rows("select lines from revenue where total = 599.7"));
+
+    assertEquals("3\n", rows("insert into customer(email) values ('c@d') returning id"));
+    assertEquals("TRUE\n", rows("insert into address(customer) values (3) returning id > 3"));
+    assertEquals(
+        "TRUE\n",
+        rows(
+            "insert into \"Order\"(customer, placed) values (1, now()) returning id > 1020 and id % 10 = 0"));
+    assertEquals("501\n", rows("select nextval('invoice_number')"));
+    assertRefused("insert into customer(email) values ('c@d')", "23505");
+    assertRefused("insert into customer(email) values ('c')", "customer_email_check");
+    assertRefused("update address set kind = 'other'", "address_kind_check");
+    assertRefused("insert into review(sku) values ('none')", "review_sku_fkey");
+    sql.run(".check");
+  }
+
+  @Test
+  void copyAndInsertsAndADumpOfTheirResultGiveTheSameDatabase() throws Exception {
+    sql.run(resource("shop-copy.sql"));
+    String dump = sql.run(".dump");
+    for (String script : List.of(resource("shop-inserts.sql"), dump)) {
+      try (var other = new TestShell(false)) {
+        other.run(script);
+        // Rows are dumped in the order in which they are stored, which the first load leaves.
+        assertEquals(sorted(dump), sorted(other.run(".dump")));
+      }
+    }
+  }
+
+  private static List<String> sorted(String dump) {
+    return dump.lines().map(line -> line.replaceFirst("[,;]$", "")).sorted().toList();
+  }
+
+  @Test
+  void anSqliteDumpLoads() throws IOException {
+    sql.run(resource("music-sqlite.sql"));
+    assertEquals(
+        "AC/DC,0.1234567890123,0x00ff,TRUE\n\"one\r\ntwo \\n it's\",Infinity,0x74657874,FALSE\n",
+        rows("select name, rating, photo, active from Artist order by ArtistId"));
+    assertEquals(
+        "0.99,5000000000,2\n", rows("select price, bytes, twice from track where album = 1"));
+    assertEquals("First; [best],AC/DC\n", rows("select * from titles order by 1 limit 1"));
+    assertEquals("8\n", rows("insert into Artist(name) values ('new') returning ArtistId"));
+    assertEquals(
+        "TRUE\n", rows("insert into Album(Title, ArtistId) values ('', 8) returning AlbumId > 4"));
+    assertRefused("insert into Album(Title, ArtistId) values ('', 7)", "23506");
+    sql.run("delete from Album where AlbumId = 4");
+    assertEquals("1\n", rows("select count(*) from track"));
+  }
+
+  @Test
+  void unsupportedFeaturesAreNamed() throws IOException {
+    sql.run("create table t(a text)");
+    assertRefused(POSTGRES + "CREATE TYPE public.mood AS ENUM ('a');", "line 2: TYPE is not");
+    assertRefused(
+        POSTGRES + "CREATE FUNCTION f() AS $_$ a; $$ b; $_$;", "FUNCTION is not supported");
+    assertRefused(
+        POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (lower(a));", "on an expression");
+    assertRefused(
+        POSTGRES + "CREATE TABLE u (a int) PARTITION BY HASH (a);", "PARTITION BY is not");
+    assertRefused("SET client_encoding = 'LATIN1';", "--encoding=UTF8");
+    assertRefused("SET standard_conforming_strings = off;", "backslashes");
+    assertRefused("COPY other.t FROM stdin;\n\\.\n", "a schema other than public");
+    assertRefused(SQLITE + "CREATE TABLE v(a, b text);", "a column without a type (a)");
+  }
+
+  @Test
+  void aDumpThatIsCutOffFails() throws IOException {
+    sql.run("create table t(n int)");
+    assertRefused("COPY t FROM stdin;\n1\n23", "ends without \\.");
+    assertEquals("1\n", rows("select n from t"));
+    assertRefused(SQLITE + "INSERT INTO t VALUES(4);\n", "ends before its COMMIT");
+  }
+
+  @Test
+  void aBadRowIsNamedByItsLineAndEndsTheLoadThere() throws IOException {
+    sql.run("create table t(n int primary key)");
+    assertRefused(
+        "COPY t (n) FROM stdin;\n1\n2\nx\n3\n\\.\ndrop table t;", "line 4: 'x' in column n");
+    assertRefused(
+        POSTGRES
+            + "INSERT INTO t VALUES (4);\nINSERT INTO t VALUES (5), (1);\nINSERT INTO t VALUES (6);",
+        "error: line 3: ");
+    assertEquals("1\n2\n4\n", rows("select n from t"));
+  }
+
+  @Test
+  void neitherDataNorTheBodyOfATriggerRunsAsStatements() throws Exception {
+    try (var patient = new TestShell(true)) {
+      patient.run("create table t(n int); insert into t values (1)");
+      String said =
+          patient.failure(
+              "COPY missing FROM stdin;\ndelete from t;\n\\.\n"
+                  + SQLITE
+                  + "CREATE TRIGGER x AFTER INSERT ON t BEGIN\nselect case when 1 then 2 end;\n"
+                  + "delete from t;\nEND;\nINSERT INTO t VALUES(2);\nCOMMIT;\n");
+      assertTrue(said.contains("TRIGGER is not supported"), said);
+      assertEquals("n\n1\n2\n", patient.run("select n from t order by n"));
+    }
+  }
+
+  @Test
+  void copyDecodesItsEscapes() throws SQLException {
+    assertEquals(
+        List.of(Optional.of("é\b\013q\\N"), Optional.empty(), Optional.of("")),
+        CopyText.fields("\\303\\xa9\\b\\v\\q\\\\N\t\\N\t", 3));
+    assertThrows(SQLException.class, () -> CopyText.fields("\\377", 1));
+    assertThrows(SQLException.class, () -> CopyText.fields("a\\\tb", 2));
+  }
+}

@@ -1,0 +1,37 @@
+package meridian.shell.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.concurrent.atomic.AtomicLong;
+import meridian.sql.h2.Steps;
+import org.junit.jupiter.api.Test;
+
+class ProgressLineTest {
+  /// What is shown of a report every 400 ms, for 12 seconds.
+  private static String shown(boolean isTerminal) {
+    var text = new StringWriter();
+    var nanos = new AtomicLong();
+    var line = new ProgressLine(new PrintWriter(text), isTerminal, nanos::get);
+    for (int rows = 1; rows <= 30; rows++) {
+      nanos.addAndGet(400_000_000);
+      line.report(new Steps.Progress("indexing t(a)", rows));
+    }
+    line.clear();
+    return text.toString();
+  }
+
+  @Test
+  void aLogGetsALineEveryTenSeconds() {
+    assertEquals("indexing t(a): 25\n", shown(false));
+  }
+
+  @Test
+  void aTerminalGetsOneLineThatIsErasedAtTheEnd() {
+    String text = shown(true);
+    assertTrue(text.startsWith("\r\033[Kindexing t(a): 3\r\033[Kindexing t(a): 6\r"), text);
+    assertTrue(text.endsWith(": 30\r\033[K"), text);
+  }
+}
