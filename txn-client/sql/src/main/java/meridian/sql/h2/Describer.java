@@ -163,7 +163,7 @@ final class Describer {
         type(column),
         column.isNullable(),
         filling(column),
-        Optional.ofNullable(column.getOnUpdateSQL()),
+        Optional.ofNullable(column.getOnUpdateSQL()).map(FunctionAliases::inTable),
         orEmpty(column.getComment()),
         added.equals(ValueNull.INSTANCE) ? Optional.empty() : Optional.of(element(column, added)));
   }
@@ -188,8 +188,8 @@ final class Describer {
       return new Filling.Nothing();
     }
     return column.isGenerated()
-        ? new Filling.Generated(expression)
-        : new Filling.Default(expression);
+        ? new Filling.Generated(FunctionAliases.inTable(expression))
+        : new Filling.Default(FunctionAliases.inTable(expression));
   }
 
   private static IndexDefinition describe(KvTable table, KvIndex index) {
@@ -229,10 +229,11 @@ final class Describer {
       case ConstraintCheck check ->
           new ConstraintDefinition.Check(
               name,
-              check
-                  .getExpression()
-                  .getUnenclosedSQL(new StringBuilder(), HasSQL.DEFAULT_SQL_FLAGS)
-                  .toString());
+              FunctionAliases.inTable(
+                  check
+                      .getExpression()
+                      .getUnenclosedSQL(new StringBuilder(), HasSQL.DEFAULT_SQL_FLAGS)
+                      .toString()));
       case ConstraintReferential key -> {
         var parent = (KvTable) key.getRefTable();
         yield new ConstraintDefinition.ForeignKey(
@@ -270,7 +271,7 @@ final class Describer {
         number(view),
         view.getName(),
         Arrays.stream(view.getColumns()).map(Column::getName).toList(),
-        view.getQuerySQL(),
+        FunctionAliases.inView(view.getQuerySQL()),
         List.copyOf(read(view)),
         orEmpty(view.getComment()));
   }

@@ -146,7 +146,7 @@ final class KvIndex extends Index {
     for (Column column : columns) {
       values.add(row.getValue(column.getColumnId()).getTraceSQL());
     }
-    String where = getName() + " on " + kv.getName() + columnNames();
+    String where = kv.nameOf(this) + " on " + kv.getName() + columnNames();
     DbException e =
         DbException.get(
             ErrorCode.DUPLICATE_KEY_1, where + ": (" + String.join(", ", values) + ") is there");
