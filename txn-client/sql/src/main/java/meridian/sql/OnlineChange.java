@@ -172,7 +172,7 @@ final class OnlineChange {
       String activity = "validating " + subject;
       Optional<String> row =
           new TableCheck(definitions, found.get().name(), then)
-              .firstViolation(guard, rows -> engine.steps().report(activity, rows));
+              .firstViolation(guard, engine.steps(), activity);
       if (row.isPresent()) {
         throw new SQLException(
             "%s of table %s violates %s".formatted(row.get(), table.name(), subject), state);

@@ -48,7 +48,7 @@ final class Sweeper {
 
   /// @return whether no keys are left
   private boolean sweep(Definition.Dropped dropped, boolean isOwn) {
-    if (!isOwn && inheritedSteps == INHERITED_STEPS_MAX) {
+    if (mustStop(isOwn)) {
       return false;
     }
     long deleted = 0;
@@ -62,7 +62,8 @@ final class Sweeper {
           deleted += delete(keys);
           bytes = 0;
           engine.steps().report("deleting old keys", deleted);
-          if (!isOwn && ++inheritedSteps == INHERITED_STEPS_MAX) {
+          inheritedSteps += isOwn ? 0 : 1;
+          if (mustStop(isOwn)) {
             return false;
           }
         }
@@ -72,6 +73,11 @@ final class Sweeper {
       delete(keys);
     }
     return true;
+  }
+
+  private boolean mustStop(boolean isOwn) {
+    return Thread.currentThread().isInterrupted()
+        || (!isOwn && inheritedSteps == INHERITED_STEPS_MAX);
   }
 
   private int delete(List<Key> keys) {

@@ -400,7 +400,7 @@ class OnlineChangeTest {
     assertTrue(found.contains("leads to no row"), found);
     String before = schema();
     atReport(1, () -> each(other, "insert into t(id, u) values (0, 5)"));
-    upkeep(c).reindex("reindex table t", false);
+    each(c, "reindex table t");
     assertEquals(before, schema());
     assertHealthy();
     each(other, "insert into c values (101), (5)");
@@ -443,6 +443,15 @@ class OnlineChangeTest {
     assertEquals(before, schema());
     assertEquals(0, keysOf(number));
     assertHealthy();
+  }
+
+  @Test
+  void truncateLeavesNoOrphans() throws SQLException {
+    each(c, "create table child(t int references t)", "insert into child values (1)");
+    assertNotEquals("ok", state(c, "truncate table t"));
+    each(c, "insert into t(id) select x from system_range(21, 100)");
+    assertNotEquals("ok", state(c, "truncate table t"));
+    assertEquals("100", rows(c, "select count(*) from t"));
   }
 
   @Test

@@ -69,7 +69,7 @@ final class PostgresDump implements Source {
           spelling("^(ALTER TABLE (?:IF EXISTS )?)ONLY ", "$1"),
           spelling("^CREATE UNLOGGED ", "CREATE "),
           spelling("^((?:CREATE|ALTER) TABLE .*\\)) WITH \\(\\w+=[^()]*\\)$", "$1"),
-          spelling(" NOT VALID$|(?<=\\)) STORED\\b", ""),
+          spelling(" NOT VALID$", ""),
           spelling("(?<!\\w)time without time zone", "time(6)"), // the default here is 0
           spelling("::(?:text|character varying|bpchar)\\[]|::bpchar", ""),
           spelling(" !~~\\* ", " NOT ILIKE "),

@@ -90,10 +90,10 @@ public final class IndexFiller {
         case Step.Filled(Key next, int rows) -> {
           from = Optional.of(next);
           done += rows;
-          engine.steps().report(activity, done);
+          engine.steps().advance(activity, done);
         }
         case Step.AtEnd(int rows) -> {
-          engine.steps().report(activity, done + rows);
+          engine.steps().advance(activity, done + rows);
           return true;
         }
         case Step.Redefined() -> engine.install(kv.read(ReadOptions.STRICT, Catalog::read));
@@ -161,18 +161,18 @@ public final class IndexFiller {
   /// Whether a unique index is complete. An entry always names an existing row, so equal counts
   /// prove that. It also rules out what a client of release 0.1.0 does when it deletes one of two
   /// duplicates: it removes the entry even if that names the other row.
-  private boolean hasAllEntries(KvIndex index) {
+  private boolean hasAllEntries(KvIndex index) throws SQLException {
     try (Snapshot then = kv.snapshotAt(Collections.max(List.of(kv.now(), kv.seen())))) {
       return count(then, ((KvTable) index.getTable()).scan(), "counting rows")
           == count(then, index, "counting entries");
     }
   }
 
-  private long count(Snapshot then, KvIndex index, String what) {
+  private long count(Snapshot then, KvIndex index, String what) throws SQLException {
     long count = 0;
     for (List<Entry> page : then.scan(Keys.under(index.prefix())).pages()) {
       count += page.size();
-      engine.steps().report(activity + ", " + what, count);
+      engine.steps().advance(activity + ", " + what, count);
     }
     return count;
   }

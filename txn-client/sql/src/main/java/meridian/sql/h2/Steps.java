@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.sql.SQLException;
 import java.util.function.Consumer;
 
 /// How a connection divides work on a large table into transactions, and where it reports progress.
@@ -31,6 +32,15 @@ public final class Steps {
   /// Sets the listener, which runs on the statement's thread between steps.
   public void onProgress(Consumer<Progress> to) {
     listener = to;
+  }
+
+  /// Reports progress, and ends a cancelled statement. The client notices a cancellation only when
+  /// it has to wait for the store.
+  public void advance(String activity, long rowsDone) throws SQLException {
+    report(activity, rowsDone);
+    if (Thread.currentThread().isInterrupted()) {
+      throw new SQLException("the statement was cancelled", "57014");
+    }
   }
 
   public void report(String activity, long rowsDone) {

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -96,8 +95,9 @@ public final class TableCheck {
 
   /// Names the first row that violates a CHECK or a foreign key.
   ///
-  /// @param progress takes the number of rows checked so far
-  public Optional<String> firstViolation(String constraintName, LongConsumer progress) {
+  /// @param activity for progress reports
+  public Optional<String> firstViolation(String constraintName, Steps steps, String activity)
+      throws SQLException {
     Constraint constraint = table.getSchema().getConstraint(constraintName);
     for (List<Entry> page : then.scan(Keys.under(table.scan().prefix())).pages()) {
       var expected = new ArrayList<Expected>();
@@ -110,7 +110,7 @@ public final class TableCheck {
         return Optional.of(problems.getFirst().what());
       }
       rows += page.size();
-      progress.accept(rows);
+      steps.advance(activity, rows);
     }
     return Optional.empty();
   }
