@@ -30,6 +30,12 @@ variable "memory" {
   default     = "4Gi"
 }
 
+variable "replaced" {
+  description = "By pod whose volume was lost, a new number for its server: { n3 = 4 } for meridian-3."
+  type        = map(number)
+  default     = {}
+}
+
 locals {
   labels = { app = "meridian" }
   nodes  = 3
@@ -41,8 +47,9 @@ locals {
 module "topology" {
   source = "../../modules/topology"
 
-  name    = "shop"
-  survive = "zone"
+  name     = "shop"
+  survive  = "zone"
+  replaced = var.replaced
   regions = {
     home = { nodes = local.nodes, hosts = local.hosts, zones = ["first", "second", "third"] }
   }
@@ -53,7 +60,16 @@ locals {
     apiVersion = "v1"
     kind       = "ConfigMap"
     metadata   = { name = "meridian", namespace = var.namespace, labels = local.labels }
-    data       = { "cluster.yaml" = module.topology.cluster_file }
+    # A file for each pod, so that a replacement leaves the pod template, and so the other pods, alone.
+    data = merge({ "cluster.yaml" = module.topology.cluster_file }, {
+      for name, node in module.topology.nodes : "${node.machine}.yaml" => join("", [
+        node.file,
+        # A server that joins announces the address on which it listens.
+        node.joins ? "" : "listen: 0.0.0.0:${node.port}\n",
+        # The refused starts of the old server may have left files on the new volume.
+        "data: /var/lib/meridian/${node.replaces ? name : "data"}\n",
+      ]) if node.active
+    })
   }
 
   # Gives each pod a name. Nodes look for each other before they are ready.
@@ -127,6 +143,7 @@ locals {
           }
           topologySpreadConstraints = [{
             maxSkew           = 1
+            minDomains        = local.nodes # or two pods share a zone while a third has no machine, and their volumes keep them there
             topologyKey       = "topology.kubernetes.io/zone"
             whenUnsatisfiable = "DoNotSchedule"
             labelSelector     = { matchLabels = local.labels }
@@ -134,14 +151,10 @@ locals {
           containers = [{
             name  = "server"
             image = var.image
-            args  = ["server"]
+            args  = ["server", "--config", "/etc/meridian/n$(POD_INDEX).yaml"]
             env = [
-              { name = "MERIDIAN_NODE", valueFrom = { fieldRef = { fieldPath = "metadata.labels['apps.kubernetes.io/pod-index']" } } },
-              { name = "MERIDIAN_CLUSTER", value = "/etc/meridian/cluster.yaml" },
-              { name = "MERIDIAN_DATA", value = "/var/lib/meridian/data" },
-              { name = "MERIDIAN_LISTEN", value = "0.0.0.0:7101" },
+              { name = "POD_INDEX", valueFrom = { fieldRef = { fieldPath = "metadata.labels['apps.kubernetes.io/pod-index']" } } },
               { name = "MERIDIAN_HEALTH", value = "0.0.0.0:8101" },
-              { name = "MERIDIAN_INSECURE", value = "true" },
             ]
             ports          = [{ name = "grpc", containerPort = 7101 }, { name = "health", containerPort = 8101 }]
             readinessProbe = { httpGet = { path = "/healthz", port = "health" }, periodSeconds = 2 }

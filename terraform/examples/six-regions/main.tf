@@ -64,3 +64,7 @@ output "health" {
 output "metrics" {
   value = module.cluster.metrics
 }
+
+output "login" {
+  value = module.cluster.login
+}

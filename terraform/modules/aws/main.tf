@@ -8,7 +8,11 @@ locals {
   kept = jsonencode([
     var.topology.identity, { for name, node in var.topology.nodes : name => [node.zone, node.host, node.port, node.health_port] if !node.joins }
   ])
-  inside = concat([for region in local.regions : region.cidr], var.clients)
+
+  # Disks and certificates belong to a server. A machine keeps its name when another server takes its place.
+  nodes    = { for name, node in var.topology.nodes : name => node if node.active }
+  machines = { for name, node in local.nodes : coalesce(node.machine, name) => merge(node, { server = name }) }
+  inside   = concat([for region in local.regions : region.cidr], var.clients)
 
   subnets = merge([
     for region, r in local.regions : { for zone, cidr in r.zones : "${region}/${zone}" => { region = region, zone = zone, cidr = cidr } }
@@ -20,10 +24,13 @@ locals {
 
   # What each node shows and whom it trusts, as files on this machine.
   certificates = merge([
-    for name, node in var.topology.nodes : {
+    for name, node in local.nodes : {
       for file in ["ca.crt", "node${node.id}.crt", "node${node.id}.key"] : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
+
+  # Always an object, also before the first revocation: a machine fetches the files that it was created with.
+  revocations = !var.topology.tls ? "" : fileexists("${var.certificates}/ca.crl") ? "${file("${var.certificates}/ca.crl")}\n" : "\n"
 }
 
 # ---- Networks ------------------------------------------------------------------------------------
@@ -37,14 +44,43 @@ resource "aws_vpc" "region" {
   tags                 = local.tags
 }
 
+# Left to itself, AWS may choose a zone that lacks the machine type.
+data "aws_ec2_instance_type_offerings" "zones" {
+  for_each = local.regions
+
+  region        = each.key
+  location_type = "availability-zone"
+
+  filter {
+    name   = "instance-type"
+    values = [var.machine_type]
+  }
+}
+
+locals {
+  offered = { for region, found in data.aws_ec2_instance_type_offerings.zones : region => sort(found.locations) }
+
+  # Not a Local Zone, such as us-west-2-lax-1a.
+  default_zone = { for region, zones in local.offered : region => try([for zone in zones : zone if can(regex("^${region}[a-z]$", zone))][0], null) }
+}
+
 resource "aws_subnet" "zone" {
   for_each = local.subnets
 
   region            = each.value.region
   vpc_id            = aws_vpc.region[each.value.region].id
   cidr_block        = each.value.cidr
-  availability_zone = each.value.zone == "" ? null : each.value.zone
+  availability_zone = each.value.zone == "" ? local.default_zone[each.value.region] : each.value.zone
   tags              = local.tags
+
+  lifecycle {
+    ignore_changes = [availability_zone] # disks cannot move
+
+    precondition {
+      condition     = each.value.zone != "" || local.default_zone[each.value.region] != null
+      error_message = "No zone of ${each.value.region} offers ${var.machine_type}: choose another machine_type."
+    }
+  }
 }
 
 resource "aws_vpc_peering_connection" "pair" {
@@ -84,7 +120,7 @@ resource "aws_route" "back" {
   vpc_peering_connection_id = aws_vpc_peering_connection_accepter.pair[each.key].vpc_peering_connection_id
 }
 
-# The only way out: to the buckets below.
+# The way to the buckets below. There is none to the internet.
 resource "aws_vpc_endpoint" "s3" {
   for_each = local.regions
 
@@ -106,7 +142,7 @@ resource "aws_security_group" "node" {
   tags        = local.tags
 
   dynamic "ingress" {
-    for_each = toset(flatten([for node in var.topology.nodes : [node.port, node.health_port]]))
+    for_each = toset(flatten([for node in local.nodes : [node.port, node.health_port]]))
     content {
       protocol    = "tcp"
       from_port   = ingress.value
@@ -116,7 +152,7 @@ resource "aws_security_group" "node" {
   }
 
   dynamic "egress" {
-    for_each = toset([for node in var.topology.nodes : node.port])
+    for_each = toset([for node in local.nodes : node.port])
     content {
       protocol    = "tcp"
       from_port   = egress.value
@@ -130,6 +166,16 @@ resource "aws_security_group" "node" {
     from_port       = 443
     to_port         = 443
     prefix_list_ids = [aws_vpc_endpoint.s3[each.key].prefix_list_id]
+  }
+
+  dynamic "egress" {
+    for_each = var.operator_access ? [each.value.cidr] : [] # to the endpoints in access.tf
+    content {
+      protocol    = "tcp"
+      from_port   = 443
+      to_port     = 443
+      cidr_blocks = [egress.value]
+    }
   }
 }
 
@@ -170,11 +216,20 @@ resource "aws_s3_object" "java" {
 resource "aws_s3_object" "certificate" {
   for_each = local.certificates
 
-  region      = var.topology.nodes[each.value.node].region
-  bucket      = aws_s3_bucket.release[var.topology.nodes[each.value.node].region].bucket
+  region      = local.nodes[each.value.node].region
+  bucket      = aws_s3_bucket.release[local.nodes[each.value.node].region].bucket
   key         = each.key
   source      = "${var.certificates}/${each.value.file}"
   source_hash = filemd5("${var.certificates}/${each.value.file}")
+}
+
+resource "aws_s3_object" "revocations" {
+  for_each = { for name, node in local.nodes : name => node if var.topology.tls }
+
+  region  = each.value.region
+  bucket  = aws_s3_bucket.release[each.value.region].bucket
+  key     = "${each.key}/ca.crl"
+  content = local.revocations
 }
 
 resource "aws_iam_role" "node" {
@@ -216,9 +271,16 @@ resource "terraform_data" "cluster" {
   }
 }
 
+# Changes when a machine gets another server, which needs another configuration.
+resource "terraform_data" "server" {
+  for_each = local.machines
+
+  input = each.value.server
+}
+
 # A disk outlives its machine, and Terraform never deletes one: another zone, say, would want a new disk.
 resource "aws_ebs_volume" "data" {
-  for_each = var.topology.nodes
+  for_each = local.nodes
 
   region            = each.value.region
   availability_zone = aws_subnet.zone["${each.value.region}/${each.value.zone}"].availability_zone
@@ -253,20 +315,20 @@ data "aws_ami" "linux" {
 module "machine" {
   source = "../machine"
 
-  topology = var.topology
+  topology = { cluster_file = var.topology.cluster_file, nodes = local.nodes }
   disks    = { for name, disk in aws_ebs_volume.data : name => "/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${replace(disk.id, "-", "")}" }
   fetch = {
-    for name, node in var.topology.nodes : name =>
+    for name, node in local.nodes : name =>
     ["aws", "s3", "cp", "--region", node.region, "--recursive", "--exclude", "*/*", "s3://${aws_s3_bucket.release[node.region].bucket}", "."]
   }
   certificates = {
-    for name, node in var.topology.nodes : name =>
+    for name, node in local.nodes : name =>
     ["aws", "s3", "cp", "--region", node.region, "--recursive", "s3://${aws_s3_bucket.release[node.region].bucket}/${name}/", "."] if var.topology.tls
   }
 }
 
 resource "aws_instance" "node" {
-  for_each = var.topology.nodes
+  for_each = local.machines
 
   region                 = each.value.region
   ami                    = data.aws_ami.linux[each.value.region].id
@@ -275,7 +337,7 @@ resource "aws_instance" "node" {
   private_ip             = each.value.host
   vpc_security_group_ids = [aws_security_group.node[each.value.region].id]
   iam_instance_profile   = aws_iam_instance_profile.node.name
-  user_data_base64       = base64gzip(module.machine.user_data[each.key])
+  user_data_base64       = base64gzip(module.machine.user_data[each.value.server])
   tags                   = merge(local.tags, { Name = "meridian-${local.name}-${each.key}" })
 
   metadata_options {
@@ -290,18 +352,25 @@ resource "aws_instance" "node" {
   lifecycle {
     # Otherwise a new release, or a new image, would replace all nodes at once. One after the other gets
     # it by `terraform apply -replace`.
-    ignore_changes = [ami, instance_type, user_data_base64]
+    ignore_changes       = [ami, instance_type, user_data_base64]
+    replace_triggered_by = [terraform_data.server[each.key]]
+
+    precondition {
+      condition     = contains(local.offered[each.value.region], aws_subnet.zone["${each.value.region}/${each.value.zone}"].availability_zone)
+      error_message = "The zone of ${each.key} does not offer ${var.machine_type}: choose another machine_type, or for a new node one of these zones: ${join(", ", local.offered[each.value.region])}."
+    }
   }
 
-  depends_on = [aws_s3_object.release, aws_s3_object.java, aws_s3_object.certificate, aws_iam_role_policy.node]
+  depends_on = [aws_s3_object.release, aws_s3_object.java, aws_s3_object.certificate, aws_s3_object.revocations, aws_iam_role_policy.node]
 }
 
+# Terraform attaches no disk until every machine exists. Machines wait for theirs without a time limit.
 resource "aws_volume_attachment" "data" {
-  for_each = var.topology.nodes
+  for_each = local.machines
 
   region                         = each.value.region
   device_name                    = "/dev/sdf"
-  volume_id                      = aws_ebs_volume.data[each.key].id
+  volume_id                      = aws_ebs_volume.data[each.value.server].id
   instance_id                    = aws_instance.node[each.key].id
   stop_instance_before_detaching = true
 }
@@ -322,11 +391,11 @@ resource "aws_route53_zone" "clients" {
 }
 
 resource "aws_route53_record" "region" {
-  for_each = local.regions
+  for_each = toset([for node in local.nodes : node.region]) # a record cannot be empty
 
   zone_id = aws_route53_zone.clients.zone_id
   name    = var.topology.names[each.key]
   type    = "A"
   ttl     = 30
-  records = [for node in var.topology.nodes : node.host if node.region == each.key]
+  records = [for node in local.nodes : node.host if node.region == each.key]
 }

@@ -17,6 +17,8 @@ variable "topology" {
       health_port = number
       file        = string
       joins       = optional(bool, false)
+      machine     = optional(string)
+      active      = optional(bool, true)
     }))
     regions = map(object({
       cidr  = string
@@ -73,7 +75,7 @@ variable "certificates" {
 }
 
 variable "machine_type" {
-  description = "The kind of machine, an x86-64 one."
+  description = "The kind of machine, an x86-64 one with the Nitro system."
   type        = string
   default     = "m7i.large"
   nullable    = false
@@ -107,6 +109,13 @@ variable "clients" {
     ])
     error_message = "Clients come from private networks, such as 10.9.0.0/16: the machines have no address outside."
   }
+}
+
+variable "operator_access" {
+  description = "Whether operators whom the cloud authorizes can open a shell on the machines, through Systems Manager."
+  type        = bool
+  default     = true
+  nullable    = false
 }
 
 variable "labels" {

@@ -10,15 +10,22 @@ locals {
     var.topology.identity, { for name, node in var.topology.nodes : name => [node.zone, node.host, node.port, node.health_port] if !node.joins }
   ])
 
+  # Disks and certificates belong to a server. A machine keeps its name when another server takes its place.
+  nodes    = { for name, node in var.topology.nodes : name => node if node.active }
+  machines = { for name, node in local.nodes : coalesce(node.machine, name) => merge(node, { server = name }) }
+
   # Every region has a zone b.
-  zones = { for name, node in var.topology.nodes : name => node.zone == "" ? "${node.region}-b" : node.zone }
+  zones = { for name, node in local.nodes : name => node.zone == "" ? "${node.region}-b" : node.zone }
 
   # What each node shows and whom it trusts, as files on this machine.
   certificates = merge([
-    for name, node in var.topology.nodes : {
+    for name, node in local.nodes : {
       for file in ["ca.crt", "node${node.id}.crt", "node${node.id}.key"] : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
+
+  # Always an object, also before the first revocation: a machine fetches the files that it was created with.
+  revocations = !var.topology.tls ? "" : fileexists("${var.certificates}/ca.crl") ? "${file("${var.certificates}/ca.crl")}\n" : "\n"
 }
 
 # ---- Network -------------------------------------------------------------------------------------
@@ -47,7 +54,22 @@ resource "google_compute_firewall" "node" {
 
   allow {
     protocol = "tcp"
-    ports    = distinct(flatten([for node in var.topology.nodes : [node.port, node.health_port]]))
+    ports    = distinct(flatten([for node in local.nodes : [node.port, node.health_port]]))
+  }
+}
+
+# Identity-Aware Proxy connects from this range, and only for operators whom IAM authorizes.
+resource "google_compute_firewall" "access" {
+  count = var.operator_access ? 1 : 0
+
+  name                    = "${local.prefix}-access"
+  network                 = google_compute_network.cluster.id
+  source_ranges           = ["35.235.240.0/20"]
+  target_service_accounts = [google_service_account.node.email]
+
+  allow {
+    protocol = "tcp"
+    ports    = ["22"]
   }
 }
 
@@ -61,23 +83,38 @@ resource "google_service_account" "node" {
 # Buckets share their names with the whole world.
 resource "google_storage_bucket" "release" {
   name                        = substr("${local.prefix}-${sha1("${google_compute_network.cluster.project} ${local.prefix}")}", 0, 63)
-  location                    = keys(local.regions)[0]
+  location                    = sort([for node in var.topology.nodes : node.region if !node.joins])[0]
   uniform_bucket_level_access = true
   public_access_prevention    = "enforced"
   force_destroy               = true
   labels                      = local.labels
+
+  lifecycle {
+    # Another location would replace the bucket. Terraform would not notice that its objects are gone.
+    ignore_changes = [location]
+  }
 }
 
 resource "google_storage_bucket_object" "release" {
   name   = "meridian.tar.gz"
   bucket = google_storage_bucket.release.name
   source = var.release
+
+  timeouts {
+    create = "30m" # the default of 4 minutes is too short for a slow uplink
+    update = "30m"
+  }
 }
 
 resource "google_storage_bucket_object" "java" {
   name   = "java.tar.gz"
   bucket = google_storage_bucket.release.name
   source = var.java
+
+  timeouts {
+    create = "30m" # the default of 4 minutes is too short for a slow uplink
+    update = "30m"
+  }
 }
 
 # The state has their names and hashes, not what is in them.
@@ -87,6 +124,14 @@ resource "google_storage_bucket_object" "certificate" {
   name   = each.key
   bucket = google_storage_bucket.release.name
   source = "${var.certificates}/${each.value.file}"
+}
+
+resource "google_storage_bucket_object" "revocations" {
+  count = var.topology.tls ? 1 : 0
+
+  name    = "ca.crl"
+  bucket  = google_storage_bucket.release.name
+  content = local.revocations
 }
 
 resource "google_storage_bucket_iam_member" "node" {
@@ -107,10 +152,25 @@ resource "terraform_data" "cluster" {
   }
 }
 
+data "google_compute_machine_types" "offered" {
+  for_each = toset(values(local.zones))
+
+  zone = each.key
+  # Zones do not list custom types, such as n2-custom-4-8192: look for another of the family.
+  filter = "name = \"${replace(replace(var.machine_type, "/^custom-/", "n1-custom-"), "/-custom-.*/", "-standard-2")}\""
+}
+
+# Changes when a machine gets another server, which needs another configuration.
+resource "terraform_data" "server" {
+  for_each = local.machines
+
+  input = each.value.server
+}
+
 # A disk is encrypted, as all are here. It outlives its machine, and Terraform never deletes one: another
 # zone, say, or a smaller size would want a new disk.
 resource "google_compute_disk" "data" {
-  for_each = var.topology.nodes
+  for_each = local.nodes
 
   name   = "${local.prefix}-${each.key}-data" # the boot disk has the machine's name
   zone   = local.zones[each.key]
@@ -149,23 +209,23 @@ locals {
 module "machine" {
   source = "../machine"
 
-  topology = var.topology
-  disks    = { for name, node in var.topology.nodes : name => "/dev/disk/by-id/google-data" }
-  fetch    = { for name, node in var.topology.nodes : name => concat(local.fetch, ["meridian.tar.gz", "java.tar.gz"]) }
+  topology = { cluster_file = var.topology.cluster_file, nodes = local.nodes }
+  disks    = { for name, node in local.nodes : name => "/dev/disk/by-id/google-data" }
+  fetch    = { for name, node in local.nodes : name => concat(local.fetch, ["meridian.tar.gz", "java.tar.gz"]) }
   certificates = {
-    for name, node in var.topology.nodes : name =>
-    concat(local.fetch, [for object, of in local.certificates : object if of.node == name]) if var.topology.tls
+    for name, node in local.nodes : name =>
+    concat(local.fetch, ["ca.crl"], [for object, of in local.certificates : object if of.node == name]) if var.topology.tls
   }
 }
 
 resource "google_compute_instance" "node" {
-  for_each = var.topology.nodes
+  for_each = local.machines
 
   name         = "${local.prefix}-${each.key}"
-  zone         = local.zones[each.key]
+  zone         = local.zones[each.value.server]
   machine_type = var.machine_type
   labels       = local.labels
-  metadata     = { user-data = module.machine.user_data[each.key] }
+  metadata     = { user-data = module.machine.user_data[each.value.server], enable-oslogin = "TRUE" }
 
   boot_disk {
     initialize_params {
@@ -174,7 +234,7 @@ resource "google_compute_instance" "node" {
   }
 
   attached_disk {
-    source      = google_compute_disk.data[each.key].id
+    source      = google_compute_disk.data[each.value.server].id
     device_name = "data"
   }
 
@@ -195,10 +255,19 @@ resource "google_compute_instance" "node" {
   lifecycle {
     # Otherwise a new release, or a new image, would replace all nodes at once. One after the other gets
     # it by `terraform apply -replace`.
-    ignore_changes = [boot_disk, machine_type, metadata]
+    ignore_changes       = [boot_disk, machine_type, metadata]
+    replace_triggered_by = [terraform_data.server[each.key]]
+
+    precondition {
+      condition     = length(data.google_compute_machine_types.offered[local.zones[each.value.server]].machine_types) > 0
+      error_message = "${local.zones[each.value.server]} does not offer ${var.machine_type}: choose another machine_type, or for a new node another zone."
+    }
   }
 
-  depends_on = [google_storage_bucket_object.release, google_storage_bucket_object.java, google_storage_bucket_object.certificate, google_storage_bucket_iam_member.node]
+  depends_on = [
+    google_storage_bucket_object.release, google_storage_bucket_object.java, google_storage_bucket_object.certificate,
+    google_storage_bucket_object.revocations, google_storage_bucket_iam_member.node,
+  ]
 }
 
 # ---- A name in each region for clients -----------------------------------------------------------
@@ -217,11 +286,11 @@ resource "google_dns_managed_zone" "clients" {
 }
 
 resource "google_dns_record_set" "region" {
-  for_each = local.regions
+  for_each = toset([for node in local.nodes : node.region]) # a record cannot be empty
 
   managed_zone = google_dns_managed_zone.clients.name
   name         = "${var.topology.names[each.key]}."
   type         = "A"
   ttl          = 30
-  rrdatas      = [for node in var.topology.nodes : node.host if node.region == each.key]
+  rrdatas      = [for node in local.nodes : node.host if node.region == each.key]
 }

@@ -17,11 +17,19 @@ output "metrics" {
   description = "What Prometheus scrapes, by region."
   value = {
     for region in keys(local.regions) : region =>
-    [for node in var.topology.nodes : "${node.host}:${node.health_port}" if node.region == region]
+    [for node in local.nodes : "${node.host}:${node.health_port}" if node.region == region]
   }
 }
 
 output "machines" {
-  description = "What the cloud calls each node's machine."
+  description = "What the cloud calls each machine."
   value       = { for name, machine in google_compute_instance.node : name => machine.id }
+}
+
+output "login" {
+  description = "With operator_access: by machine, the command that opens a shell on it."
+  value = {
+    for name, machine in google_compute_instance.node : name =>
+    "gcloud compute ssh ${machine.name} --project ${machine.project} --zone ${machine.zone} --tunnel-through-iap" if var.operator_access
+  }
 }

@@ -3,8 +3,14 @@
 locals {
   folder   = abspath(var.folder)
   meridian = abspath(coalesce(var.meridian, "${path.module}/../../../meridian"))
-  connect  = [for name, node in var.topology.nodes : "${node.host}:${node.port}" if !contains(var.retired, name)]
-  admin    = [for name, url in var.topology.health : trimsuffix(url, "/healthz") if !contains(var.retired, name)][0]
+  programs = { for name, node in var.topology.nodes : name => abspath(lookup(var.upgraded, name, local.meridian)) }
+
+  # A server that is replaced is not drained: its disk is gone.
+  replaced = [for node in var.topology.nodes : node.machine if node.replaces]
+  retired  = setunion(var.retired, [for name, node in var.topology.nodes : name if !node.active && !contains(local.replaced, name)])
+  health   = { for name, url in var.topology.health : name => url if !contains(local.retired, name) }
+  connect  = [for name, node in var.topology.nodes : "${node.host}:${node.port}" if contains(keys(local.health), name)]
+  admin    = trimsuffix(values(local.health)[0], "/healthz")
 
   first   = { for name, node in var.topology.nodes : name => node if !node.joins }
   joining = { for name, node in var.topology.nodes : name => node if node.joins }
@@ -70,12 +76,12 @@ resource "terraform_data" "server" {
   for_each = local.first
 
   input            = "${local.folder}/${each.key}"
-  triggers_replace = [terraform_data.files.id, local.meridian, local.boot]
+  triggers_replace = [terraform_data.files.id, local.programs[each.key], local.boot]
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/server.sh", "start"]
     command     = self.output
-    environment = { MERIDIAN = local.meridian, DELAYS = var.delays }
+    environment = { MERIDIAN = local.programs[each.key], DELAYS = var.delays, REPLACED = contains(local.replaced, each.key) }
   }
 
   provisioner "local-exec" {
@@ -90,15 +96,16 @@ resource "terraform_data" "joined" {
   for_each = local.joining
 
   input            = "${local.folder}/${each.key}"
-  triggers_replace = [terraform_data.files.id, local.meridian, local.boot, each.value.file]
+  triggers_replace = [terraform_data.files.id, local.programs[each.key], local.boot, each.value.file]
   depends_on       = [terraform_data.server]
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/server.sh", "join_cluster"]
     command     = self.output
     environment = {
-      MERIDIAN     = local.meridian
+      MERIDIAN     = local.programs[each.key]
       DELAYS       = var.delays
+      REPLACED     = contains(local.replaced, each.key)
       CLUSTER_FILE = var.topology.cluster_file
       NODE_FILE    = each.value.file
       REGION       = each.value.region
@@ -115,8 +122,7 @@ resource "terraform_data" "joined" {
 
 # A new cluster begins when all its servers are up, so none of them can wait for that.
 resource "terraform_data" "ready" {
-  triggers_replace = [for server in terraform_data.server : server.id]
-  depends_on       = [terraform_data.joined]
+  triggers_replace = [for server in merge(terraform_data.server, terraform_data.joined) : server.id]
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/server.sh", "ready"]
@@ -125,15 +131,16 @@ resource "terraform_data" "ready" {
       MERIDIAN = local.meridian
       ROOT     = var.topology.tls ? local.root : ""
       HEALTH   = local.admin
+      URLS     = join(" ", values(local.health))
     }
   }
 }
 
 # After new nodes have joined, so that one apply can replace a node. One at a time.
 resource "terraform_data" "retired" {
-  count = length(var.retired) > 0 ? 1 : 0
+  count = length(local.retired) > 0 ? 1 : 0
 
-  triggers_replace = var.retired
+  triggers_replace = local.retired
   depends_on       = [terraform_data.ready, terraform_data.joined]
 
   provisioner "local-exec" {
@@ -143,7 +150,7 @@ resource "terraform_data" "retired" {
       MERIDIAN = local.meridian
       ROOT     = var.topology.tls ? local.root : ""
       HEALTH   = local.admin
-      NODES    = join(" ", var.retired)
+      NODES    = join(" ", local.retired)
     }
   }
 }

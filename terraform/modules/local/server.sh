@@ -121,7 +121,7 @@ signal() { # its name, node
 }
 
 start() {
-  [ ! -e "$1/retired" ] || return 0
+  [[ ! -e $1/retired && $REPLACED = false ]] || return 0
   stop "$1" # what an interrupted apply may have left
   set -m    # a process group of its own, which no Ctrl-C at the terminal reaches
   bash "$0" run "$1" </dev/null >"$1/log" 2>&1 &
@@ -141,9 +141,21 @@ join_cluster() {
   if [ "$TLS" = true ] && [ ! -e "$1/certs/node$id.crt" ]; then
     "$MERIDIAN" cert node --in "$1/certs" --node "$id" --region "$REGION" "node$id"
   fi
+  ! grep -q '^replaces: ' "$1/node.yaml" || stop_predecessors "$1"
   until said=$(bash "$0" start "$1" 2>&1); do
     [[ $said == *"does not let this server join"* && $said != *"is taken"* && $SECONDS -lt $end ]] || fail "$said"
     sleep 1
+  done
+}
+
+# Earlier servers of a machine have the same ports. Their data stays in their folders.
+stop_predecessors() {
+  local other health
+  health=$(grep '^health: ' "$1/node.yaml")
+  for other in "${1%/*}"/n[0-9]*; do
+    if [ "$other" != "$1" ] && grep -qxF "$health" "$other/node.yaml"; then
+      stop "$other"
+    fi
   done
 }
 
@@ -172,6 +184,23 @@ ready() {
   local look=("$MERIDIAN" shell --connect "$1" --timeout $READY_SECONDS -e 'scan limit 1')
   "${look[@]}" >/dev/null 2>&1 || "${look[@]}" >/dev/null
   [ -z "$ROOT" ] || add_administrator
+  await_health
+}
+
+# So that the next apply of a rolling upgrade finds a cluster that can spare a node. One that the operator has
+# stopped refuses the connection, and is not waited for.
+await_health() {
+  command -v curl >/dev/null || return 0
+  local url code end=$((SECONDS + READY_SECONDS)) http_error=22
+  for url in $URLS; do
+    while true; do
+      code=0
+      curl -sf --noproxy '*' --max-time 10 ${ROOT:+--cacert "${ROOT%/*}/ca.crt"} -o /dev/null "$url" || code=$?
+      [ $code = $http_error ] || break
+      [ $SECONDS -lt $end ] || fail "$url does not report a healthy node: see its answer"
+      sleep 0.5
+    done
+  done
 }
 
 add_administrator() {

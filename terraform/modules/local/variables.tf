@@ -6,7 +6,16 @@ variable "topology" {
     clients      = map(string)
     health       = map(string)
     tls          = bool
-    nodes        = map(object({ host = string, port = number, file = string, region = optional(string), joins = optional(bool, false) }))
+    nodes = map(object({
+      host     = string
+      port     = number
+      file     = string
+      region   = optional(string)
+      joins    = optional(bool, false)
+      machine  = optional(string)
+      replaces = optional(bool, false)
+      active   = optional(bool, true)
+    }))
   })
   nullable = false
 
@@ -50,4 +59,16 @@ variable "meridian" {
   description = "The program `meridian`, of a release or a source checkout; usually of the one that this module is part of."
   type        = string
   default     = null
+}
+
+variable "upgraded" {
+  description = "By node, the program `meridian` of another release for that node alone. Add one node in each apply for a rolling upgrade."
+  type        = map(string)
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = length(setsubtract(keys(var.upgraded), keys(var.topology.nodes))) == 0
+    error_message = "The keys of upgraded are nodes of the topology: { n1 = \"/opt/meridian/meridian\" }."
+  }
 }

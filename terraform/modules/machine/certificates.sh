@@ -2,13 +2,14 @@
 # Gives the server its certificates as they are now. It reads them again when they have changed.
 set -eu
 
-certs=/etc/meridian/certs
+etc=${DESTDIR:-}/etc/meridian
+certs=$etc/certs
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-/etc/meridian/fetch-certificates
+"$etc/fetch-certificates"
 
-mkdir -p $certs
+mkdir -p "$certs"
 for file in *; do
   install -o meridian -m 600 "$file" "$certs/.$file"
   mv "$certs/.$file" "$certs/$file"

@@ -1,28 +1,45 @@
 # What a new machine is told to do, as cloud-init reads it. JSON is YAML too, and keeps texts as they are.
 
 locals {
-  certificates = {
-    for name, command in var.certificates : name => [
-      { path = "/etc/meridian/certificates.sh", content = file("${path.module}/certificates.sh"), permissions = "0755" },
-      {
-        path        = "/etc/meridian/fetch-certificates"
-        content     = "#!/bin/sh\nexec ${join(" ", [for word in command : "'${replace(word, "'", "'\\''")}'"])}\n"
-        permissions = "0755"
-      },
-      { path = "/etc/systemd/system/meridian-certificates.service", content = file("${path.module}/meridian-certificates.service") },
-      { path = "/etc/systemd/system/meridian-certificates.timer", content = file("${path.module}/meridian-certificates.timer") },
-    ]
+  # By node, scripts that each run one command.
+  commands = {
+    for name, node in var.topology.nodes : name => merge(
+      { install = concat(["/etc/meridian/install.sh", var.disks[name]], var.fetch[name]) },
+      contains(keys(var.certificates), name) ? { fetch-certificates = var.certificates[name] } : {},
+    )
+  }
+
+  files = {
+    for name, node in var.topology.nodes : name => concat(
+      ["install.sh", "meridian.service", "meridian-install.service", "meridian-disk.service", "meridian-disk.timer"],
+      contains(keys(var.certificates), name) ? ["certificates.sh", "meridian-certificates.service", "meridian-certificates.timer"] : [],
+    )
   }
 
   user_data = {
     for name, node in var.topology.nodes : name => "#cloud-config\n${jsonencode({
-      write_files = concat([
-        { path = "/etc/meridian/cluster.yaml", content = var.topology.cluster_file },
-        { path = "/etc/meridian/node.yaml", content = node.file },
-        { path = "/etc/systemd/system/meridian.service", content = file("${path.module}/meridian.service") },
-        { path = "/etc/meridian/install.sh", content = file("${path.module}/install.sh"), permissions = "0755" },
-      ], lookup(local.certificates, name, []))
-      runcmd = [concat(["/etc/meridian/install.sh", var.disks[name]], var.fetch[name])]
+      write_files = concat(
+        [
+          { path = "/etc/meridian/cluster.yaml", content = var.topology.cluster_file },
+          { path = "/etc/meridian/node.yaml", content = node.file },
+        ],
+        [
+          for file in local.files[name] : {
+            path        = endswith(file, ".sh") ? "/etc/meridian/${file}" : "/etc/systemd/system/${file}"
+            content     = file("${path.module}/${file}")
+            permissions = endswith(file, ".sh") ? "0755" : "0644"
+          }
+        ],
+        [
+          for script, command in local.commands[name] : {
+            path        = "/etc/meridian/${script}"
+            content     = "#!/bin/sh\nexec ${join(" ", [for word in command : "'${replace(word, "'", "'\\''")}'"])}\n"
+            permissions = "0755"
+          }
+        ],
+      )
+      # cloud-init runs this once in a machine's life. systemd repeats the installation until it succeeds.
+      runcmd = [["systemctl", "enable", "--now", "--no-block", "meridian-install.service"]]
     })}\n"
   }
 }

@@ -29,15 +29,31 @@ locals {
   on_one_machine = alltrue([for r in var.regions : r.cidr == null && r.hosts == null])
   port_last      = local.on_one_machine ? max(local.ids...) - 1 : 0
 
-  nodes = [
+  # The first server of each machine.
+  originals = [
     for i, place in local.places : merge(place, {
       id          = local.ids[i]
+      machine     = local.names[i]
+      replaces    = false
+      active      = !contains(var.retired, local.names[i]) && !contains(keys(var.replaced), local.names[i])
       port        = var.port + (local.on_one_machine ? local.ids[i] - 1 : 0)
       health_port = var.health_port + (local.on_one_machine ? local.ids[i] - 1 : 0)
       # As a host stands before a port.
       at = strcontains(place.host, ":") ? "[${place.host}]" : place.host
     })
   ]
+
+  # A server with a new disk joins under a new number, at the address of the one that it replaces.
+  nodes = concat(local.originals, [
+    for node in local.originals : merge(node, {
+      id       = var.replaced[node.machine]
+      joins    = true
+      replaces = true
+      active   = !contains(var.retired, node.machine)
+    }) if contains(keys(var.replaced), node.machine)
+  ])
+
+  active = [for node in local.nodes : node if node.active]
 }
 
 # The server has each shard's replicas take turns over the regions, beginning with another one for each
@@ -123,10 +139,14 @@ locals {
         "health: ${jsonencode("${node.at}:${node.health_port}")}",
       ],
       !node.joins ? [] : [
-        "join: ${jsonencode(join(",", [for first in local.nodes : "${first.at}:${first.port}" if !first.joins]))}",
+        # Only earlier machines, so that this file stays the same when more nodes join.
+        "join: ${jsonencode(join(",", [
+          for other in local.originals : "${other.at}:${other.port}" if other.id < node.id && other.machine != node.machine
+        ]))}",
         "region: ${jsonencode(node.region)}",
         "listen: ${jsonencode("${node.at}:${node.port}")}",
       ],
+      node.replaces ? ["replaces: ${node.machine}"] : [],
       # Beyond loopback a server wants one or the other.
       var.tls ? ["tls: certs/node${node.id}", "health-tls: true"] : local.on_one_machine ? [] : ["insecure: true"],
       [for key, value in var.settings : "${jsonencode(key)}: ${jsonencode(value)}"],

@@ -9,7 +9,7 @@ output "cluster_file" {
 }
 
 output "nodes" {
-  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, whether it joins, and its own file, which stands beside the cluster file. Who starts the node says where its data is."
+  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, its machine, whether it joins, replaces another and is active, and its own file, which stands beside the cluster file. Who starts the node says where its data is."
   value = {
     for i, node in local.nodes : "n${node.id}" => merge(node, { file = local.node_files[i] })
   }
@@ -19,15 +19,15 @@ output "clients" {
   description = "What a client in each region connects to: every node, those of its own region first."
   value = {
     for region in keys(var.regions) : region => "meridian://${join(",", concat(
-      [for node in local.nodes : "${node.at}:${node.port}" if node.region == region],
-      [for node in local.nodes : "${node.at}:${node.port}" if node.region != region]
+      [for node in local.active : "${node.at}:${node.port}" if node.region == region],
+      [for node in local.active : "${node.at}:${node.port}" if node.region != region]
     ))}"
   }
 }
 
 output "health" {
   description = "Where each node tells how it is. What it has counted is at /metrics instead of /healthz."
-  value       = { for node in local.nodes : "n${node.id}" => "${var.tls ? "https" : "http"}://${node.at}:${node.health_port}/healthz" }
+  value       = { for node in local.active : "n${node.id}" => "${var.tls ? "https" : "http"}://${node.at}:${node.health_port}/healthz" }
 }
 
 output "tls" {

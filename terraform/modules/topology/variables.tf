@@ -116,6 +116,37 @@ variable "regions" {
   }
 }
 
+variable "replaced" {
+  description = "By machine whose disk was lost, the number of the server that takes its place with a new disk, as in { n3 = 7 }. A machine keeps the name of its first server. If it loses that disk too, raise the number."
+  type        = map(number)
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = length(setsubtract(keys(var.replaced), local.names)) == 0
+    error_message = "The keys of replaced are machines of the topology, named after their first server: { n3 = 7 }."
+  }
+  validation {
+    condition = length(distinct(values(var.replaced))) == length(var.replaced) && alltrue([
+      for machine, id in var.replaced : floor(id) == id && id <= 65535 && !contains(local.ids, id)
+      && id > max(try(tonumber(trimprefix(machine, "n")), 0), slice(local.ids, 0, length(local.first))...)
+    ])
+    error_message = "A replacement needs a whole number that no server has had, up to 65535, above that of its machine and those of the first nodes."
+  }
+}
+
+variable "retired" {
+  description = "Machines that have left the cluster for good, such as [\"n2\"]. They stay in `regions`, so that the other nodes keep their numbers and addresses."
+  type        = set(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = length(setsubtract(var.retired, local.names)) == 0 && length(var.retired) < length(local.names)
+    error_message = "Only some of the topology's machines can retire: name them like \"n4\", and leave them in regions."
+  }
+}
+
 variable "shards" {
   description = "Into how many shards the keys are cut: half of them for keys of tuples, half for texts."
   type        = number

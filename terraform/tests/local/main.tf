@@ -23,6 +23,16 @@ variable "retired" {
   default = []
 }
 
+variable "replaced" {
+  type    = map(number)
+  default = {}
+}
+
+variable "upgraded" {
+  type    = map(string)
+  default = {}
+}
+
 module "topology" {
   source = "../../modules/topology"
 
@@ -31,6 +41,8 @@ module "topology" {
   port        = var.port
   health_port = var.port + 100
   tls         = var.tls
+  replaced    = var.replaced
+  retired     = var.retired
 }
 
 module "cluster" {
@@ -38,7 +50,7 @@ module "cluster" {
 
   topology = module.topology
   folder   = var.folder
-  retired  = var.retired
+  upgraded = var.upgraded
 }
 
 output "shell" {

@@ -1,4 +1,6 @@
-mock_provider "google" {}
+mock_provider "google" {
+  source = "../../tests/clouds/google"
+}
 
 run "plans" {
   command = plan

@@ -1,6 +1,8 @@
-# What would be made, as far as a stub of the provider tells. No cloud is asked.
+# What is particular to this cloud; tests/clouds/common.tftest.hcl has the rest. The provider is mocked.
 
-mock_provider "aws" {}
+mock_provider "aws" {
+  source = "../../tests/clouds/aws"
+}
 
 run "topology" {
   module {
@@ -10,9 +12,9 @@ run "topology" {
   variables {
     name = "Shop_1"
     regions = {
-      us-west-2 = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west-2a", "us-west-2b"] }
-      eu-west-1 = { nodes = 1, cidr = "10.2.0.0/16" }
-      ap-east-1 = { nodes = 1, cidr = "10.3.0.0/16", zones = ["ap-east-1c"] }
+      us-west-2      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west-2c", "us-west-2b"] }
+      eu-west-1      = { nodes = 1, cidr = "10.2.0.0/16" }
+      ap-northeast-1 = { nodes = 1, cidr = "10.3.0.0/16" }
     }
   }
 }
@@ -47,80 +49,23 @@ run "planned" {
     error_message = "Peers and clients get in, and nobody else."
   }
   assert {
-    condition     = keys(aws_vpc_peering_connection.pair) == ["ap-east-1/eu-west-1", "ap-east-1/us-west-2", "eu-west-1/us-west-2"]
+    condition     = keys(aws_vpc_peering_connection.pair) == ["ap-northeast-1/eu-west-1", "ap-northeast-1/us-west-2", "eu-west-1/us-west-2"]
     error_message = "Each two networks are joined."
   }
   assert {
-    condition     = output.names["us-west-2"] == "us-west-2.shop-1.internal"
-    error_message = "Each region has a name."
+    condition     = aws_subnet.zone["eu-west-1/"].availability_zone == "eu-west-1b"
+    error_message = "A region without zones has its nodes in one that offers the machine type."
+  }
+  assert {
+    condition = (
+      local.endpoints["us-west-2/ssm"].subnet == "us-west-2/us-west-2c"
+      && [for service in ["ssm", "ssmmessages"] : local.endpoints["us-west-2/${service}"].address] == ["10.1.0.4", "10.1.0.5"]
+    )
+    error_message = "Session Manager's endpoints have addresses in their subnet that no node will get."
   }
 }
 
-run "begun" {
-  plan_options {
-    target = [terraform_data.cluster]
-  }
-
-  variables {
-    topology = run.topology
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-}
-
-run "another_topology" {
-  module {
-    source = "../topology"
-  }
-
-  variables {
-    name = "Shop_1"
-    regions = {
-      us-west-2 = { nodes = 3, cidr = "10.1.0.0/16" }
-      eu-west-1 = { nodes = 1, cidr = "10.2.0.0/16" }
-      ap-east-1 = { nodes = 1, cidr = "10.3.0.0/16" }
-    }
-  }
-}
-
-run "a_cluster_keeps_its_nodes" {
-  command = plan
-
-  variables {
-    topology = run.another_topology
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-
-  expect_failures = [aws_ebs_volume.data]
-}
-
-run "nobody_from_the_internet" {
-  command = plan
-
-  variables {
-    topology = run.topology
-    release  = "main.tf"
-    java     = "main.tf"
-    clients  = ["10.9.0.0/16", "0.0.0.0/0"]
-  }
-
-  expect_failures = [var.clients]
-}
-
-run "no_such_release" {
-  command = plan
-
-  variables {
-    topology = run.topology
-    release  = "nowhere.tar.gz"
-    java     = "main.tf"
-  }
-
-  expect_failures = [var.release]
-}
-
-run "one_region" {
+run "in_a_zone_without_the_machine_type" {
   module {
     source = "../topology"
   }
@@ -132,69 +77,15 @@ run "one_region" {
   }
 }
 
-run "one_region_with_three_zones" {
-  state_key = "one"
-  command   = plan
+run "nothing_is_created" {
+  command = plan
 
   variables {
-    topology = run.one_region
-    release  = "main.tf"
-    java     = "main.tf"
+    topology        = run.in_a_zone_without_the_machine_type
+    release         = "main.tf"
+    java            = "main.tf"
+    operator_access = false
   }
 
-  assert {
-    condition     = length(output.health) == 3
-    error_message = "Three nodes want three machines."
-  }
-}
-
-run "a_topology_with_tls" {
-  module {
-    source = "../topology"
-  }
-
-  variables {
-    name    = "one"
-    survive = "zone"
-    tls     = true
-    regions = { us-west-2 = { nodes = 3, cidr = "10.1.0.0/16", zones = ["us-west-2a", "us-west-2b", "us-west-2c"] } }
-  }
-}
-
-run "tls_without_certificates" {
-  state_key = "one"
-  command   = plan
-
-  variables {
-    topology = run.a_topology_with_tls
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-
-  expect_failures = [var.certificates]
-}
-
-run "certificates" {
-  module {
-    source = "../../tests/certificates"
-  }
-}
-
-run "each_node_gets_its_own_certificate" {
-  state_key = "one"
-  command   = plan
-
-  variables {
-    topology     = run.a_topology_with_tls
-    release      = "main.tf"
-    java         = "main.tf"
-    certificates = run.certificates.folder
-  }
-
-  assert {
-    condition = { for key, object in aws_s3_object.certificate : key => basename(object.source) if startswith(key, "n2/") } == {
-      "n2/ca.crt" = "ca.crt", "n2/node2.crt" = "node2.crt", "n2/node2.key" = "node2.key"
-    }
-    error_message = jsonencode(keys(aws_s3_object.certificate))
-  }
+  expect_failures = [aws_instance.node]
 }

@@ -1,6 +1,8 @@
-# What would be made, as far as a stub of the provider tells. No cloud is asked.
+# What is particular to this cloud; tests/clouds/common.tftest.hcl has the rest. The provider is mocked.
 
-mock_provider "google" {}
+mock_provider "google" {
+  source = "../../tests/clouds/google"
+}
 
 run "topology" {
   module {
@@ -10,9 +12,10 @@ run "topology" {
   variables {
     name = "Shop_1"
     regions = {
-      us-west1     = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b"] }
-      europe-west1 = { nodes = 1, cidr = "10.2.0.0/16" }
-      asia-east1   = { nodes = 1, cidr = "10.3.0.0/16", zones = ["asia-east1-c"] }
+      us-west1      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b"] }
+      europe-west1  = { nodes = 1, cidr = "10.2.0.0/16" }
+      asia-east1    = { nodes = 1, cidr = "10.3.0.0/16", zones = ["asia-east1-c"] }
+      africa-south1 = { nodes = 1, cidr = "10.4.0.0/16", joins = [5] }
     }
   }
 }
@@ -39,154 +42,37 @@ run "planned" {
     error_message = "A region without zones has its nodes in one that every region has."
   }
   assert {
-    condition     = google_compute_firewall.node.source_ranges == toset(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.9.0.0/16"])
+    condition     = google_compute_firewall.node.source_ranges == toset(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.4.0.0/16", "10.9.0.0/16"])
     error_message = "Peers and clients get in, and nobody else."
   }
   assert {
-    condition     = output.names["us-west1"] == "us-west1.shop-1.internal"
-    error_message = "Each region has a name."
+    condition     = length(setintersection([for disk in google_compute_disk.data : disk.name], [for machine in google_compute_instance.node : machine.name])) == 0
+    error_message = "A boot disk has its machine's name, so a data disk needs another."
   }
-}
-
-run "begun" {
-  plan_options {
-    target = [terraform_data.cluster]
-  }
-
-  variables {
-    topology = run.topology
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-}
-
-run "another_topology" {
-  module {
-    source = "../topology"
-  }
-
-  variables {
-    name = "Shop_1"
-    regions = {
-      us-west1     = { nodes = 3, cidr = "10.1.0.0/16" }
-      europe-west1 = { nodes = 1, cidr = "10.2.0.0/16" }
-      asia-east1   = { nodes = 1, cidr = "10.3.0.0/16" }
-    }
-  }
-}
-
-run "a_cluster_keeps_its_nodes" {
-  command = plan
-
-  variables {
-    topology = run.another_topology
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-
-  expect_failures = [google_compute_disk.data]
-}
-
-run "nobody_from_the_internet" {
-  command = plan
-
-  variables {
-    topology = run.topology
-    release  = "main.tf"
-    java     = "main.tf"
-    clients  = ["10.9.0.0/16", "0.0.0.0/0"]
-  }
-
-  expect_failures = [var.clients]
-}
-
-run "no_such_release" {
-  command = plan
-
-  variables {
-    topology = run.topology
-    release  = "nowhere.tar.gz"
-    java     = "main.tf"
-  }
-
-  expect_failures = [var.release]
-}
-
-run "one_region" {
-  module {
-    source = "../topology"
-  }
-
-  variables {
-    name    = "one"
-    survive = "zone"
-    regions = { us-west1 = { nodes = 3, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b", "us-west1-c"] } }
-  }
-}
-
-run "one_region_with_three_zones" {
-  state_key = "one"
-  command   = plan
-
-  variables {
-    topology = run.one_region
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-
   assert {
-    condition     = length(output.health) == 3
-    error_message = "Three nodes want three machines."
+    condition     = lower(google_storage_bucket.release.location) == "asia-east1"
+    error_message = "A region that joins does not move the bucket."
   }
-}
-
-run "a_topology_with_tls" {
-  module {
-    source = "../topology"
-  }
-
-  variables {
-    name    = "one"
-    survive = "zone"
-    tls     = true
-    regions = { us-west1 = { nodes = 3, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b", "us-west1-c"] } }
-  }
-}
-
-run "tls_without_certificates" {
-  state_key = "one"
-  command   = plan
-
-  variables {
-    topology = run.a_topology_with_tls
-    release  = "main.tf"
-    java     = "main.tf"
-  }
-
-  expect_failures = [var.certificates]
-}
-
-run "certificates" {
-  module {
-    source = "../../tests/certificates"
-  }
-}
-
-run "each_node_gets_its_own_certificate" {
-  state_key = "one"
-  command   = plan
-
-  variables {
-    topology     = run.a_topology_with_tls
-    release      = "main.tf"
-    java         = "main.tf"
-    certificates = run.certificates.folder
-  }
-
   assert {
-    condition = { for key, object in google_storage_bucket_object.certificate : key => basename(object.source) if startswith(key, "n2/") } == {
-      "n2/ca.crt" = "ca.crt", "n2/node2.crt" = "node2.crt", "n2/node2.key" = "node2.key"
-    }
-    error_message = jsonencode(keys(google_storage_bucket_object.certificate))
+    condition     = google_compute_firewall.access[0].source_ranges == toset(["35.235.240.0/20"])
+    error_message = "Only Identity-Aware Proxy reaches SSH."
   }
+}
+
+run "without_the_machine_type_nothing_is_created" {
+  command = plan
+
+  variables {
+    topology        = run.topology
+    release         = "main.tf"
+    java            = "main.tf"
+    operator_access = false
+  }
+
+  override_data {
+    target = data.google_compute_machine_types.offered
+    values = { machine_types = [] }
+  }
+
+  expect_failures = [google_compute_instance.node]
 }

@@ -22,7 +22,6 @@
         <include>.mvn/*.config</include>
         <include>.mvn/*.java</include>
         <include>.ci/simulations/pom.xml</include>
-        <include>terraform/tests/provider/*.json</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?(pom\.xml|[^/]*\.(md|svg))]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(java|kt|clj|proto)]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(txt|csv|sql|xml|properties|jsonl|gz|zst)]</include>

@@ -1,0 +1,75 @@
+#!/usr/bin/env bash
+# Runs a machine's installation in a new folder, with mocks of the commands that change a system: install.sh FOLDER
+set -euxo pipefail
+
+module=$(cd "$(dirname "$0")/../../modules/machine" && pwd)
+mkdir "$1"
+cd "$1"
+export DESTDIR=$PWD/root CALLS=$PWD/calls
+disk=$PWD/disk
+bucket=$PWD/bucket
+etc=$DESTDIR/etc/meridian
+mkdir -p mocks "$etc" "$DESTDIR/proc" release/meridian-0 "$bucket"
+touch "$DESTDIR/etc/fstab" "$CALLS"
+echo 'MemTotal: 8388608 kB' >"$DESTDIR/proc/meminfo"
+
+mock() { # file; its behaviour is on standard input
+  {
+    cat <<'SH'
+#!/bin/sh
+echo "${0##*/} $*" >>"$CALLS"
+SH
+    cat
+  } >"$1"
+  chmod +x "$1"
+}
+
+for command in systemctl mount resize2fs useradd chown sync; do
+  mock "mocks/$command" </dev/null
+done
+mock mocks/id <<<'exit 1'
+mock mocks/mountpoint <<<'exit 1'
+mock mocks/blkid <<<"grep -q ext4 '$disk' || exit 2"
+mock mocks/mkfs.ext4 <<<"echo ext4 >'$disk'"
+mock mocks/install <<'SH'
+cp "$5" "$6"
+SH
+mock release/meridian-0/meridian </dev/null
+mock "$etc/fetch-certificates" <<<'echo fetched >ca.crl'
+cp "$module/certificates.sh" "$etc"
+chmod +x "$etc/certificates.sh"
+
+attempt() {
+  PATH=$PWD/mocks:$PATH sh "$module/install.sh" "$disk" cp -R "$bucket/." .
+}
+
+attempt_fails() {
+  if attempt; then exit 1; fi
+  [ ! -e "$etc/installed" ]
+}
+
+# The disk is not attached: nothing is touched.
+attempt_fails
+[ ! -s "$CALLS" ]
+
+# The disk is attached, and the bucket is still empty.
+touch "$disk"
+attempt_fails
+
+tar -czf "$bucket/meridian.tar.gz" -C release meridian-0
+tar -czf "$bucket/java.tar.gz" release
+attempt
+[ -e "$etc/installed" ]
+[ "$(grep -c '^mkfs.ext4 ' "$CALLS")" = 1 ]
+[ "$(wc -l <"$DESTDIR/etc/fstab")" = 1 ]
+grep -A 1 '^mount ' "$CALLS" | grep -xF "resize2fs $disk"
+grep -x fetched "$etc/certs/ca.crl"
+grep -x 'MERIDIAN_JAVA_OPTS=-Xmx4096m' "$etc/environment"
+for unit in meridian meridian-disk.timer meridian-certificates.timer; do
+  grep -x "systemctl enable --now $unit" "$CALLS"
+done
+
+# systemd repeats a failed attempt without limit, also after a reboot, until that file exists.
+for line in Restart=on-failure StartLimitIntervalSec=0 WantedBy=multi-user.target 'ConditionPathExists=!/etc/meridian/installed'; do
+  grep -xF "$line" "$module/meridian-install.service"
+done
