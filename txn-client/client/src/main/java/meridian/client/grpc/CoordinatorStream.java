@@ -192,6 +192,7 @@ final class CoordinatorStream {
       this.dial = dial;
       this.request = request;
       ((ConnectionBase) request.connection()).channel().pipeline().addFirst(arrivals);
+      request.connection().exceptionHandler(broken -> {}); // Vert.x would log it as severe
       request.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
       request
           .response()
