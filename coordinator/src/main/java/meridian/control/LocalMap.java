@@ -135,7 +135,7 @@ public final class LocalMap {
   private static ClusterMap checkedAfterRebuild(ClusterMap before, ClusterMap after)
       throws Refused {
     List<String> awaited = Rebuilds.awaited(before);
-    if (!awaited.isEmpty() && !after.cuts().cessions().equals(before.cuts().cessions())) {
+    if (!awaited.isEmpty() && after.cuts().cessions().stage() > before.cuts().cessions().stage()) {
       throw new Refused(
           "the rebuilt directory has not heard from %s, which may know of a split that it has lost:"
                   .formatted(String.join(" ", awaited))

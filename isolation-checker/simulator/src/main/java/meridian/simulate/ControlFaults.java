@@ -1,6 +1,7 @@
 package meridian.simulate;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.model.NodeId;
 import meridian.sim.Chance;
 import meridian.sim.CrashPoint;
@@ -18,7 +19,9 @@ final class ControlFaults {
   private final Chance chance;
   private final Nemesis nemesis;
   private final long gapMicrosMax;
+  private final List<Mark> aims;
   private boolean isOn;
+  private long ambushMicros;
 
   ControlFaults(ControlCluster cluster) {
     this.cluster = cluster;
@@ -26,7 +29,23 @@ final class ControlFaults {
     this.chance = world.chance("faults");
     this.nemesis = new Nemesis(world, rot -> {});
     this.gapMicrosMax = chance.pick(List.of(3 * SECONDS, 8 * SECONDS));
+    this.aims = Stream.of(Mark.values()).filter(mark -> chance.percent(25)).toList();
+    world.observe(new Marks(world, this::reached));
     strike();
+  }
+
+  /// Now and then a node crashes right after a step of the protocol.
+  private void reached(Mark mark, NodeId node) {
+    if (aims.contains(mark) && world.nowMicros() >= ambushMicros && chance.flip()) {
+      ambushMicros = world.nowMicros() + 2 * gapMicrosMax;
+      world.after(
+          0,
+          () -> {
+            if (isOn && cluster.nodes().contains(node)) {
+              nemesis.begin(new Fault.Crash(node, CrashPoint.NOW, chance.between(0, 2 * SECONDS)));
+            }
+          });
+    }
   }
 
   void start() {
