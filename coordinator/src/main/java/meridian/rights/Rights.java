@@ -29,7 +29,13 @@ public final class Rights {
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Whoever has the id has begun the transaction, or was told by who has: nobody guesses it.
       case ClientMessage.Resolve m -> Optional.empty();
-      case ClientMessage.KeepSnapshot m -> Optional.empty();
+      // A snapshot keeps old versions on every disk.
+      case ClientMessage.KeepSnapshot m ->
+          user.mayReadAny()
+              ? Optional.empty()
+              : Optional.of(
+                  "user %s may not read any key, and so may not hold a snapshot: an administrator can allow it"
+                      .formatted(user.name()));
       // A procedure runs with the rights of who calls it, and for all who call it.
       case ClientMessage.FindProcedure m -> Optional.empty();
       case ClientMessage.ListProcedures m -> Optional.empty();

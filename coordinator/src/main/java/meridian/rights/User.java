@@ -48,6 +48,13 @@ public record User(
     return false;
   }
 
+  /// Whether there is any key that this user may read. Every right includes that.
+  boolean mayReadAny() {
+    return isAdmin
+        || !grants.all().isEmpty()
+        || roles.stream().anyMatch(role -> !role.grants().all().isEmpty());
+  }
+
   public List<String> roleNames() {
     return roles.stream().map(Role::name).toList();
   }

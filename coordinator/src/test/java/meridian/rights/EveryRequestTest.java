@@ -80,8 +80,7 @@ class EveryRequestTest {
   void whoHasNoRightsMayOnlySayWhatTouchesNothing() {
     User eve = new User("eve", "hash", false, new TreeSet<>());
     assertEquals(
-        new TreeSet<>(
-            List.of("FindProcedure", "Hello", "KeepSnapshot", "ListProcedures", "Resolve")),
+        new TreeSet<>(List.of("FindProcedure", "Hello", "ListProcedures", "Resolve")),
         mayBeSaidBy(eve));
     assertEquals(Set.of(), mayBeSaidBy(User.NOBODY));
     assertEquals(ALL.size(), mayBeSaidBy(new User("root", "", true, new TreeSet<>())).size());

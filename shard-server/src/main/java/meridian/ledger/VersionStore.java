@@ -2,6 +2,7 @@ package meridian.ledger;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// The versions and outcomes of one shard as of the last slot applied: what has been flushed, and
 /// what gathered in memory since. Old versions are kept until the horizon passes them.
 public final class VersionStore {
-  private static final int ROWS_PER_READ = 64;
   private static final int ROW_OVERHEAD_BYTES = 120;
 
   /// Outcomes that are read at a time, in bytes: some have what programs read with them.
@@ -78,7 +78,7 @@ public final class VersionStore {
     }
 
     /// In the order of keys.
-    Map<Key, List<Version>> within(KeyRange range) {
+    NavigableMap<Key, List<Version>> within(KeyRange range) {
       for (Key key : unsorted) {
         sorted.put(key, versions.getOrDefault(key, List.of()));
       }
@@ -207,7 +207,7 @@ public final class VersionStore {
         .or(() -> flushed.version(shard, key, at));
   }
 
-  private static Optional<Version> newest(@Nullable List<Version> versions, Timestamp at) {
+  static Optional<Version> newest(@Nullable List<Version> versions, Timestamp at) {
     if (versions != null) {
       for (Version version : versions) {
         if (!version.ts().isAfter(at)) {
@@ -236,6 +236,29 @@ public final class VersionStore {
     }
   }
 
+  /// The oldest version of a key at or after a timestamp, a deletion being one too.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged
+  public Optional<Version> oldestSince(Key key, Timestamp ts) {
+    Optional<Version> stored =
+        flushedTsMax.isBefore(ts) ? Optional.empty() : flushed.oldestSince(shard, key, ts);
+    // A transfer or a repair may have stored later versions than some that are still in memory.
+    return Stream.of(
+            stored,
+            flushing.flatMap(f -> oldest(f.versions.getOrDefault(key, List.of()), ts)),
+            oldest(fresh.versions.getOrDefault(key, List.of()), ts))
+        .flatMap(Optional::stream)
+        .min(Comparator.comparing(Version::ts));
+  }
+
+  private static Optional<Version> oldest(List<Version> newestFirst, Timestamp atLeast) {
+    var sought = new Version(atLeast, 0, Optional.empty());
+    int found =
+        Collections.binarySearch(newestFirst, sought, Comparator.comparing(Version::ts).reversed());
+    int index = found < 0 ? -2 - found : found;
+    return index < 0 ? Optional.empty() : Optional.of(newestFirst.get(index));
+  }
+
   /// The flushed version of a key that has exactly this timestamp.
   ///
   /// @throws meridian.storage.CorruptRecord if it, or the one before it, is stored damaged
@@ -252,11 +275,7 @@ public final class VersionStore {
       latest(range.start()).ifPresent(version -> visitor.visit(range.start(), version));
       return;
     }
-    walk(
-        range,
-        reverse,
-        (older, younger) -> younger,
-        (key, versions) -> visitor.visit(key, versions.getFirst()));
+    scanAsOf(range, reverse, Timestamp.MAX, (key, then, newest) -> visitor.visit(key, newest));
   }
 
   /// Visits each key of a range that has a version, in order or in reverse, until the visitor has
@@ -270,60 +289,20 @@ public final class VersionStore {
       latest(key).ifPresent(newest -> visitor.visit(key, asOf(key, at), newest));
       return;
     }
-    walk(
-        range,
-        reverse,
-        VersionStore::concatenated,
-        (key, versions) -> visitor.visit(key, newest(versions, at), versions.getFirst()));
+    if (!range.isEmpty()) {
+      new MergedScan(shard, flushed, reverse, at)
+          .run(
+              range,
+              fresh.within(range),
+              flushing.map(f -> f.within(range)).orElse(Collections.emptyNavigableMap()),
+              visitor);
+    }
   }
 
   private static List<Version> concatenated(List<Version> older, List<Version> younger) {
     List<Version> all = new ArrayList<>(younger);
     all.addAll(older);
     return all;
-  }
-
-  /// Takes one key and some of its versions, the newest first, and says whether to go on.
-  private interface Step {
-    boolean take(Key key, List<Version> versions);
-  }
-
-  /// @param join what is known of a key, from its older versions and its younger ones
-  private void walk(
-      KeyRange range, boolean reverse, BinaryOperator<List<Version>> join, Step step) {
-    KeyRange rest = range;
-    while (!rest.isEmpty()) {
-      List<SnapshotRow> rows = flushed.rows(shard, rest, reverse, ROWS_PER_READ);
-      boolean last = rows.size() < ROWS_PER_READ;
-      KeyRange page = last ? rest : upTo(rest, rows.getLast().key(), reverse);
-      for (SnapshotRow row : withMemory(rows, page, reverse, join)) {
-        if (!step.take(row.key(), row.versions())) {
-          return;
-        }
-      }
-      if (last) {
-        return;
-      }
-      rest = beyond(rest, rows.getLast().key(), reverse);
-    }
-  }
-
-  /// The flushed rows of a range with what memory has there, in the same order.
-  private List<SnapshotRow> withMemory(
-      List<SnapshotRow> rows, KeyRange range, boolean reverse, BinaryOperator<List<Version>> join) {
-    Map<Key, List<Version>> middle =
-        flushing.map(f -> f.within(range)).orElse(Collections.emptySortedMap());
-    Map<Key, List<Version>> young = fresh.within(range);
-    if (middle.isEmpty() && young.isEmpty()) {
-      return rows;
-    }
-    NavigableMap<Key, List<Version>> known = new TreeMap<>();
-    rows.forEach(row -> known.put(row.key(), row.versions()));
-    middle.forEach((key, versions) -> known.merge(key, versions, join));
-    young.forEach((key, versions) -> known.merge(key, versions, join));
-    List<SnapshotRow> all = new ArrayList<>(known.size());
-    known.forEach((key, versions) -> all.add(new SnapshotRow(key, versions)));
-    return reverse ? all.reversed() : all;
   }
 
   /// Told of keys and their newest versions.
@@ -336,14 +315,6 @@ public final class VersionStore {
   public interface PastVisitor {
     /// Takes one key, and says whether to go on.
     boolean visit(Key key, Optional<Version> then, Version newest);
-  }
-
-  private static KeyRange upTo(KeyRange range, Key key, boolean reverse) {
-    return reverse ? new KeyRange(key, range.end()) : KeyRange.of(range.start(), key.next());
-  }
-
-  private static KeyRange beyond(KeyRange range, Key key, boolean reverse) {
-    return reverse ? KeyRange.of(range.start(), key) : new KeyRange(key.next(), range.end());
   }
 
   /// Remembers how a transaction ended.

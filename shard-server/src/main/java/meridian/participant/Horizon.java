@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -43,10 +44,29 @@ final class Horizon {
     if (samples.isEmpty()
         || now.monotonicMicros() - samples.lastEntry().getValue().micros() >= gap) {
       samples.put(ledger.slot(), new Sample(now.monotonicMicros(), ledger.ctsMax()));
+      samples.headMap(ledger.horizonSlot()).clear();
       if (samples.size() > SAMPLES_MAX) {
-        samples.pollFirstEntry();
+        thin(now);
       }
     }
+  }
+
+  /// Drops the sample that leaves the smallest gap for its age. The horizon moves only to a sample,
+  /// so it could never follow a reader that is further back than the oldest one.
+  private void thin(Now now) {
+    List<Map.Entry<Long, Sample>> all = List.copyOf(samples.entrySet());
+    int densest = 1;
+    double gapMin = Double.MAX_VALUE;
+    for (int i = 1; i < all.size() - 1; i++) {
+      long earlier = all.get(i - 1).getValue().micros();
+      long later = all.get(i + 1).getValue().micros();
+      double gap = (later - earlier) / (double) (now.monotonicMicros() - earlier);
+      if (gap < gapMin) {
+        gapMin = gap;
+        densest = i;
+      }
+    }
+    samples.remove(all.get(densest).getKey());
   }
 
   /// Somebody reads as of a timestamp or later.

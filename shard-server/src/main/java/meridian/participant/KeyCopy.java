@@ -1,8 +1,6 @@
 package meridian.participant;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,6 +13,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
+import meridian.model.Value;
 import meridian.model.Write;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
@@ -94,52 +93,57 @@ final class KeyCopy {
   }
 
   private void scan() {
-    List<Key> found = new ArrayList<>();
-    ledger.scan(unseen, false, (key, newest) -> found.add(key) && found.size() < KEYS_PER_SCAN);
-    found.forEach(key -> note(key, Timestamp.ZERO));
-    unseen =
-        found.size() < KEYS_PER_SCAN
-            ? KeyRange.NONE
-            : new KeyRange(found.getLast().next(), keys.end());
+    Found found = new Found();
+    ledger.scan(unseen, false, found);
+    found.keys.forEach(key -> note(key, Timestamp.ZERO));
+    unseen = found.isFull() ? new KeyRange(found.keys.getLast().next(), keys.end()) : KeyRange.NONE;
   }
 
-  /// Adds the oldest unsent versions of a key to a piece, and returns their bytes.
-  private long take(Map.Entry<Key, Timestamp> next, List<Import.Row> rows) {
-    Key key = next.getKey();
-    Oldest oldest = new Oldest(next.getValue());
-    ledger.versions().history(key, oldest);
-    rows.addAll(oldest.rows);
-    unsent.remove(key);
-    unsentBytes -= key.size() + KEY_OVERHEAD_BYTES;
-    oldest.rest.ifPresent(from -> note(key, from));
-    return oldest.bytes;
-  }
-
-  /// Keeps as many of the oldest versions as fill a piece. It leaves out all that another replica
-  /// may have collected, so that each leader sends the same (rule H3).
-  private final class Oldest implements VersionStore.Visitor {
-    final Timestamp from;
-    final Deque<Import.Row> rows = new ArrayDeque<>();
+  /// The next keys of the range. The scan reads their newest values too, so their size counts.
+  private static final class Found implements VersionStore.Visitor {
+    final List<Key> keys = new ArrayList<>();
     long bytes;
-    Optional<Timestamp> rest = Optional.empty();
-
-    Oldest(Timestamp from) {
-      this.from = from;
-    }
 
     @Override
-    public boolean visit(Key key, Version version) {
-      boolean isLast = version.slot() <= ledger.horizonSlot();
-      if (version.ts().isBefore(from) || (isLast && version.value().isEmpty())) {
-        return false;
-      }
-      rows.addFirst(new Import.Row(key, version.ts(), version.value()));
-      bytes += rows.getFirst().sizeBytes();
-      while (bytes > PIECE_BYTES && rows.size() > 1) {
-        rest = Optional.of(rows.getLast().ts());
-        bytes -= rows.removeLast().sizeBytes();
-      }
-      return !isLast;
+    public boolean visit(Key key, Version newest) {
+      keys.add(key);
+      bytes += newest.value().map(Value::size).orElse(0);
+      return !isFull();
     }
+
+    boolean isFull() {
+      return keys.size() >= KEYS_PER_SCAN || bytes >= PIECE_BYTES;
+    }
+  }
+
+  /// Adds the oldest unsent versions of a key to a piece, as many as fill one, and returns the
+  /// bytes that it has read. It leaves out all that another replica may have collected, so that
+  /// each leader sends the same (rule H3).
+  private long take(Map.Entry<Key, Timestamp> next, List<Import.Row> rows) {
+    Key key = next.getKey();
+    List<Import.Row> taken = new ArrayList<>();
+    long bytes = 0;
+    Optional<Version> version = ledger.versions().oldestSince(key, next.getValue());
+    while (version.isPresent() && bytes < PIECE_BYTES) {
+      Version here = version.get();
+      version = ledger.versions().oldestSince(key, here.ts().next());
+      Import.Row row = new Import.Row(key, here.ts(), here.value());
+      boolean isCollectable =
+          version.filter(this::isBehindHorizon).isPresent()
+              || (isBehindHorizon(here) && here.value().isEmpty());
+      if (!isCollectable) {
+        taken.add(row);
+      }
+      bytes += row.sizeBytes();
+    }
+    rows.addAll(taken);
+    unsent.remove(key);
+    unsentBytes -= key.size() + KEY_OVERHEAD_BYTES;
+    version.ifPresent(rest -> note(key, rest.ts()));
+    return bytes;
+  }
+
+  private boolean isBehindHorizon(Version version) {
+    return version.slot() <= ledger.horizonSlot();
   }
 }

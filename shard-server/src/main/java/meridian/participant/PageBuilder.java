@@ -9,10 +9,12 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 
-/// Gathers one page of what a range holds, or held at a time.
+/// Gathers one page of what a range holds, or held at a time. A page that has used up the request's
+/// budget ends early, even without rows: it says which keys it covers and which are left.
 final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisitor {
   private final Reading.Range range;
   private final List<Reading.Row> rows = new ArrayList<>();
@@ -24,9 +26,13 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
   /// The first slot that changed something since the time that the page is of.
   private long slotChanged = Long.MAX_VALUE;
 
-  private boolean full;
+  private final ScanBudget budget;
 
-  PageBuilder(Reading.Range range) {
+  /// The key at which the page has ended, if it has before the end of the range.
+  private Optional<Key> lastKey = Optional.empty();
+
+  PageBuilder(Reading.Range range, ScanBudget budget) {
+    this.budget = budget;
     this.range = range;
     this.rowsMax =
         range.limit() == 0 ? Limits.PAGE_ROWS_MAX : Math.min(range.limit(), Limits.PAGE_ROWS_MAX);
@@ -34,23 +40,36 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
 
   @Override
   public boolean visit(Key key, Version version) {
-    newest = Timestamp.max(newest, version.ts());
-    if (version.value().isEmpty()) {
-      newestDeletion = Timestamp.max(newestDeletion, version.ts());
-      return true;
-    }
-    rows.add(new Reading.Row(key, version.value().get(), version.ts()));
-    bytes += key.size() + version.value().get().size();
-    full = rows.size() >= rowsMax || bytes >= Limits.PAGE_BYTES_MAX;
-    return !full;
+    return visit(key, Optional.of(version), version);
   }
 
   @Override
   public boolean visit(Key key, Optional<Version> then, Version latest) {
-    if (then.isEmpty() || !then.get().equals(latest)) {
+    long bytesRead = (long) key.size() + valueBytes(latest);
+    if (then.isEmpty() || !then.get().ts().equals(latest.ts())) {
       slotChanged = Math.min(slotChanged, latest.slot());
+      bytesRead += then.map(PageBuilder::valueBytes).orElse(0);
     }
-    return then.isEmpty() || visit(key, then.get());
+    then.ifPresent(version -> show(key, version));
+    budget.visited(bytesRead);
+    if (rows.size() >= rowsMax || bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
+      lastKey = Optional.of(key);
+    }
+    return lastKey.isEmpty();
+  }
+
+  private void show(Key key, Version version) {
+    newest = Timestamp.max(newest, version.ts());
+    if (version.value().isEmpty()) {
+      newestDeletion = Timestamp.max(newestDeletion, version.ts());
+    } else {
+      rows.add(new Reading.Row(key, version.value().get(), version.ts()));
+      bytes += key.size() + valueBytes(version);
+    }
+  }
+
+  private static int valueBytes(Version version) {
+    return version.value().map(Value::size).orElse(0);
   }
 
   /// Bytes of keys and values so far.
@@ -74,10 +93,10 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
   Reading.Page page(ShardId shard, int generation, long slot) {
     long shown = Math.min(slot, slotChanged - 1);
     KeyRange keys = range.keys();
-    if (!full || keys.isPoint()) {
+    if (lastKey.isEmpty() || keys.isPoint()) {
       return new Reading.Page(shard, generation, shown, keys, rows, Optional.empty());
     }
-    Key last = rows.getLast().key();
+    Key last = lastKey.get();
     KeyRange covered =
         range.reverse() ? new KeyRange(last, keys.end()) : KeyRange.of(keys.start(), last.next());
     KeyRange rest =

@@ -285,11 +285,12 @@ final class Reads {
     Timestamp deletion = Timestamp.ZERO;
     try {
       long bytes = 0;
+      ScanBudget budget = new ScanBudget();
       for (Reading.Range range : request.ranges()) {
-        if (bytes >= Limits.PAGE_BYTES_MAX) {
+        if (bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
           break; // What has no page is asked for again.
         }
-        PageBuilder builder = new PageBuilder(range);
+        PageBuilder builder = new PageBuilder(range, budget);
         ledger.scan(range.keys(), range.reverse(), builder);
         pages.add(builder.page(shard, request.generation(), ledger.slot()));
         newest = Timestamp.max(newest, builder.newest());

@@ -159,12 +159,13 @@ final class SnapshotReads {
     List<Reading.Page> pages = new ArrayList<>();
     Timestamp deletion = Timestamp.ZERO;
     long bytes = 0;
+    ScanBudget budget = new ScanBudget();
     try {
       for (Reading.Range range : request.ranges()) {
-        if (bytes >= Limits.PAGE_BYTES_MAX) {
+        if (bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
           break; // What has no page is asked for again.
         }
-        PageBuilder builder = new PageBuilder(range);
+        PageBuilder builder = new PageBuilder(range, budget);
         ledger.scanAsOf(range.keys(), range.reverse(), request.at(), builder);
         pages.add(builder.page(shard, request.generation(), ledger.slot()));
         deletion = Timestamp.max(deletion, builder.newestDeletion());

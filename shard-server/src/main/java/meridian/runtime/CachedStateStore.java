@@ -124,6 +124,17 @@ public final class CachedStateStore implements StateStore {
   }
 
   @Override
+  public StatePiece page(
+      ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
+    return store.page(shard, range, reverse, at, keysMax, bytesMax);
+  }
+
+  @Override
+  public Optional<Version> oldestSince(ShardId shard, Key key, Timestamp atLeast) {
+    return store.oldestSince(shard, key, atLeast);
+  }
+
+  @Override
   public StatePiece piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
     return store.piece(shard, range, atMost, bytesMax);
   }

@@ -35,6 +35,7 @@ public final class Damage {
   private static final long SCRUB_MICROS = 100_000;
 
   private static final int SCRUB_KEYS = 4;
+  private static final long SCRUB_VERSION_BYTES_MAX = 1024 * 1024;
   private static final int SCRUB_OUTCOMES = 64;
   private static final long SCRUB_BYTES_MAX = 64 * 1024;
 
@@ -178,7 +179,7 @@ public final class Damage {
 
   private Key lastKey() {
     try {
-      return state.rows(shard, KeyRange.ALL, true, 1).stream()
+      return state.page(shard, KeyRange.ALL, true, Timestamp.MAX, 1, 1).rows().stream()
           .map(SnapshotRow::key)
           .findFirst()
           .orElse(Key.EMPTY);
@@ -188,10 +189,21 @@ public final class Damage {
   }
 
   private StateMessage.Cursor scrub(StateMessage.Cursor.Keys keys) {
-    List<SnapshotRow> rows = state.rows(shard, KeyRange.from(keys.from()), false, SCRUB_KEYS);
-    return rows.size() < SCRUB_KEYS || rows.getLast().key().compareTo(passLastKey) > 0
+    KeyRange rest = KeyRange.from(keys.from());
+    StatePiece next =
+        state.page(shard, rest, false, Timestamp.MAX, SCRUB_KEYS, SCRUB_VERSION_BYTES_MAX);
+    if (next.rows().isEmpty()) {
+      return StateMessage.Cursor.Outcomes.ALL;
+    }
+    Key last = next.rows().getLast().key();
+    KeyRange few = KeyRange.of(keys.from(), last.next());
+    StatePiece versions = state.piece(shard, few, keys.atMost(), SCRUB_VERSION_BYTES_MAX);
+    if (!versions.isLast()) {
+      return StateMessage.Cursor.Keys.after(versions);
+    }
+    return next.isLast() || last.compareTo(passLastKey) > 0
         ? StateMessage.Cursor.Outcomes.ALL
-        : new StateMessage.Cursor.Keys(rows.getLast().key().next());
+        : new StateMessage.Cursor.Keys(last.next());
   }
 
   private StateMessage.Cursor scrub(StateMessage.Cursor.Outcomes outcomes) {

@@ -17,10 +17,34 @@ public interface StateReader {
   Optional<Version> version(ShardId shard, Key key, Timestamp atMost);
 
   /// The keys of a range in order, or in reverse, each with all its versions, newest first; at most
-  /// so many keys. Deleted keys are among them.
+  /// so many keys. Deleted keys are among them. A key may have gigabytes of versions, so a server
+  /// uses the bounded methods below.
   ///
   /// @throws CorruptRecord if a version among them is stored damaged
   List<SnapshotRow> rows(ShardId shard, KeyRange range, boolean reverse, int keysMax);
+
+  /// The keys of a range in order, or in reverse, each with its newest version and, if that is
+  /// another one, the newest at a timestamp. Deleted keys are among them. It ends after so many
+  /// keys or bytes, and has at least one key if there is any. A store reads no other versions for
+  /// it.
+  ///
+  /// @throws CorruptRecord if one of those versions is stored damaged
+  default StatePiece page(
+      ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
+    List<SnapshotRow> rows = rows(shard, range, reverse, keysMax);
+    return new StatePiece(
+        rows.stream().map(row -> row.newestAnd(at)).toList(), rows.size() < keysMax);
+  }
+
+  /// The oldest version of a key at or after a timestamp. A store reads no other versions for it.
+  ///
+  /// @throws CorruptRecord if it is stored damaged
+  default Optional<Version> oldestSince(ShardId shard, Key key, Timestamp atLeast) {
+    return rows(shard, KeyRange.point(key), false, 1).stream()
+        .flatMap(row -> row.versions().reversed().stream())
+        .filter(version -> !version.ts().isBefore(atLeast))
+        .findFirst();
+  }
 
   /// The versions of a range, until they come to so many bytes: at least one, if there are any.
   ///

@@ -17,10 +17,12 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.runtime.CachedStateStore;
 import meridian.sim.Exhaustive;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
+import meridian.storage.StateStoreContract;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
@@ -305,5 +307,46 @@ class VersionStoreTest {
             }
           }
         });
+  }
+
+  /// A damaged version throws when it is read, so it shows which versions a scan reads.
+  @Test
+  void aScanReadsOnlyTheVersionsThatItShows() {
+    MemoryDisk faulty = new MemoryDisk(new StoredRecords());
+    StateStore state = new CachedStateStore(faulty.openState(), 1 << 20);
+    Key key = Key.utf8("k");
+    StateStoreContract.flush(state, 2, 0, key, Optional.of(Value.number(2)));
+    assertTrue(faulty.corruptVersion(SHARD, key, new Random(1)));
+    StateStoreContract.flush(state, 1, 0, key, Optional.of(Value.number(1)));
+    StateStoreContract.flush(state, 3, 0, key, Optional.of(Value.number(3)));
+    for (boolean reverse : new boolean[] {false, true}) {
+      List<Long> slots = new ArrayList<>();
+      new VersionStore(SHARD, state)
+          .scanAsOf(
+              KeyRange.ALL,
+              reverse,
+              new Timestamp(1),
+              (_, then, newest) ->
+                  slots.add(then.orElseThrow().slot()) && slots.add(newest.slot()));
+      assertEquals(List.of(1L, 3L), slots);
+    }
+    assertEquals(1, state.oldestSince(SHARD, key, Timestamp.ZERO).orElseThrow().slot());
+  }
+
+  @Test
+  void theOldestVersionSinceATimestampIsFoundOnDiskOnItsWayThereAndInMemory() {
+    Key key = Key.utf8("k");
+    for (int generation = 0; generation < 3; generation++) {
+      flushing.ifPresent(disk::flush);
+      store.flushed();
+      beginFlush();
+      write(key, false);
+      write(key, true);
+    }
+    for (long ts = 1; ts <= 61; ts++) {
+      assertEquals(
+          Optional.of((ts + 9) / 10).filter(expected -> expected <= 6),
+          store.oldestSince(key, new Timestamp(ts)).map(Version::slot));
+    }
   }
 }

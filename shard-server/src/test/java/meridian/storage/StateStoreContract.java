@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
@@ -222,6 +223,19 @@ public abstract class StateStoreContract {
           versions.flatMap(all -> all.tailMap(atMost).values().stream().findFirst()),
           store.version(SHARD, a, atMost),
           where);
+      assertEquals(
+          versions.map(all -> all.floorEntry(atMost)).map(Map.Entry::getValue),
+          store.oldestSince(SHARD, a, atMost),
+          where);
+      List<SnapshotRow> all = model.rows(range, reverse, Integer.MAX_VALUE);
+      assertEquals(
+          new StatePiece(
+              all.stream().limit(keysMax).map(row -> row.newestAnd(atMost)).toList(),
+              all.size() <= keysMax),
+          store.page(SHARD, range, reverse, atMost, keysMax, Long.MAX_VALUE),
+          where);
+      assertEquals(
+          Math.min(1, all.size()), store.page(SHARD, range, reverse, atMost, 9, 1).rows().size());
     }
     Optional<TxnId> after = Optional.of(Samples.txn(random)).filter(_ -> random.nextBoolean());
     List<TxnRecord> expected = new ArrayList<>(model.outcomes.values());

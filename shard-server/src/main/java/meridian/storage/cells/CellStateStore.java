@@ -60,6 +60,20 @@ public final class CellStateStore implements StateStore {
   }
 
   @Override
+  public StatePiece page(
+      ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
+    return range.isEmpty()
+        ? new StatePiece(List.of(), true)
+        : cells.read(
+            reader -> VersionCells.page(reader, shard, range, reverse, at, keysMax, bytesMax));
+  }
+
+  @Override
+  public Optional<Version> oldestSince(ShardId shard, Key key, Timestamp atLeast) {
+    return cells.read(reader -> VersionCells.oldest(reader, shard, key, atLeast));
+  }
+
+  @Override
   public StatePiece piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
     return cells.read(reader -> VersionCells.piece(reader, shard, range, atMost, bytesMax));
   }

@@ -2,6 +2,7 @@ package meridian.storage.cells;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
@@ -31,6 +32,64 @@ final class VersionCells {
             && Layer.startsWith(cells.name(), layer.versions(key))
         ? Optional.of(read(cells, cells.name(), shard, key))
         : Optional.empty();
+  }
+
+  /// The oldest version at or after a timestamp.
+  static Optional<Version> oldest(Cells.Reader cells, ShardId shard, Key key, Timestamp atLeast) {
+    Layer layer = Layer.of(shard, key);
+    byte[] name = layer.version(key, atLeast);
+    // Newer versions come first, and nothing lies between a name and itself with a zero appended.
+    return cells.seekBelow(Arrays.copyOf(name, name.length + 1))
+            && Layer.startsWith(cells.name(), layer.versions(key))
+        ? Optional.of(read(cells, cells.name(), shard, key))
+        : Optional.empty();
+  }
+
+  /// See [meridian.storage.StateReader#page].
+  static StatePiece page(
+      Cells.Reader cells,
+      ShardId shard,
+      KeyRange range,
+      boolean reverse,
+      Timestamp at,
+      int keysMax,
+      long bytesMax) {
+    List<SnapshotRow> rows = new ArrayList<>();
+    long bytes = 0;
+    Optional<Key> key =
+        reverse ? below(cells, shard, range.end()) : from(cells, shard, range.start());
+    while (rows.size() < keysMax && bytes < bytesMax && key.filter(range::contains).isPresent()) {
+      Key found = key.get();
+      Layer layer = Layer.of(shard, found);
+      byte[] prefix = layer.versions(found);
+      if (reverse) {
+        var _ = cells.seek(prefix);
+      }
+      List<Version> versions = new ArrayList<>(2);
+      versions.add(read(cells, cells.name(), shard, found));
+      boolean isOnKey = true;
+      if (versions.getFirst().ts().isAfter(at)) {
+        newest(cells, shard, found, at).ifPresent(versions::add);
+        isOnKey = versions.size() > 1;
+      }
+      rows.add(new SnapshotRow(found, versions));
+      for (Version version : versions) {
+        bytes += bytes(found, version);
+      }
+      if (reverse) {
+        key = below(cells, shard, key);
+      } else if (isOnKey && cells.next() && isNextKey(cells.name(), layer, prefix)) {
+        key = Optional.of(firstBehind(cells, layer, cells.name()));
+      } else {
+        key = from(cells, shard, found.next());
+      }
+    }
+    return new StatePiece(rows, key.filter(range::contains).isEmpty());
+  }
+
+  /// The next key nearly always lies in the next cell: a search takes several times as long.
+  private static boolean isNextKey(byte[] name, Layer layer, byte[] versionsBefore) {
+    return layer.holds(name) && !Layer.startsWith(name, versionsBefore);
   }
 
   /// All versions, newest first.
@@ -105,14 +164,8 @@ final class VersionCells {
         reverse ? below(cells, shard, range.end()) : from(cells, shard, range.start());
     while (rows.size() < keysMax && key.filter(range::contains).isPresent()) {
       Key found = key.get();
-      if (reverse) {
-        rows.add(new SnapshotRow(found, all(cells, shard, found)));
-        key = below(cells, shard, key);
-      } else {
-        List<Version> versions = new ArrayList<>(1);
-        key = passed(cells, shard, found, versions, Long.MAX_VALUE);
-        rows.add(new SnapshotRow(found, versions));
-      }
+      rows.add(new SnapshotRow(found, all(cells, shard, found)));
+      key = reverse ? below(cells, shard, key) : from(cells, shard, found.next());
     }
     return rows;
   }

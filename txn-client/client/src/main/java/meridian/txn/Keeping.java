@@ -2,6 +2,7 @@ package meridian.txn;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import meridian.model.Limits;
 import meridian.model.Timestamp;
 
 /// The moments of the past that a session is reading, so that servers keep what there was then. The
@@ -16,8 +17,10 @@ final class Keeping {
 
   private final Requests requests;
 
-  /// How many read as of each moment.
-  private final NavigableMap<Timestamp, Integer> moments = new TreeMap<>();
+  /// How many read as of one timestamp, and since when.
+  private record Hold(int readers, long sinceMicros) {}
+
+  private final NavigableMap<Timestamp, Hold> moments = new TreeMap<>();
 
   private boolean isWaiting;
 
@@ -33,7 +36,10 @@ final class Keeping {
     if (isOver) {
       return;
     }
-    moments.merge(at, 1, Integer::sum);
+    moments.merge(
+        at,
+        new Hold(1, requests.timers().nowMicros()),
+        (held, one) -> new Hold(held.readers() + 1, held.sinceMicros()));
     if (!isWaiting) {
       isWaiting = true;
       requests.timers().after(FIRST_MICROS, this::tellAgain);
@@ -42,7 +48,10 @@ final class Keeping {
 
   /// One of those who read as of a moment has ended.
   void end(Timestamp at) {
-    moments.computeIfPresent(at, (moment, readers) -> readers == 1 ? null : readers - 1);
+    moments.computeIfPresent(
+        at,
+        (moment, held) ->
+            held.readers() == 1 ? null : new Hold(held.readers() - 1, held.sinceMicros()));
   }
 
   /// Nobody reads any more.
@@ -60,6 +69,9 @@ final class Keeping {
   }
 
   private void tellAgain() {
+    // Servers no longer keep such a snapshot. Asked for it, they would keep a whole day instead.
+    long expiredMicros = requests.timers().nowMicros() - 1_000 * Limits.SNAPSHOT_KEPT_MILLIS_MAX;
+    moments.values().removeIf(held -> held.sinceMicros() < expiredMicros);
     isWaiting = !moments.isEmpty();
     if (isWaiting) {
       tell();

@@ -163,6 +163,25 @@ class SessionReadsTest extends SessionBench {
     assertTrue(isKeptThrough(1));
   }
 
+  @Test
+  void aSnapshotThatIsNeverClosedIsNoLongerHeldAfterADay() {
+    keepASnapshot();
+    world.run(24 * 3_600 * SECOND - 60 * SECOND);
+    int sent = client.sent().size();
+    world.run(120 * SECOND);
+    assertTrue(holdsSince(sent) > 0);
+    sent = client.sent().size();
+    world.run(120 * SECOND);
+    assertEquals(0, holdsSince(sent));
+  }
+
+  private long holdsSince(int sent) {
+    return client.sent().stream()
+        .skip(sent)
+        .filter(send -> send.request() instanceof ClientMessage.KeepSnapshot)
+        .count();
+  }
+
   private void keepASnapshot() {
     session.connect(SECOND, () -> {});
     world.run(SECOND);

@@ -1,0 +1,24 @@
+package meridian.participant;
+
+import meridian.model.Limits;
+
+/// How much work one read request may take of a node's thread (rule S11). A scan also passes
+/// deleted keys and keys that are newer than its snapshot, so the size of the answer is no bound.
+final class ScanBudget {
+  static final int KEYS_MAX = 10_000;
+
+  /// Of values that are read, shown or not.
+  private static final long BYTES_MAX = 4L * Limits.PAGE_BYTES_MAX;
+
+  private int keys;
+  private long bytes;
+
+  void visited(long bytesRead) {
+    keys++;
+    bytes += bytesRead;
+  }
+
+  boolean isSpent() {
+    return keys >= KEYS_MAX || bytes >= BYTES_MAX;
+  }
+}
