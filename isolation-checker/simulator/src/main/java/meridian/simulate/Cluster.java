@@ -200,10 +200,7 @@ final class Cluster {
   /// Damages something on the disk of a machine.
   void rot(Fault.Rot rot) {
     Disks disks = (Disks) world.machine(rot.node()).disk().stores();
-    Chance chance = world.chance("rot " + world.nowMicros());
-    if (!(chance.percent(25) && disks.disk().corruptOutcome(chance))) {
-      disks.disk().corruptVersion(chance);
-    }
+    disks.rot(world.chance("rot " + world.nowMicros()));
   }
 
   boolean clientsIdle() {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.function.Consumer;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
 import meridian.server.ExitCode;
@@ -72,6 +72,14 @@ public final class SimulateCommand implements Callable<Integer> {
         "Example: meridian simulate --swarm --minutes 10"
       })
   private boolean isSwarm;
+
+  @Option(
+      names = "--control",
+      description = {
+        "Run the control plane too: servers join, drain, retire, are lost and rebuilt.",
+        "Example: meridian simulate --control --seeds 1..100"
+      })
+  private boolean isControl;
 
   @Option(
       names = "--electorate",
@@ -145,17 +153,20 @@ public final class SimulateCommand implements Callable<Integer> {
       out.println(range.announcement() + sizes.map(s -> ", electorate " + s).orElse(""));
       out.flush();
     }
-    LongFunction<Simulation.Options> options =
-        number -> new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm);
     if (range.first() == range.last()) {
-      return runOne(options.apply(range.first()), out);
+      return runOne(range.first(), sizes, out);
     }
     SeedRunner runner =
-        new SeedRunner(
-            range,
-            number -> Simulation.run(options.apply(number), Optional.empty()),
-            trace ? 1 : threads);
+        new SeedRunner(range, number -> run(number, sizes, Optional.empty()), trace ? 1 : threads);
     return report(runner, out);
+  }
+
+  private Summary run(
+      long number, Optional<Simulation.Electors> sizes, Optional<Consumer<String>> printer) {
+    return isControl
+        ? ControlSimulation.run(number, printer)
+        : Simulation.run(
+            new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm), printer);
   }
 
   private int measure(PrintWriter out) {
@@ -196,6 +207,11 @@ public final class SimulateCommand implements Callable<Integer> {
       throw wrong(
           "no workload is called %s: use one of %s, or all"
               .formatted(workload, Simulation.workloadNames()));
+    }
+    for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
+      if (isControl && spec.commandLine().getParseResult().hasMatchedOption(other)) {
+        throw wrong("--control draws its own cluster and workload: leave out " + other);
+      }
     }
     requireWithin("--nodes", nodes.orElse(NODES_MIN), NODES_MIN, NODES_MAX);
     requireWithin("--threads", threads, 1, THREADS_MAX);
@@ -245,10 +261,9 @@ public final class SimulateCommand implements Callable<Integer> {
     }
   }
 
-  private int runOne(Simulation.Options options, PrintWriter out) {
+  private int runOne(long number, Optional<Simulation.Electors> sizes, PrintWriter out) {
     try {
-      Summary summary =
-          Simulation.run(options, trace ? Optional.of(out::println) : Optional.empty());
+      Summary summary = run(number, sizes, trace ? Optional.of(out::println) : Optional.empty());
       out.println(json ? summary.json() : summary.line());
       return 0;
     } catch (SimulationFailed failed) {

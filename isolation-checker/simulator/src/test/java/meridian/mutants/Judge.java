@@ -1,6 +1,7 @@
 package meridian.mutants;
 
 import java.util.Optional;
+import meridian.simulate.ControlSimulation;
 import meridian.simulate.Simulation;
 import meridian.simulate.SimulationFailed;
 
@@ -11,17 +12,22 @@ public final class Judge {
 
   /// What the full run of a seed finds wrong; nothing if all is well.
   public static Optional<String> seed(Long seed) {
-    return run(Simulation.Options.of(seed));
+    return run(() -> Simulation.run(Simulation.Options.of(seed), Optional.empty()));
   }
 
   /// The same of its swarm run.
   public static Optional<String> swarm(Long seed) {
-    return run(Simulation.Options.swarm(seed));
+    return run(() -> Simulation.run(Simulation.Options.swarm(seed), Optional.empty()));
   }
 
-  private static Optional<String> run(Simulation.Options options) {
+  /// The same of its run of the control plane.
+  public static Optional<String> control(Long seed) {
+    return run(() -> ControlSimulation.run(seed, Optional.empty()));
+  }
+
+  private static Optional<String> run(Runnable simulation) {
     try {
-      Simulation.run(options, Optional.empty());
+      simulation.run();
       return Optional.empty();
     } catch (SimulationFailed failed) {
       return Optional.of(String.valueOf(failed.getMessage()));

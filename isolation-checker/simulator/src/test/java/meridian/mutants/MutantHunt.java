@@ -40,11 +40,12 @@ final class MutantHunt {
   }
 
   /// Runs random seeds, from 1 up to a number, until one catches the mutant.
-  static Result bySeeds(Mutant mutant, long seedsMax, boolean isSwarm) {
+  ///
+  /// @param kind the method of [Judge] that runs a seed
+  static Result bySeeds(Mutant mutant, long seedsMax, String kind) {
     ClassLoader loader = MutantLoader.of(mutant);
     for (long seed = 1; seed <= seedsMax; seed++) {
-      Optional<String> how =
-          call(loader, "meridian.mutants.Judge", isSwarm ? "swarm" : "seed", Long.class, seed);
+      Optional<String> how = call(loader, "meridian.mutants.Judge", kind, Long.class, seed);
       if (how.isPresent()) {
         return new Result(mutant, seed, how);
       }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 /// Every build runs the test that each mutant names, and hunts a few by random seeds; with
 /// `-Dmeridian.mutants=all` the whole bank is hunted by seeds, with `-Dmeridian.mutants=NAME,...`
 /// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500. The runs are swarm runs,
-/// or full ones with `-Dmeridian.mutants.full`.
+/// full ones with `-Dmeridian.mutants.full`, or those of the control plane with
+/// `-Dmeridian.mutants.control`.
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
   private static final String SAMPLE = "sample";
@@ -53,13 +54,16 @@ class MutantHuntTest {
   @Test
   void randomSeedsCatchMutants() throws Exception {
     String wanted = System.getProperty("meridian.mutants", SAMPLE);
-    boolean isSwarm = !Boolean.getBoolean("meridian.mutants.full");
+    String kind =
+        Boolean.getBoolean("meridian.mutants.control")
+            ? "control"
+            : Boolean.getBoolean("meridian.mutants.full") ? "seed" : "swarm";
     long seedsMax = Long.getLong("meridian.mutants.seeds", SEEDS_MAX);
     List<MutantHunt.Result> results =
         sideBySide(
             chosen(wanted),
             mutant -> {
-              MutantHunt.Result result = MutantHunt.bySeeds(mutant, seedsMax, isSwarm);
+              MutantHunt.Result result = MutantHunt.bySeeds(mutant, seedsMax, kind);
               System.out.println(result); // A hunt of all takes long: let it be watched.
               return result;
             });

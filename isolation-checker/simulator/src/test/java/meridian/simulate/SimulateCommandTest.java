@@ -36,6 +36,14 @@ class SimulateCommandTest {
   }
 
   @Test
+  void theControlPlaneRunsWithItsOwnClusterOnly() {
+    assertEquals(USAGE, command.execute("--control", "--nodes=5"), said::toString);
+    assertTrue(said.toString().contains("leave out --nodes"), said::toString);
+    assertEquals(0, command.execute("--control", "--seed=8"), said::toString);
+    assertTrue(said.toString().contains("seed 8 (control)"), said::toString);
+  }
+
+  @Test
   void seedsAreRunForEachElectorate() {
     String[] options = {"--seed=5", "--workload=registers", "--electorate=3,2", "--electorate=5,5"};
     assertEquals(0, command.execute(options), said::toString);
