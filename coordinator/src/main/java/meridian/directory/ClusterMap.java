@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.Invariant;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -150,7 +151,15 @@ public record ClusterMap(
   }
 
   /// The same once a shard has applied some cessions. Only the heir's word ends a plan (rule H1).
+  /// The ceding shard's word ends one that it has withdrawn (rule H10).
   public ClusterMap inherited(ShardId heir, Cessions applied) {
+    if (applied.count() == cuts.cessions().count() + 1
+        && applied.last().orElseThrow().isWithdrawal()
+        && cuts.cessions().plan().isPresent()) {
+      Key cut = cuts.cessions().plan().get().keys().start();
+      ClusterMap without = with(shardMap().withdrawn());
+      return without.with(without.cuts().with(cut, false).merging(Optional.empty()));
+    }
     boolean isNews =
         applied.count() > cuts.cessions().count()
             && cuts.cessions().plan().filter(plan -> plan.heir().equals(heir)).isPresent();

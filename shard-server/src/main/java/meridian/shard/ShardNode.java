@@ -61,6 +61,9 @@ public final class ShardNode implements Node {
 
   private Timestamp clockBoundDurable;
 
+  /// The last heir whose replica was closed here because its plan was withdrawn.
+  private int withdrawnHeir;
+
   /// Effects of the start itself, handed out with the first step.
   private final Effects starting = new Effects();
 
@@ -306,6 +309,11 @@ public final class ShardNode implements Node {
       clusterClock.logged(replica.ledger().tsLimit());
     }
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
+    // A log may tell of a withdrawal while the directory has no space to record it (rule H10).
+    if (layout.present().map().cessions().withdrawnHeir() > withdrawnHeir) {
+      withdrawnHeir = layout.present().map().cessions().withdrawnHeir();
+      followMap(now, out);
+    }
   }
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {

@@ -33,6 +33,9 @@ public enum Feature {
   /// Coordinators that hand programs on to each other.
   HANDING_ON("handing-on", true),
 
+  /// Splits that the ceding shard may withdraw. An earlier release would take that for a cession.
+  WITHDRAWALS("withdrawals", true),
+
   /// Procedures, which are kept among the directory's keys.
   PROCEDURES("procedures", true),
 
