@@ -24,7 +24,8 @@ import meridian.sim.Observer;
 import meridian.sim.World;
 import meridian.storage.CorruptRecord;
 
-/// Checks that replicas which have applied the same slot are in the same state.
+/// Checks that replicas which have applied the same slot are in the same state, and that each shows
+/// what the logs have chosen at every timestamp that it can be read at.
 final class Replicas implements Observer {
   /// A state is hashed when so many slots were applied since it last was: hashing takes longer than
   /// stepping.
@@ -47,8 +48,22 @@ final class Replicas implements Observer {
   /// How often each machine had read a shard's keys for damage when this was first asked.
   private final SortedMap<NodeId, SortedMap<ShardId, Long>> passes = new TreeMap<>();
 
+  private final Versions versions;
+
+  /// What a replica had come to when it was last held to the logs. A restart or a transfer gives it
+  /// another ledger.
+  private record Audit(Ledger ledger, long wholeFromSlot, long repairs, long stretch) {}
+
+  private final SortedMap<NodeId, SortedMap<ShardId, Audit>> audits = new TreeMap<>();
+
+  /// Compares replicas with each other only.
   Replicas(World world) {
+    this(world, new Versions());
+  }
+
+  Replicas(World world, Versions versions) {
     this.world = world;
+    this.versions = versions;
   }
 
   @Override
@@ -60,7 +75,28 @@ final class Replicas implements Observer {
               if (slot % SLOTS_BETWEEN == 0 && isNews(machine, replica.shard().id(), slot)) {
                 compare(machine, replica);
               }
+              audit(machine, replica);
             });
+  }
+
+  /// Holds a replica to the logs every so many slots, and as soon as it can be read after anything
+  /// but its log has changed its state: what that spoils is behind the horizon soon.
+  private void audit(NodeId machine, ShardReplica replica) {
+    Ledger ledger = replica.ledger();
+    // The directory's keys are not those of clients, although they may have the same bytes.
+    if (!ledger.isWhole() || ledger.shard().equals(ShardId.DIRECTORY)) {
+      return;
+    }
+    Audit audit =
+        new Audit(
+            ledger,
+            ledger.wholeFromSlot(),
+            replica.damage().repairsStored(),
+            ledger.slot() / SLOTS_BETWEEN);
+    if (!audit.equals(
+        audits.computeIfAbsent(machine, m -> new TreeMap<>()).put(ledger.shard(), audit))) {
+      versions.checkShownBy(machine, ledger, replica.shard().range());
+    }
   }
 
   private boolean isNews(NodeId machine, ShardId shard, long slot) {

@@ -1,10 +1,12 @@
 package meridian.simulate;
 
-import java.util.Map;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.ledger.Ledger;
 import meridian.ledger.ProgramEffects;
 import meridian.log.Command;
@@ -13,6 +15,7 @@ import meridian.log.LogEntry;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -20,6 +23,7 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.program.Inputs;
+import meridian.storage.CorruptRecord;
 import meridian.txn.Reading.Row;
 
 /// Every version of every key, from nothing but what the logs have chosen; none is ever collected.
@@ -77,16 +81,60 @@ final class Versions {
   /// The rows of a range as of a timestamp.
   NavigableMap<Key, Row> asOf(KeyRange range, Timestamp at) {
     NavigableMap<Key, Row> rows = new TreeMap<>();
-    var tail = versions.tailMap(range.start(), true);
-    (range.end().isPresent() ? tail.headMap(range.end().get(), false) : tail)
-        .forEach(
-            (key, all) -> {
-              Map.Entry<Timestamp, Optional<Value>> newest = all.floorEntry(at);
-              if (newest != null && newest.getValue().isPresent()) {
-                rows.put(key, new Row(key, newest.getValue().get(), newest.getKey()));
-              }
-            });
+    within(range).keySet().forEach(key -> asOf(key, at).ifPresent(row -> rows.put(key, row)));
     return rows;
+  }
+
+  /// Checks that a replica shows these versions for its keys at every timestamp at which it would
+  /// answer a snapshot. A key that is stored damaged is passed over: the replica refuses it.
+  void checkShownBy(NodeId machine, Ledger ledger, KeyRange keys) {
+    Timestamp first = ledger.horizon();
+    Timestamp last = ledger.closedThrough();
+    if (first.isAfter(last) || keys.isEmpty()) {
+      return;
+    }
+    for (var entry : within(keys).entrySet()) {
+      // What a key shows changes only at its versions: both ends of each stretch are read.
+      SortedSet<Timestamp> times = new TreeSet<>(List.of(first, last));
+      for (Timestamp ts : entry.getValue().subMap(first, false, last, true).keySet()) {
+        times.add(ts);
+        times.add(new Timestamp(ts.packed() - 1));
+      }
+      try {
+        times.forEach(at -> checkShownBy(machine, ledger, entry.getKey(), at));
+      } catch (CorruptRecord refused) {
+        // It is checked again after its repair.
+      }
+    }
+  }
+
+  private void checkShownBy(NodeId machine, Ledger ledger, Key key, Timestamp at) {
+    Optional<Row> shown =
+        ledger
+            .versions()
+            .asOf(key, at)
+            .flatMap(version -> version.value().map(value -> new Row(key, value, version.ts())));
+    Optional<Row> written = asOf(key, at);
+    Invariant.check(
+        shown.equals(written),
+        "%s shows %s of %s in %s as of %s, and the logs say %s",
+        machine,
+        shown,
+        key,
+        ledger.shard(),
+        at,
+        written);
+  }
+
+  private Optional<Row> asOf(Key key, Timestamp at) {
+    return Optional.ofNullable(versions.get(key))
+        .map(all -> all.floorEntry(at))
+        .flatMap(newest -> newest.getValue().map(value -> new Row(key, value, newest.getKey())));
+  }
+
+  private NavigableMap<Key, NavigableMap<Timestamp, Optional<Value>>> within(KeyRange range) {
+    var tail = versions.tailMap(range.start(), true);
+    return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
   }
 
   /// Whether a key has ever been what a row says.
