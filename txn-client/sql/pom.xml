@@ -49,6 +49,19 @@
       <version>7.1.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- The driver of the server whose answers ours are compared with. -->
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.13</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Its encoder of tuples, to compare ours with. -->
     <dependency>
       <groupId>org.foundationdb</groupId>

@@ -68,7 +68,7 @@ record Execution(
   }
 
   Result one(H2Statement statement, Parameters values, boolean mayStream) throws SQLException {
-    Plan plan = statement.plan();
+    Plan plan = statement.plan(values);
     if (!plan.kind().isForH2()) {
       return result(control(statement, plan));
     }
@@ -94,12 +94,12 @@ record Execution(
   /// Runs a batch as one statement: none of it happens if a part fails.
   Counts batch(List<Batched> batch) throws SQLException {
     for (Batched one : batch) {
-      if (one.statement().plan().kind() != Plan.Kind.CHANGE) {
+      if (one.statement().plan(one.values()).kind() != Plan.Kind.CHANGE) {
         throw new SQLException("a batch can only change rows: " + one.statement().sql(), "0A000");
       }
     }
     return session.execute(
-        batch.getFirst().statement().plan(),
+        batch.getFirst().statement().plan(batch.getFirst().values()),
         timeout,
         () -> {
           var keys = new BatchKeys();

@@ -5,14 +5,18 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import meridian.sql.SqlSession;
 import meridian.sql.dialect.H2Text;
+import meridian.sql.dialect.Literals;
 import meridian.sql.h2.Plan;
 import meridian.sql.h2.TypedParameters;
 import org.h2.jdbc.JdbcResultSet;
+import org.h2.value.Value;
+import org.h2.value.ValueVarchar;
 
 /// One statement of the user as H2 runs it. H2's text depends on the definitions and on the types
 /// of the parameters, so it is prepared again whenever these change it.
@@ -59,9 +63,9 @@ final class H2Statement implements AutoCloseable {
     return sql;
   }
 
-  Plan plan() throws SQLException {
+  Plan plan(Parameters values) throws SQLException {
     if (plan.isEmpty() || !session.isCurrent(plan.get())) {
-      plan = Optional.of(session.plan(sql));
+      plan = Optional.of(session.plan(sql, values::get));
     }
     return plan.get();
   }
@@ -77,7 +81,7 @@ final class H2Statement implements AutoCloseable {
     PreparedStatement h2 = prepare(TypedParameters.sql(text, values::get), request.keys());
     List<Integer> numbers = text.parameters();
     for (int i = 0; i < numbers.size(); i++) {
-      h2.setObject(i + 1, values.get(numbers.get(i)));
+      bind(h2, i + 1, values.get(numbers.get(i)));
     }
     if (request.expected() == Expected.COUNT && current.spoken().returning().isPresent()) {
       h2.setLargeMaxRows(0);
@@ -100,6 +104,14 @@ final class H2Statement implements AutoCloseable {
         Optional.empty(),
         h2.getLargeUpdateCount(),
         wantsKeys ? Optional.of(h2.getGeneratedKeys()) : Optional.empty());
+  }
+
+  private static void bind(PreparedStatement h2, int number, Value value) throws SQLException {
+    boolean isEscapedBytes =
+        value instanceof ValueVarchar
+            && value.getString().indexOf('\\') >= 0
+            && h2.getParameterMetaData().getParameterType(number) == Types.VARBINARY;
+    h2.setObject(number, isEscapedBytes ? Literals.bytea(value.getString()) : value);
   }
 
   /// Runs a query that reads no table.

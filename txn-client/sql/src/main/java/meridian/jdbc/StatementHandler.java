@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import meridian.jdbc.Execution.Batched;
 import meridian.jdbc.Execution.Result;
 import meridian.jdbc.H2Statement.Expected;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A JDBC statement, prepared or not: its text, parameters, settings and results.
 final class StatementHandler implements InvocationHandler {
+  /// H2's errors for an expression that it may accept once its parameters have values.
+  private static final Set<String> NEEDS_TYPES = Set.of("HY004", "HYC00", "90008", "90110");
+
   private final SqlSession session;
   private final ConnectionHandler connection;
   private final Statement proxy;
@@ -71,7 +75,13 @@ final class StatementHandler implements InvocationHandler {
     setText(text);
     keysWanted = generatedKeys;
     if (statements.size() == 1) { // a later one of several may need what an earlier one creates
-      connection.cancellable(statements.getFirst()::plan);
+      try {
+        connection.cancellable(() -> statements.getFirst().plan(parameters));
+      } catch (SQLException refused) {
+        if (script.parameters() == 0 || !NEEDS_TYPES.contains(refused.getSQLState())) {
+          throw refused;
+        }
+      }
     }
   }
 
@@ -145,7 +155,7 @@ final class StatementHandler implements InvocationHandler {
           advance(given.length == 0 || !given[0].equals(Statement.KEEP_CURRENT_RESULT));
       case "getGeneratedKeys" ->
           new Rows(session, this).of(keys.orElseGet(SimpleResultSet::new), false).proxy();
-      case "getMetaData" -> Descriptions.ofResult(session, statements.getFirst().plan());
+      case "getMetaData" -> Descriptions.ofResult(session, statements.getFirst().plan(parameters));
       case "getParameterMetaData" ->
           Descriptions.ofParameters(session, described(), parameters, script.parameters());
       case "getQueryTimeout" -> timeoutSeconds;
@@ -180,7 +190,7 @@ final class StatementHandler implements InvocationHandler {
     if (statements.size() > 1) {
       return H2Text.plain("");
     }
-    Dialect.Spoken spoken = statements.getFirst().plan().spoken();
+    Dialect.Spoken spoken = statements.getFirst().plan(parameters).spoken();
     return spoken.returning().orElse(spoken.text());
   }
 

@@ -21,6 +21,7 @@ import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.Plan;
 import meridian.sql.h2.Plan.Kind;
+import org.h2.value.ValueNull;
 
 /// One connection's statements. For one thread at a time.
 ///
@@ -102,23 +103,29 @@ public final class SqlSession implements AutoCloseable {
 
   /// Finds out what a statement is.
   public Plan plan(String sql) throws SQLException {
+    return plan(sql, number -> ValueNull.INSTANCE);
+  }
+
+  /// The same with the values of its parameters, without whose types H2 refuses `round(?)`.
+  public Plan plan(String sql, IntFunction<org.h2.value.Value> parameters) throws SQLException {
     try {
-      return planWithNewest(sql);
+      return planWithNewest(sql, parameters);
     } catch (StackOverflowError deep) {
       throw Errors.tooDeep();
     }
   }
 
-  private Plan planWithNewest(String sql) throws SQLException {
+  private Plan planWithNewest(String sql, IntFunction<org.h2.value.Value> parameters)
+      throws SQLException {
     try {
-      return engine.plan(sql);
+      return engine.plan(sql, parameters);
     } catch (SQLException wrong) {
       // It may speak of something that another connection has made.
       if (isAboutSyntax(wrong) || !refresh()) {
         throw Suggestions.with(wrong, engine.catalog());
       }
       try {
-        return engine.plan(sql);
+        return engine.plan(sql, parameters);
       } catch (SQLException stillWrong) {
         throw Suggestions.with(stillWrong, engine.catalog());
       }
@@ -140,7 +147,7 @@ public final class SqlSession implements AutoCloseable {
   /// @return the plan for the definitions of this run, which may be newer than the given one's
   public Plan willExecute(Plan plan, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
-    Plan current = isCurrent(plan) ? plan : engine.plan(plan.sql());
+    Plan current = isCurrent(plan) ? plan : engine.plan(plan.sql(), parameters);
     engine.willExecute(current, parameters);
     return current;
   }

@@ -11,31 +11,46 @@ import meridian.sql.dialect.Term.SqlType;
 
 /// The types of the columns that a statement names. Names are not resolved: a type is known only if
 /// all tables in the statement agree on it, and the statement defines no such name itself.
-final class ColumnTypes implements Function<String, SqlType> {
+final class ColumnTypes {
+  private static final Set<String> TIMES = Set.of("TIME", "CURRENT_TIME", "LOCALTIME");
+
   private final List<Node> statement;
   private final Function<String, List<Dialect.Column>> columnsOf;
   private final Map<String, SqlType> types = new HashMap<>();
   private final Set<String> seen = new HashSet<>();
+  private boolean mentionsTime;
 
   ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) {
     this.statement = statement;
     this.columnsOf = columnsOf;
   }
 
-  @Override
-  public SqlType apply(String key) {
+  /// Whether a value of unknown type could be a time of day.
+  boolean mentionsTime() {
+    collectOnce();
+    return mentionsTime;
+  }
+
+  /// @param key of the column's name
+  SqlType of(String key) {
+    collectOnce();
+    return types.getOrDefault(key, SqlType.UNKNOWN);
+  }
+
+  private void collectOnce() {
     if (seen.isEmpty()) {
       collect(statement, false);
     }
-    return types.getOrDefault(key, SqlType.UNKNOWN);
   }
 
   /// @param isInner whether an alias on this level can be read as a column on another
   private void collect(List<Node> level, boolean isInner) {
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
+      mentionsTime |= node.isAny(TIMES) && !Node.at(level, i + 1).is("ZONE");
       if (node.isName() && seen.add(node.key())) {
         for (Dialect.Column column : columnsOf.apply(node.value())) {
+          mentionsTime |= column.type().matches("TIME\\b.*");
           types.merge(
               column.name().toUpperCase(Locale.ROOT),
               SqlType.named(column.type()),

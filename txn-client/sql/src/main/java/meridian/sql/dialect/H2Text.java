@@ -14,16 +14,16 @@ import java.util.Set;
 ///
 /// @param sql with the parameters `?1`, `?2` and so on
 /// @param parameters for each of H2's parameters, the user's number of it
-/// @param operands the parameters, by H2's numbers, that stand beside an arithmetic operator
-/// @param arguments those that stand in another expression whose type H2 infers
-public record H2Text(
-    String sql, List<Integer> parameters, List<Integer> operands, List<Integer> arguments) {
+/// @param inferred the parameters, by H2's numbers, that are part of an expression whose type H2
+///   infers
+public record H2Text(String sql, List<Integer> parameters, List<Integer> inferred) {
   private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
+  private static final Set<String> SEPARATORS = Set.of(",", "");
   private static final Set<String> BRANCHES = Set.of("THEN", "ELSE", "SELECT");
 
   /// A statement without parameters.
   public static H2Text plain(String sql) {
-    return new H2Text(sql, List.of(), List.of(), List.of());
+    return new H2Text(sql, List.of(), List.of());
   }
 
   static H2Text of(List<Node> statement) {
@@ -31,33 +31,32 @@ public record H2Text(
     String sql =
         Node.written(
             statement, user -> "?" + numbers.computeIfAbsent(user, any -> numbers.size() + 1));
-    var operands = new ArrayList<Integer>();
-    var arguments = new ArrayList<Integer>();
+    var inferred = new ArrayList<Integer>();
     if (!numbers.isEmpty()) {
-      classify(statement, false, operands, arguments);
+      findInferred(statement, false, inferred);
     }
     return new H2Text(
         sql,
         List.copyOf(numbers.keySet()),
-        operands.stream().distinct().map(numbers::get).toList(),
-        arguments.stream().distinct().map(numbers::get).toList());
+        inferred.stream().distinct().map(numbers::get).toList());
   }
 
-  private static void classify(
-      List<Node> level, boolean isCall, List<Integer> operands, List<Integer> arguments) {
+  private static void findInferred(List<Node> level, boolean isCall, List<Integer> inferred) {
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
       Node before = Node.at(level, i - 1);
+      Node after = Node.at(level, i + 1);
       while (node.is("(") && node.children().size() == 1 && !Terms.isFunction(before)) {
         node = node.children().getFirst();
       }
+      boolean isArgument = isCall && before.isAny(SEPARATORS) && after.isAny(SEPARATORS);
       if (node.kind() != Node.Kind.PARAMETER) {
-        boolean isFunction = Terms.isFunction(before) && !before.is("CAST") && !before.is("ROW");
-        classify(node.children(), isFunction, operands, arguments);
-      } else if (before.isAny(ARITHMETIC) || Node.at(level, i + 1).isAny(ARITHMETIC)) {
-        operands.add(node.number());
-      } else if (isCall || before.isAny(BRANCHES)) {
-        arguments.add(node.number());
+        findInferred(node.children(), Terms.isFunction(before) && !before.is("ROW"), inferred);
+      } else if (isArgument
+          || before.isAny(BRANCHES)
+          || before.isAny(ARITHMETIC)
+          || after.isAny(ARITHMETIC)) {
+        inferred.add(node.number());
       }
     }
   }

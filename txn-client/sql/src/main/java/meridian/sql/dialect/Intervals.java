@@ -83,7 +83,9 @@ final class Intervals {
       throw Node.unsupported("a fraction of a month", "write the interval in days");
     }
     if (months.signum() != 0) {
-      literals.add(Node.sql("INTERVAL # MONTH", Node.string(months.toBigInteger().toString())));
+      long all = months.abs().longValue();
+      String text = (months.signum() < 0 ? "-" : "") + all / 12 + "-" + all % 12;
+      literals.add(Node.sql("INTERVAL # YEAR TO MONTH", Node.string(text)));
     }
     if (seconds.signum() != 0 || literals.isEmpty()) {
       BigDecimal[] whole = seconds.abs().divideAndRemainder(BigDecimal.valueOf(DAY));

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import meridian.sql.dialect.Term.SqlType;
 
 /// Operators that H2 lacks, or evaluates differently from PostgreSQL.
@@ -20,25 +19,29 @@ final class Operators {
   private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
   private static final Set<String> BEFORE_MATCH = Set.of("+", "-", "*", "/", "%", "||");
 
+  private static final Set<SqlType> POINTS =
+      Set.of(SqlType.DATE, SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ);
+
   private final List<Term> in;
   private final List<Term> out = new ArrayList<>();
+  private final ColumnTypes columns;
   private int at;
 
-  private Operators(List<Term> in) {
+  private Operators(List<Term> in, ColumnTypes columns) {
     this.in = in;
+    this.columns = columns;
   }
 
   /// Translates the expressions of one level, whose inner levels have been translated.
-  static List<Node> translated(List<Node> level, Function<String, SqlType> columns)
-      throws SQLException {
-    var operators = new Operators(Terms.of(level, columns));
+  static List<Node> translated(List<Node> level, ColumnTypes columns) throws SQLException {
+    var operators = new Operators(Terms.of(level, columns), columns);
     while (operators.at < operators.in.size()) {
       operators.step();
     }
     return Term.nodes(operators.out);
   }
 
-  /// The type of one term, of arithmetic on exact numbers, or of a timestamp plus an interval.
+  /// The type of one term, or of arithmetic on exact numbers, times and intervals.
   static SqlType typeOf(List<Term> terms) {
     if (terms.size() == 1) {
       return terms.getFirst().type();
@@ -51,10 +54,19 @@ final class Operators {
     if (Set.of(SqlType.INTEGER, SqlType.NUMERIC).containsAll(types)) {
       return types.contains(SqlType.NUMERIC) ? SqlType.NUMERIC : SqlType.INTEGER;
     }
-    boolean isShifted =
-        Set.of(SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ).contains(types.getFirst())
-            && types.stream().skip(1).allMatch(type -> type == SqlType.INTERVAL);
-    return isShifted ? types.getFirst() : SqlType.UNKNOWN;
+    SqlType first = types.getFirst();
+    List<SqlType> rest = types.subList(1, types.size());
+    if (first == SqlType.DATE && Set.of(SqlType.INTEGER).containsAll(rest)) {
+      return first;
+    }
+    if (POINTS.contains(first) && types.size() == 2 && POINTS.contains(types.getLast())) {
+      return SqlType.INTERVAL;
+    }
+    boolean isShifted = Set.of(SqlType.INTERVAL, SqlType.INTEGER).containsAll(rest);
+    if (first == SqlType.INTEGER && isShifted) {
+      return SqlType.INTERVAL;
+    }
+    return (isShifted && first != SqlType.DATE) ? first : SqlType.UNKNOWN;
   }
 
   private Term last(int back) {
@@ -134,14 +146,12 @@ final class Operators {
     }
   }
 
-  /// A date plus an interval is a timestamp; H2 would drop the time of day.
   private void add(Term operator) throws SQLException {
     Term right = next(0);
     boolean isScaled = next(1).isAny(PRODUCTS);
-    boolean isInterval =
-        right.first().is("INTERVAL") || (next(1).is("*") && next(2).first().is("INTERVAL"));
-    if (isInterval && !last(2).isAny(ARITHMETIC) && last(1).type() == SqlType.DATE) {
-      emit(SqlType.TIMESTAMP, "CAST(# AS TIMESTAMP)", out.removeLast().nodes());
+    if ((givesTimestamp(right) || (next(1).is("*") && givesTimestamp(next(2))))
+        && isOperand(last(1))) {
+      widenDate();
     }
     if (isMixedInterval(right) && !isScaled && last(1).type() != SqlType.INTERVAL) {
       at++;
@@ -154,6 +164,43 @@ final class Operators {
     }
   }
 
+  /// Whether a date plus a term is a timestamp. With the standard's whole years, months or days it
+  /// stays a date.
+  private static boolean givesTimestamp(Term term) {
+    return term.first().is("INTERVAL")
+        && (Node.find(term.nodes(), 0, "TO") < term.nodes().size()
+            || !term.nodes().getLast().isAny(Set.of("YEAR", "MONTH", "DAY")));
+  }
+
+  /// Makes a timestamp of the sum so far if that is a date: H2 would drop the time of day.
+  private void widenDate() throws SQLException {
+    List<Term> sum = operandSoFar(ARITHMETIC);
+    List<Node> nodes = Term.nodes(sum);
+    SqlType type = typeOf(sum);
+    boolean isWidened = sum.getFirst().first().is("COALESCE") && Node.any(nodes, n -> n.is("NULL"));
+    if (type == SqlType.DATE) {
+      sum.clear();
+      emit(SqlType.TIMESTAMP, "CAST(# AS TIMESTAMP)", nodes);
+    } else if (type == SqlType.UNKNOWN && !isWidened && !columns.mentionsTime()) {
+      sum.clear(); // COALESCE has the higher of the two types
+      emit(SqlType.UNKNOWN, "COALESCE(#, CAST(NULL AS TIMESTAMP))", nodes);
+    }
+  }
+
+  /// The terms at the end of the output that some operators hold together.
+  private List<Term> operandSoFar(Set<String> operators) {
+    int first = out.size() - 1;
+    while (first >= 2 && out.get(first - 1).isAny(operators) && isOperand(out.get(first - 2))) {
+      first -= 2;
+    }
+    return out.subList(first, out.size());
+  }
+
+  private static boolean isOperand(Term term) {
+    boolean isSign = term.is(Node.Kind.SIGN) && term.type() != SqlType.BINARY;
+    return !isSign && (!term.is(Node.Kind.WORD) || Terms.isFunction(term.first()));
+  }
+
   private static boolean isMixedInterval(Term term) {
     return term.first().is("INTERVAL") && Node.find(term.nodes(), 0, ",") < term.nodes().size();
   }
@@ -161,9 +208,8 @@ final class Operators {
   private void regexp(Term word) throws SQLException {
     boolean isNegated = last(1).is("NOT") && out.size() > 1;
     Term left = last(isNegated ? 2 : 1);
-    boolean isOperand = !left.is(Node.Kind.WORD) || Terms.isFunction(left.first());
     boolean isPattern = next(0).is(Node.Kind.STRING) || next(0).is(Node.Kind.PARAMETER);
-    if (!isPattern || !isOperand) {
+    if (!isPattern || !isOperand(left)) {
       out.add(word); // it may be the name of a column
       return;
     }
@@ -177,11 +223,7 @@ final class Operators {
   ///
   /// @param tighter the operators that belong to the pattern
   private void match(String operator, Set<String> tighter) throws SQLException {
-    int first = out.size() - 1;
-    while (first >= 2 && out.get(first - 1).isAny(BEFORE_MATCH)) {
-      first -= 2;
-    }
-    List<Term> operand = out.subList(first, out.size());
+    List<Term> operand = operandSoFar(BEFORE_MATCH);
     List<Node> text = Term.nodes(operand);
     operand.clear();
     int start = at++;

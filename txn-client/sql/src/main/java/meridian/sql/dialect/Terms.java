@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import meridian.sql.dialect.Term.SqlType;
 
 /// Groups the nodes of a level into [Term]s, and translates what lies within one term: typed
@@ -31,16 +30,15 @@ final class Terms {
       Set.of("MIN", "MAX", "ABS", "ROUND", "NULLIF", "COALESCE", "GREATEST", "LEAST");
 
   private final List<Node> level;
-  private final Function<String, SqlType> columns;
+  private final ColumnTypes columns;
   private int at;
 
-  private Terms(List<Node> level, Function<String, SqlType> columns) {
+  private Terms(List<Node> level, ColumnTypes columns) {
     this.level = level;
     this.columns = columns;
   }
 
-  /// @param columns the type of a column, by the key of its name
-  static List<Term> of(List<Node> level, Function<String, SqlType> columns) throws SQLException {
+  static List<Term> of(List<Node> level, ColumnTypes columns) throws SQLException {
     var reader = new Terms(level, columns);
     var terms = new ArrayList<Term>(level.size());
     while (reader.at < level.size()) {
@@ -147,7 +145,7 @@ final class Terms {
       case "CURRENT_DATE" -> Term.of(level.subList(start, at), SqlType.DATE);
       case "CURRENT_TIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMPTZ);
       case "LOCALTIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMP);
-      default -> new Term(level.subList(start, at), () -> columns.apply(name.key()));
+      default -> new Term(level.subList(start, at), () -> columns.of(name.key()));
     };
   }
 

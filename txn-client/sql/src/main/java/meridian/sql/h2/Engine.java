@@ -245,8 +245,10 @@ public final class Engine implements AutoCloseable {
   }
 
   /// Finds out what a statement is, and refuses what has no place here.
-  public Plan plan(String sql) throws SQLException {
-    return Inspector.inspect(this, sql);
+  ///
+  /// @param parameters the values that are known, by the user's numbers; otherwise NULL
+  public Plan plan(String sql, IntFunction<Value> parameters) throws SQLException {
+    return Inspector.inspect(this, sql, parameters);
   }
 
   /// Whether a plan was made with the definitions that there are now.

@@ -19,6 +19,8 @@ final class FunctionAliases {
           Map.entry("UCASE", "upper"),
           Map.entry("LOWER", "lower"),
           Map.entry("LCASE", "lower"),
+          Map.entry("LPAD", "lpad"),
+          Map.entry("RPAD", "rpad"),
           Map.entry("WEEK", "week"),
           Map.entry("DAY_OF_WEEK", "dayOfWeek"),
           Map.entry("DAYOFWEEK", "dayOfWeek"),

@@ -55,6 +55,30 @@ public final class Functions {
     return date == null ? null : date.getDayOfWeek().getValue() % 7 + 1;
   }
 
+  // --- padding, for which H2 uses only the first character of the fill ---
+
+  public static @Nullable String lpad(Value text, Value length, Value... fill) {
+    return pad(text, length, fill, true);
+  }
+
+  public static @Nullable String rpad(Value text, Value length, Value... fill) {
+    return pad(text, length, fill, false);
+  }
+
+  private static @Nullable String pad(Value text, Value length, Value[] fill, boolean isLeft) {
+    if (isNull(text, length) || isNull(fill)) {
+      return null;
+    }
+    String given = text.getString();
+    String unit = fill.length == 0 ? " " : fill[0].getString();
+    int missing = Math.max(length.getInt(), 0) - given.length();
+    if (missing <= 0 || unit.isEmpty()) {
+      return given.substring(0, given.length() + Math.min(missing, 0));
+    }
+    String padding = unit.repeat(Math.ceilDiv(missing, unit.length())).substring(0, missing);
+    return isLeft ? padding + given : given + padding;
+  }
+
   // --- regular expressions ---
 
   public static @Nullable Boolean regexpLike(Value text, Value pattern, Value... flags) {

@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.Limits;
@@ -20,6 +21,7 @@ import org.h2.command.query.Select;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
 import org.h2.table.TableFilter;
+import org.h2.value.Value;
 
 /// Finds out what a statement is, and refuses what has no place here: H2 knows statements that read
 /// files, run Java or open connections.
@@ -53,7 +55,8 @@ final class Inspector {
   private static final Pattern USERS =
       Pattern.compile("(?is)\\s*(CREATE|ALTER|DROP)\\s+(USER|ROLE)\\b.*");
 
-  static Plan inspect(Engine engine, String written) throws SQLException {
+  static Plan inspect(Engine engine, String written, IntFunction<Value> parameters)
+      throws SQLException {
     String bare = Dialect.withoutComments(written);
     Matcher reads = READS.matcher(bare);
     if (reads.matches()) {
@@ -79,7 +82,7 @@ final class Inspector {
     }
     Dialect.Spoken spoken =
         new Dialect(Engine.SCHEMA, table -> columns(engine, table)).translate(written);
-    String sql = spoken.sql();
+    String sql = TypedParameters.sql(spoken.text(), parameters);
     if (sql.equals(Dialect.BEGIN_READ_ONLY)) {
       return Plan.own(written, Kind.BEGIN_READ_ONLY);
     }
@@ -106,7 +109,7 @@ final class Inspector {
         return new Plan(
             written,
             spoken,
-            writes(engine, spoken, type),
+            writes(engine, spoken, type, parameters),
             isChange ? Kind.CHANGE : kind(type, sql),
             isQuery && !isChange && isOneRequest(session.prepare(sql)),
             isAlter(type),
@@ -122,14 +125,20 @@ final class Inspector {
     }
   }
 
-  private static Writes writes(Engine engine, Dialect.Spoken spoken, int type) throws SQLException {
+  private static Writes writes(
+      Engine engine, Dialect.Spoken spoken, int type, IntFunction<Value> parameters)
+      throws SQLException {
     // H2 would look at a change with RETURNING only when it runs.
     Optional<Prepared> change =
         spoken.returning().isPresent() || type == CommandInterface.MERGE
-            ? Optional.of(engine.session().prepare(spoken.returning().orElse(spoken.text()).sql()))
+            ? Optional.of(
+                engine
+                    .session()
+                    .prepare(
+                        TypedParameters.sql(spoken.returning().orElse(spoken.text()), parameters)))
             : Optional.empty();
     if (spoken.conflict().isPresent()) {
-      return new Upsert(engine, spoken.conflict().get());
+      return new Upsert(engine, spoken.conflict().get(), parameters);
     }
     return change.filter(MergeUsing.class::isInstance).isPresent() ? new Merge() : Writes.DIRECT;
   }

@@ -16,12 +16,8 @@ public final class TypedParameters {
   /// @param values by the user's numbers
   public static String sql(H2Text text, IntFunction<Value> values) {
     var types = new HashMap<Integer, String>();
-    for (int number : text.operands()) {
-      type(values.apply(text.parameters().get(number - 1)), true)
-          .ifPresent(type -> types.put(number, type));
-    }
-    for (int number : text.arguments()) {
-      type(values.apply(text.parameters().get(number - 1)), false)
+    for (int number : text.inferred()) {
+      type(values.apply(text.parameters().get(number - 1)))
           .ifPresent(type -> types.put(number, type));
     }
     try {
@@ -31,10 +27,10 @@ public final class TypedParameters {
     }
   }
 
-  private static Optional<String> type(Value value, boolean isOperand) {
+  private static Optional<String> type(Value value) {
     return Optional.ofNullable(
         switch (value.getValueType()) {
-          case Value.TINYINT, Value.SMALLINT, Value.INTEGER -> isOperand ? "INTEGER" : null;
+          case Value.TINYINT, Value.SMALLINT, Value.INTEGER -> "INTEGER";
           case Value.BIGINT -> "BIGINT";
           case Value.NUMERIC -> numeric(value.getBigDecimal());
           case Value.REAL -> "REAL";

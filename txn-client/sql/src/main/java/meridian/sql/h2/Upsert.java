@@ -42,7 +42,7 @@ final class Upsert extends Writes {
   private Optional<DataChangeStatement> prepared = Optional.empty();
   private String preparedSql = "";
 
-  Upsert(Engine engine, Conflict conflict) throws SQLException {
+  Upsert(Engine engine, Conflict conflict, IntFunction<Value> values) throws SQLException {
     this.target =
         engine
             .table(conflict.table())
@@ -58,7 +58,8 @@ final class Upsert extends Writes {
       List<String> key =
           Arrays.stream(arbiters.getFirst().getColumns()).map(Column::getName).toList();
       this.update = Optional.of(conflict.update(columns, key));
-      prepare(update.get().sql()); // its errors must not wait for the first conflict
+      // Its errors must not wait for the first conflict.
+      prepare(TypedParameters.sql(update.get(), n -> n < 0 ? ValueNull.INSTANCE : values.apply(n)));
     } else {
       this.update = Optional.empty();
     }

@@ -1,0 +1,192 @@
+package meridian.sql.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import meridian.sql.Local;
+import meridian.sql.postgres.Statements.Difference;
+import meridian.sql.postgres.Statements.Sql;
+import org.junit.jupiter.api.Test;
+
+/// The same random statements on Meridian and on a real PostgreSQL. Each gives the same result, or
+/// both refuse it, or Meridian refuses it with 0A000, or they differ as DIFFERENCES.md says.
+///
+/// `-Dpostgres.first=SEED -Dpostgres.seeds=COUNT` runs other seeds.
+class PostgresDifferentialTest {
+  private static final int STATEMENTS = 25;
+  private static final MathContext DIGITS_COMPARED = new MathContext(15);
+
+  private enum Verdict {
+    SAME,
+    BOTH_REFUSE,
+    UNSUPPORTED,
+    LISTED,
+    WRONG
+  }
+
+  /// @param state empty if the statement succeeded
+  private record Outcome(String state, String text) {}
+
+  private final Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
+  private final List<String> wrong = new ArrayList<>();
+
+  @Test
+  void answersAsPostgresDoes() throws IOException, SQLException {
+    Optional<Path> programs = Postgres.programs();
+    assumeTrue(
+        programs.isPresent(),
+        "PostgreSQL is not installed: apt-get install postgresql, or set -Dpostgres.bin");
+    long first = Long.getLong("postgres.first", 1);
+    try (var server = new Postgres(programs.get());
+        Connection theirs = server.connect()) {
+      for (long seed = first; seed < first + Long.getLong("postgres.seeds", 200); seed++) {
+        Local.each(theirs, "drop table if exists " + String.join(", ", Statements.TABLES));
+        run(seed, theirs);
+      }
+    }
+    System.out.println("compared with PostgreSQL: " + verdicts);
+    wrong.forEach(System.out::println);
+    assertTrue(
+        wrong.isEmpty(), () -> wrong.size() + " seeds differ, the first: " + wrong.getFirst());
+    int all = verdicts.values().stream().mapToInt(count -> count).sum();
+    assertTrue(verdicts.get(Verdict.SAME) > all * 2 / 3, "refusals test little: " + verdicts);
+  }
+
+  @Test
+  void theManualListsEveryToleratedDifference() throws IOException {
+    String page = Files.readString(Path.of("DIFFERENCES.md"));
+    for (Difference difference : Difference.values()) {
+      assertTrue(page.contains("**" + difference.heading + ".**"), difference.heading);
+    }
+  }
+
+  private void run(long seed, Connection theirs) throws SQLException {
+    var random = new Statements(seed);
+    try (var local = new Local(1 + random.pick(7));
+        Connection ours = local.connect()) {
+      var statements = new ArrayList<>(random.schema());
+      for (int i = 0; i < STATEMENTS; i++) {
+        statements.add(random.next());
+      }
+      for (String table : Statements.TABLES) {
+        String columns = table.equals("v") ? "id, i, d, s, dt, ts, tz, b, j->>'a', ok" : "*";
+        statements.add(
+            new Sql("select " + columns + " from " + table, List.of(), Optional.empty()));
+      }
+      for (Sql sql : statements) {
+        Verdict verdict = compare(seed, sql, ours, theirs);
+        verdicts.merge(verdict, 1, Integer::sum);
+        if (verdict == Verdict.WRONG) {
+          return;
+        }
+      }
+      assertEquals("", Local.problems(ours, String.join(", ", Statements.TABLES)), "seed " + seed);
+    }
+  }
+
+  private Verdict compare(long seed, Sql sql, Connection ours, Connection theirs)
+      throws SQLException {
+    if (sql.tolerated().isEmpty() || sql.text().startsWith("select")) {
+      return judge(seed, sql, ours, theirs);
+    }
+    // A change that only one of them accepts is rolled back, so that the seed can go on.
+    Local.each(ours, "begin");
+    Local.each(theirs, "begin");
+    Verdict verdict = judge(seed, sql, ours, theirs);
+    Local.each(ours, verdict == Verdict.SAME ? "commit" : "rollback");
+    Local.each(theirs, verdict == Verdict.SAME ? "commit" : "rollback");
+    return verdict;
+  }
+
+  private Verdict judge(long seed, Sql sql, Connection ours, Connection theirs) {
+    Outcome our = outcome(ours, sql);
+    if (our.state.equals("0A000")) {
+      return Verdict.UNSUPPORTED;
+    }
+    Outcome their = outcome(theirs, sql);
+    if (!our.state.isEmpty() && !their.state.isEmpty()) {
+      return Verdict.BOTH_REFUSE;
+    }
+    if (our.equals(their)) {
+      return Verdict.SAME;
+    }
+    if (sql.tolerated().isPresent() && isListed(sql.tolerated().get(), our, their)) {
+      return Verdict.LISTED;
+    }
+    wrong.add(
+        "-Dpostgres.first=%d -Dpostgres.seeds=1: %s %s\n  Meridian   %s\n  PostgreSQL %s"
+            .formatted(seed, sql.text(), sql.parameters(), our, their));
+    return Verdict.WRONG;
+  }
+
+  private static boolean isListed(Difference difference, Outcome our, Outcome their) {
+    boolean isRefused = Set.of("21000", "23503").contains(our.state);
+    return switch (difference) {
+      case UNIQUE_PER_STATEMENT -> isRefused || their.state.equals("23505");
+      case REFUSED_CHANGE -> isRefused;
+      case ORDER_OF_EVALUATION -> our.state.equals("22012") || their.state.equals("22012");
+    };
+  }
+
+  private static Outcome outcome(Connection c, Sql sql) {
+    try (PreparedStatement s = c.prepareStatement(sql.text())) {
+      for (int i = 0; i < sql.parameters().size(); i++) {
+        s.setObject(i + 1, sql.parameters().get(i));
+      }
+      if (!s.execute()) {
+        return new Outcome("", s.getUpdateCount() + " changed");
+      }
+      var lines = new ArrayList<List<String>>();
+      for (ResultSet rows = s.getResultSet(); rows.next(); ) {
+        lines.add(new ArrayList<>());
+        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+          lines.getLast().add(value(rows, i));
+        }
+      }
+      return new Outcome("", lines.stream().map(Object::toString).sorted().toList().toString());
+    } catch (SQLException refused) {
+      return new Outcome(
+          refused.getSQLState(), refused.getMessage().lines().findFirst().orElse(""));
+    }
+  }
+
+  /// A value without what the drivers show differently: the type and the scale of a number.
+  private static String value(ResultSet rows, int column) throws SQLException {
+    String type = rows.getMetaData().getColumnTypeName(column).toLowerCase(Locale.ROOT);
+    return switch (rows.getObject(column)) {
+      case null -> "NULL";
+      case Number number ->
+          new BigDecimal(number.toString())
+              .round(DIGITS_COMPARED)
+              .stripTrailingZeros()
+              .toPlainString();
+      case byte[] bytes -> HexFormat.of().formatHex(bytes);
+      case String text -> "'" + text + "'";
+      case Object any when type.matches("timestamptz|timestamp with time zone") ->
+          rows.getObject(column, OffsetDateTime.class).toInstant().toString();
+      case Object any when type.equals("timestamp") ->
+          rows.getObject(column, LocalDateTime.class).toString();
+      case Object other -> other.toString();
+    };
+  }
+}
