@@ -54,7 +54,24 @@ public final class Admin {
 
   /// Plans splits and merges by a map.
   public Cutter cutter(ClusterMap map) {
-    return new Cutter(map, new Planner(map, host::isUp, local.measured()));
+    return new Cutter(map, new Planner(map, host::isUp, local.reports()));
+  }
+
+  /// Asks the ceding shard to withdraw the split that is under way.
+  ///
+  /// @param isDry whether only to check that this is possible
+  /// @return the map before the request
+  public ClusterMap cancelSplit(boolean isDry) throws Refused {
+    local.refresh();
+    ClusterMap known = local.map();
+    var _ = Cutter.cancelled(known);
+    if (!isDry) {
+      long stage = known.cuts().cessions().stage();
+      // The next plan is not the one that the operator has seen.
+      local.change(map -> map.cuts().cessions().stage() == stage ? Cutter.cancelled(map) : map);
+      local.note("an operator wants the split cancelled");
+    }
+    return known;
   }
 
   private void await(BooleanSupplier isDone) throws Refused {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import meridian.client.Database;
 import meridian.directory.ClusterMap;
@@ -40,6 +41,9 @@ public interface Host {
 
   /// The measured round trips to other servers.
   SortedMap<NodeId, Long> roundTripMicros();
+
+  /// The disk space beyond the headroom, once it is known.
+  OptionalLong spareBytes();
 
   /// Sends a message to every server of the map, this one included. It may be lost.
   void tellAll(PaxosMessage message);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.client.MeridianException;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
+import meridian.directory.Cutter;
 import meridian.directory.Events;
 import meridian.directory.MapRows;
 import meridian.directory.MapText;
@@ -121,7 +122,7 @@ public final class LocalMap {
   /// Changes the map, and records the cession that this plans.
   public ClusterMap cut(String why, Watched.Change<ClusterMap, Refused> change) throws Refused {
     Optional<Cessions.Plan> known = plan(map);
-    ClusterMap after = change(before -> checkedAfterRebuild(before, change.apply(before)));
+    ClusterMap after = change(before -> planned(before, change.apply(before)));
     plan(after)
         .filter(plan -> !known.equals(Optional.of(plan)))
         .ifPresent(plan -> note(why + ": " + MapText.cession(plan)));
@@ -132,16 +133,19 @@ public final class LocalMap {
     return map.cuts().cessions().plan();
   }
 
-  private static ClusterMap checkedAfterRebuild(ClusterMap before, ClusterMap after)
-      throws Refused {
+  /// Checks the plan that a change has made, if any, and sets the terms of its withdrawal.
+  private ClusterMap planned(ClusterMap before, ClusterMap after) throws Refused {
+    if (after.cuts().cessions().stage() == before.cuts().cessions().stage()) {
+      return after;
+    }
     List<String> awaited = Rebuilds.awaited(before);
-    if (!awaited.isEmpty() && after.cuts().cessions().stage() > before.cuts().cessions().stage()) {
+    if (!awaited.isEmpty()) {
       throw new Refused(
           "the rebuilt directory has not heard from %s, which may know of a split that it has lost:"
                   .formatted(String.join(" ", awaited))
               + " rebuild each shard, and start, upgrade or retire each server");
     }
-    return after;
+    return host.isInUse(Feature.WITHDRAWALS) ? Cutter.withdrawable(after) : after;
   }
 
   /// The configuration of this server's replica of the directory, if a map lacks its rebuild.
@@ -218,11 +222,6 @@ public final class LocalMap {
   /// Tells a group to change its members; to be repeated until the map shows it.
   public void order(Planner.Order order) {
     host.tellAll(new PaxosMessage.ChangeMembers(order.shard(), order.present(), order.members()));
-  }
-
-  /// What this server has measured last.
-  public Reports measured() {
-    return measured;
   }
 
   void measured(Reports own) {

@@ -134,17 +134,19 @@ public final class MapSync {
     }
   }
 
-  /// An heir reports that it has its keys, and a shard without keys that it is no longer needed.
+  /// An heir reports that it has its keys, a ceding shard that it has withdrawn the plan, and a
+  /// shard without keys that it is no longer needed.
   private void recordCessions(LocalReplica replica) throws Refused {
     ShardId shard = replica.shard();
     Cessions applied = replica.logged().map(ShardMap::cessions).orElse(Cessions.NONE);
     ClusterMap known = local.map();
     if (!known.inherited(shard, applied).equals(known)) {
-      local
-          .change(before -> before.inherited(shard, applied))
-          .shard(shard)
-          .ifPresent(
-              heir -> local.note(shard + " has its keys: " + MapText.keys(heir.shard().range())));
+      local.change(before -> before.inherited(shard, applied));
+      Cessions.Made made = applied.last().orElseThrow();
+      local.note(
+          made.isWithdrawal()
+              ? made.from() + " has withdrawn its split, and keeps its keys"
+              : shard + " has its keys: " + MapText.keys(replica.range()));
     } else if (replica.isSpent() && !known.dissolved(shard).equals(known)) {
       local.change(before -> before.dissolved(shard));
       local.note(shard + " is dissolved");

@@ -68,7 +68,15 @@ final class Survey {
     SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
     host.roundTripMicros()
         .forEach((server, micros) -> roundTrips.put(server, micros - micros % STEP_MICROS));
-    return new Reports(shards, Distances.UNKNOWN.with(host.self().orElseThrow(), roundTrips));
+    NodeId self = host.self().orElseThrow();
+    SortedMap<NodeId, Long> spare = new TreeMap<>();
+    host.spareBytes().ifPresent(bytes -> spare.put(self, roundedDown(bytes)));
+    return new Reports(shards, Distances.UNKNOWN.with(self, roundTrips), spare);
+  }
+
+  /// By less than an eighth, so that a report is not the reason for the next one.
+  private static long roundedDown(long bytes) {
+    return bytes - bytes % Math.max(1, Long.highestOneBit(bytes) / PARTS);
   }
 
   private Reports.Shard report(LocalReplica replica, Map<ShardId, Reports.Amount> loads) {

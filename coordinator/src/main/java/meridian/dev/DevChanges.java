@@ -113,6 +113,9 @@ final class DevChanges {
     Optional<Cessions.Plan> plan =
         keeper.cut("an operator wants it", change).cuts().cessions().plan();
     await(() -> !keeper.map().cuts().isChanging());
+    if (plan.isPresent() && keeper.map().cuts().cessions().last().orElseThrow().isWithdrawal()) {
+      throw new Refused(Contents.cession(plan.get()) + ": withdrawn");
+    }
     return plan.map(made -> keeper.map().shardMap().owner(made.keys().start()))
         .map(heir -> heir.id() + " has its keys: " + Contents.keys(heir.range()))
         .orElse("there is nothing to do");

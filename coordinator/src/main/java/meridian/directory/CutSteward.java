@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -27,6 +28,9 @@ public final class CutSteward {
   /// Two shards merge when so many of them together would not be split.
   private static final int MERGE_MARGIN = 4;
 
+  /// After a withdrawal, deleted keys need time to be collected, and an operator time to act.
+  static final long REST_MILLIS = 300_000;
+
   /// @param why for people
   public record Step(ClusterMap map, String why) {}
 
@@ -37,6 +41,11 @@ public final class CutSteward {
   private final SortedMap<Key, Long> busySince = new TreeMap<>();
   private final SortedMap<Key, Long> idleSince = new TreeMap<>();
 
+  /// The number of the last cession that was seen withdrawn, and until when nothing is planned.
+  private int withdrawn;
+
+  private long restUntilMillis = Long.MIN_VALUE;
+
   /// What the map is to become now, if anything.
   ///
   /// @param nowMillis of a clock that never goes back
@@ -44,12 +53,21 @@ public final class CutSteward {
       ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
     List<ShardMap.Shard> shards = map.shardMap().shards();
     observe(map, shards, reports, nowMillis);
-    if (map.cuts().cessions().plan().isPresent()) {
+    Cessions cessions = map.cuts().cessions();
+    if (cessions.last().filter(Cessions.Made::isWithdrawal).isPresent()
+        && withdrawn != cessions.count()) {
+      withdrawn = cessions.count();
+      restUntilMillis = nowMillis + REST_MILLIS;
+    }
+    if (cessions.plan().isPresent()) {
       return Optional.empty();
     }
     Cutter cutter = new Cutter(map, new Planner(map, isUp, reports));
     if (map.cuts().merging().isPresent()) {
       return tried(() -> cutter.mergeAt(map.cuts().merging().get()), "a merge goes on");
+    }
+    if (nowMillis < restUntilMillis) {
+      return Optional.empty();
     }
     return forPolicies(map, cutter)
         .or(() -> split(map, shards, cutter, reports, nowMillis))

@@ -1,9 +1,11 @@
 package meridian.directory;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import meridian.model.Cessions;
 import meridian.model.Key;
 
@@ -22,6 +24,15 @@ public record Cuts(Cessions cessions, SortedSet<Key> automatic, Optional<Key> me
   /// Whether a split or merge is under way.
   public boolean isChanging() {
     return cessions.plan().isPresent() || merging.isPresent();
+  }
+
+  /// The numbers of the recent cessions that were withdrawn, counted from 1.
+  public List<Integer> withdrawals() {
+    List<Cessions.Made> recent = cessions.recent();
+    return IntStream.range(0, recent.size())
+        .filter(i -> recent.get(i).isWithdrawal())
+        .mapToObj(i -> cessions.count() - recent.size() + i + 1)
+        .toList();
   }
 
   Cuts with(Key cut, boolean isAutomatic) {

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 
@@ -47,7 +48,7 @@ public final class Cutter {
     if (keys.start().equals(at)) {
       throw new Refused("%s is the first key of %s: name a later one".formatted(at, id));
     }
-    return toNewShard(id, ceded);
+    return toNewShard(id, ceded, planner.bytesFrom(planner.shard(id).shard(), at));
   }
 
   /// Two neighbours are to become one. The same map if that is planned or done.
@@ -118,19 +119,48 @@ public final class Cutter {
     ShardMap.Shard left = shards.shards().get(shards.shards().indexOf(right) - 1);
     planner.checkMajority(left.id(), left.replicas());
     planner.checkMajority(right.id(), right.replicas());
-    ClusterMap planned =
-        right.id().compareTo(left.id()) > 0
-            ? map.with(
-                shards.planning(new Cessions.Plan(left.id(), right.id(), left.range(), List.of())))
-            : toNewShard(right.id(), right.range());
+    long leftBytes = planner.bytesFrom(left, left.range().start());
+    ClusterMap planned;
+    if (right.id().compareTo(left.id()) > 0) {
+      planner.checkSpace(right.replicas(), leftBytes);
+      planned =
+          map.with(
+              shards.planning(new Cessions.Plan(left.id(), right.id(), left.range(), List.of())));
+    } else {
+      planned = toNewShard(right.id(), right.range(), leftBytes + planner.bytesFrom(right, cut));
+    }
     return planned.with(planned.cuts().merging(Optional.of(cut)));
   }
 
-  private ClusterMap toNewShard(ShardId from, KeyRange keys) throws Refused {
-    return map.with(
-        shards.planning(
-            new Cessions.Plan(
-                from, shards.nextId(), keys, planner.founders(planner.shard(from), keys))));
+  /// @param bytes that the new shard is to get
+  private ClusterMap toNewShard(ShardId from, KeyRange keys, long bytes) throws Refused {
+    List<NodeId> founders = planner.founders(planner.shard(from), keys);
+    planner.checkSpace(founders, bytes);
+    return map.with(shards.planning(new Cessions.Plan(from, shards.nextId(), keys, founders)));
+  }
+
+  /// A map whose plan the ceding shard may withdraw if the copy stalls (rule H10).
+  public static ClusterMap withdrawable(ClusterMap map) {
+    return withTerms(map, Cessions.Withdrawal.IF_STALLED);
+  }
+
+  /// A map that asks the ceding shard to withdraw the plan. It may have ceded the keys already.
+  public static ClusterMap cancelled(ClusterMap map) throws Refused {
+    Cessions.Plan plan =
+        map.cuts().cessions().plan().orElseThrow(() -> new Refused("no split is under way"));
+    if (plan.withdrawal() == Cessions.Withdrawal.NEVER) {
+      throw new Refused(
+          MapText.cession(plan)
+              + (plan.founders().isEmpty()
+                  ? ": a merge into a shard that has keys cannot be cancelled"
+                  : ": it began before `meridian admin upgrade finish`, and cannot be cancelled"));
+    }
+    return withTerms(map, Cessions.Withdrawal.REQUESTED);
+  }
+
+  private static ClusterMap withTerms(ClusterMap map, Cessions.Withdrawal terms) {
+    Cuts cuts = map.cuts();
+    return map.with(new Cuts(cuts.cessions().with(terms), cuts.automatic(), cuts.merging()));
   }
 
   private KeyRange keysOf(ShardId id) throws Refused {

@@ -12,10 +12,12 @@ import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 
 /// Which members groups are to have, when an operator wants something of a cluster; or why that
 /// cannot be. It keeps nothing: asked again, it goes on from the map as it is then.
@@ -30,6 +32,7 @@ public final class Planner {
   }
 
   private static final int REPLICAS_MAX = 9;
+  private static final long MEBIBYTE = 1 << 20;
 
   /// Round trips that differ by less count as equal.
   private static final long NEAR_MICROS = 20_000;
@@ -290,6 +293,35 @@ public final class Planner {
             Comparator.<NodeId, Boolean>comparing(node -> !isUp.test(node))
                 .thenComparingLong(this::firstOf))
         .toList();
+  }
+
+  /// At most how many bytes a shard has from a key on, as far as was reported.
+  long bytesFrom(ShardMap.Shard shard, Key start) {
+    return reports
+        .of(shard)
+        .map(
+            report -> {
+              boolean isUpperHalf =
+                  report
+                      .bytes()
+                      .middle()
+                      .filter(middle -> middle.compareTo(start) <= 0)
+                      .isPresent();
+              return report.bytes().total() / (isUpperHalf ? 2 : 1) + report.uncountedBytes();
+            })
+        .orElse(0L);
+  }
+
+  /// Refuses a copy for which a server has reported too little disk space (rule H10).
+  void checkSpace(List<NodeId> servers, long bytes) throws Refused {
+    for (NodeId server : servers) {
+      long spare = reports.spareBytes().getOrDefault(server, Long.MAX_VALUE);
+      if (spare <= bytes) {
+        throw new Refused(
+            "the copy needs about %d MiB on %s, which has %d MiB beyond its disk-headroom: free some space there"
+                .formatted(Math.ceilDiv(bytes, MEBIBYTE), server, spare / MEBIBYTE));
+      }
+    }
   }
 
   private long firstOf(NodeId node) {

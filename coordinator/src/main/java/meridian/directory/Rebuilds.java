@@ -182,7 +182,8 @@ public final class Rebuilds {
   }
 
   /// A map with the cessions that a shard has logged, if the directory has lost them. The end of a
-  /// cession that the map has planned is left to the heir to report (rule H1).
+  /// cession that the map has planned is left to a leader to report: the heir's (rule H1), or after
+  /// a withdrawal the ceding shard's.
   public static ClusterMap merged(ClusterMap map, ShardMap logged) {
     long known = stage(map) + (map.cuts().cessions().plan().isPresent() ? 1 : 0);
     return logged.cessions().stage() > known ? awaitingShards(map.with(logged)) : map;

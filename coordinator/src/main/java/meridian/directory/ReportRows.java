@@ -1,6 +1,7 @@
 package meridian.directory;
 
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -18,6 +19,9 @@ import meridian.paxos.Distances;
 public final class ReportRows {
   private static final String REPORT = "report";
 
+  /// Earlier releases do not report it.
+  private static final String SPARE = "spareBytes";
+
   private ReportRows() {}
 
   /// @throws meridian.client.MeridianException if the directory cannot be reached
@@ -28,6 +32,7 @@ public final class ReportRows {
         .forEach((id, report) -> shards.put(String.valueOf(id.number()), encode(report)));
     JsonObject row =
         JsonObject.of("shards", shards, "roundTripMicros", encode(reports.distances().from(by)));
+    Optional.ofNullable(reports.spareBytes().get(by)).ifPresent(bytes -> row.put(SPARE, bytes));
     directory.put(Key.tuple(REPORT, by.number()), Value.utf8(row.encode()));
   }
 
@@ -54,8 +59,10 @@ public final class ReportRows {
                 shards.put(
                     new ShardId(Integer.parseInt(each.getKey())),
                     shard(by, (JsonObject) each.getValue())));
+    SortedMap<NodeId, Long> spare = new TreeMap<>();
+    Optional.ofNullable(row.getLong(SPARE)).ifPresent(bytes -> spare.put(by, bytes));
     return new Reports(
-        shards, Distances.UNKNOWN.with(by, byNode(row.getJsonObject("roundTripMicros"))));
+        shards, Distances.UNKNOWN.with(by, byNode(row.getJsonObject("roundTripMicros"))), spare);
   }
 
   private static JsonObject encode(Reports.Shard report) {

@@ -15,8 +15,11 @@ import meridian.paxos.Distances;
 ///
 /// @param shards by their leaders
 /// @param distances between nodes
-public record Reports(SortedMap<ShardId, Shard> shards, Distances distances) {
-  public static final Reports NONE = new Reports(new TreeMap<>(), Distances.UNKNOWN);
+/// @param spareBytes the disk space that each server has beyond its headroom
+public record Reports(
+    SortedMap<ShardId, Shard> shards, Distances distances, SortedMap<NodeId, Long> spareBytes) {
+  public static final Reports NONE =
+      new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>());
 
   /// So many bytes, or so many requests a second, weigh as much as one more replica.
   private static final double BYTES_PER_WEIGHT = 256 << 20;
@@ -67,6 +70,8 @@ public record Reports(SortedMap<ShardId, Shard> shards, Distances distances) {
             all.merge(id, report, (one, next) -> one.ballot().isAbove(next.ballot()) ? one : next));
     SortedMap<NodeId, SortedMap<NodeId, Long>> micros = new TreeMap<>(distances.roundTripMicros());
     micros.putAll(other.distances.roundTripMicros());
-    return new Reports(all, new Distances(micros));
+    SortedMap<NodeId, Long> spare = new TreeMap<>(spareBytes);
+    spare.putAll(other.spareBytes);
+    return new Reports(all, new Distances(micros), spare);
   }
 }

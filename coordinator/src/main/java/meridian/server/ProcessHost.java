@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.node.Input;
+import meridian.node.Room;
 import meridian.participant.Settings;
 import meridian.paxos.PaxosMessage;
 import meridian.runtime.Cluster;
@@ -138,6 +140,19 @@ final class ProcessHost implements Host {
         .filter(peer -> peer.node().isServer())
         .forEach(peer -> peer.rttMicros().ifPresent(micros -> all.put(peer.node(), micros)));
     return all;
+  }
+
+  @Override
+  public OptionalLong spareBytes() {
+    return server().driver().diskStatus().stream()
+        // Before the first measurement the status has enough room, and no bytes.
+        .filter(disk -> disk.room() != Room.ENOUGH || disk.freeBytes() > 0)
+        .mapToLong(
+            disk ->
+                disk.room() == Room.ENOUGH
+                    ? Math.max(0, disk.freeBytes() - config.headroomBytes())
+                    : 0)
+        .findFirst();
   }
 
   @Override

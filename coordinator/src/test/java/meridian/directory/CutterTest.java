@@ -40,6 +40,7 @@ class CutterTest {
 
   private final CutSteward steward = new CutSteward();
   private final Set<NodeId> down = new TreeSet<>();
+  private final SortedMap<NodeId, Long> spare = new TreeMap<>();
   private ClusterMap map = first();
   private Reports reports = Reports.NONE;
 
@@ -132,12 +133,49 @@ class CutterTest {
                         0,
                         new Reports.Amount(load, key),
                         new TreeMap<>())));
-    reports = new Reports(all, Distances.UNKNOWN);
+    reports = new Reports(all, Distances.UNKNOWN, spare);
   }
 
   private static void refuses(Executable what, String says) {
     String why = assertThrows(Refused.class, what).getMessage();
     assertTrue(why.contains(says), why);
+  }
+
+  @Test
+  void noCessionIsPlannedWithoutDiskSpaceForTheCopy() throws Refused {
+    report(2 * LIMIT, 0, "m");
+    spare.put(new NodeId(2), LIMIT + 1);
+    refuses(() -> cutter().split(S1, Key.utf8("c")), "1024 MiB on n2, which has 512 MiB");
+    split(S1, "m");
+    report(2 * LIMIT, 0, "m");
+    refuses(() -> cutter().merge(S1, S2), "free some space");
+    map = map.with(Automation.USUAL);
+    report(4 * LIMIT, 0, "t");
+    assertEquals(Optional.empty(), steward.next(map, this::isUp, reports, 0));
+    spare.clear();
+    assertTrue(steward.next(map, this::isUp, reports, 0).isPresent());
+  }
+
+  @Test
+  void theStewardWaitsAfterAWithdrawal() throws Refused {
+    map = Cutter.withdrawable(cutter().split(S1, Key.utf8("m"))).with(Automation.USUAL);
+    map = Cutter.cancelled(map);
+    map = map.inherited(S1, map.shardMap().withdrawn().cessions());
+    assertEquals(List.of(1), map.cuts().withdrawals());
+    report(2 * LIMIT, 0, "m");
+    assertEquals(Optional.empty(), steward.next(map, this::isUp, reports, 0));
+    long rested = CutSteward.REST_MILLIS;
+    assertEquals(Optional.empty(), steward.next(map, this::isUp, reports, rested - 1));
+    settle(steward.next(map, this::isUp, reports, rested).orElseThrow().map(), rested);
+    assertEquals(List.of("s1:", "s3:m"), shards());
+  }
+
+  @Test
+  void onlyASplitThatAllServersCanWithdrawIsCancelled() throws Refused {
+    refuses(() -> Cutter.cancelled(map), "no split is under way");
+    refuses(() -> Cutter.cancelled(cutter().split(S1, Key.utf8("m"))), "upgrade finish");
+    split(S1, "m");
+    refuses(() -> Cutter.cancelled(Cutter.withdrawable(cutter().merge(S1, S2))), "a merge");
   }
 
   @Test
@@ -266,7 +304,8 @@ class CutterTest {
         new Reports(
             new TreeMap<>(),
             Distances.between(
-                map.nodes().keySet(), (from, to) -> to.number() == 5 ? 10_000 : 90_000));
+                map.nodes().keySet(), (from, to) -> to.number() == 5 ? 10_000 : 90_000),
+            spare);
     assertEquals(nodes(1, 2, 5), planner().drain(nodes(3)).getFirst().members());
   }
 

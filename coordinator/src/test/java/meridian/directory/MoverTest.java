@@ -51,7 +51,7 @@ class MoverTest {
     var report =
         new Reports.Shard(
             Ballot.ZERO, KeyRange.ALL, size, 0, load, new TreeMap<>(Map.of(n(4), lag)));
-    reports = new Reports(new TreeMap<>(Map.of(S0, report)), Distances.UNKNOWN);
+    reports = new Reports(new TreeMap<>(Map.of(S0, report)), Distances.UNKNOWN, new TreeMap<>());
   }
 
   @Test

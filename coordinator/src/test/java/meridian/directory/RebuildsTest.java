@@ -83,6 +83,15 @@ class RebuildsTest {
   }
 
   @Test
+  void aWithdrawalComesBackWhetherOrNotTheDirectoryHasThePlan() throws Refused {
+    ShardMap planned = planned(Maps.ofServers(4)).shardMap();
+    ShardMap withdrawn = planned.withdrawn();
+    assertEquals(withdrawn, Rebuilds.merged(rebuilt, withdrawn).shardMap());
+    ClusterMap underWay = Rebuilds.merged(Rebuilds.merged(rebuilt, planned), withdrawn);
+    assertEquals(withdrawn, underWay.inherited(S2, withdrawn.cessions()).shardMap());
+  }
+
+  @Test
   void aSecondRebuildWithFewerSurvivorsHasAHigherNumber() throws Refused {
     ClusterMap map = Maps.ofServers(5).with(S1, configuration(1, 1, 2, 3, 4, 5));
     Configuration first = new Planner(map, nodes(4, 5)::contains).rebuild(S1);

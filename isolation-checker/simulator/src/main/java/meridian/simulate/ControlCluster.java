@@ -20,6 +20,7 @@ import meridian.model.Timestamp;
 import meridian.node.FirstSleep;
 import meridian.node.Input;
 import meridian.node.Node;
+import meridian.node.Room;
 import meridian.rights.Gate;
 import meridian.server.MapFile;
 import meridian.shard.ShardNode;
@@ -52,6 +53,7 @@ final class ControlCluster implements Observer {
     private Optional<String> mapFile = Optional.empty();
     private boolean isMapFileBroken;
     private Optional<ShardId> withheld = Optional.empty();
+    private boolean isFull;
     private boolean isGone;
 
     private Site(NodeId id, RegionId region) {
@@ -76,6 +78,10 @@ final class ControlCluster implements Observer {
         throw new StoreUnusable("MAP cannot be written");
       }
       mapFile = Optional.of(MapFile.write(map).encode()).filter(any -> id.isServer());
+    }
+
+    boolean isFull() {
+      return isFull;
     }
 
     void setMapFileBroken(boolean isBroken) {
@@ -176,6 +182,12 @@ final class ControlCluster implements Observer {
     site(id).isGone = true;
     client(id).setWorking(false);
     world.machine(id).crash();
+  }
+
+  /// Fills the disk of a server into its headroom, or frees it.
+  void setFull(NodeId id, boolean isFull) {
+    site(id).isFull = isFull;
+    world.machine(id).disk().room(isFull ? Room.SCARCE : Room.ENOUGH);
   }
 
   /// Frees the threads of all processes.

@@ -84,7 +84,7 @@ record ControlPlan(ClusterMap firstMap, Layout layout, Tuning tuning, long farMi
             SECONDS,
             base.closedLagMillis(),
             base.closeMicros(),
-            base.snapshotMillis(),
+            10_000,
             base.aheadMillisMax(),
             base.waitersMax(),
             base.unappliedMax(),

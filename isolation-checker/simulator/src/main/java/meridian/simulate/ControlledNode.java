@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -246,6 +247,11 @@ final class ControlledNode implements Node, Host {
   @Override
   public SortedMap<NodeId, Long> roundTripMicros() {
     return cluster.roundTrips(site.id());
+  }
+
+  @Override
+  public OptionalLong spareBytes() {
+    return OptionalLong.of(site.isFull() ? 0 : 1L << 30);
   }
 
   @Override

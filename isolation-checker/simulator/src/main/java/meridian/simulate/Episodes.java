@@ -4,10 +4,13 @@ import static meridian.simulate.Operator.SECONDS;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import meridian.control.LocalReplica;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Refused;
+import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.NodeId;
@@ -28,6 +31,8 @@ final class Episodes {
     LOSE,
     REPLACE,
     SPLIT,
+    CANCEL_SPLIT,
+    FILL_DISKS,
     MERGE,
     AUTOMATE,
     CLOCKS,
@@ -59,6 +64,8 @@ final class Episodes {
       case LOSE -> lose(chance.pick(cluster.servers()));
       case REPLACE -> replaceInOneStep(chance.pick(cluster.servers()));
       case SPLIT -> split();
+      case CANCEL_SPLIT -> cancelSplit();
+      case FILL_DISKS -> splitWithFullDisks();
       case MERGE -> merge();
       case AUTOMATE -> automate();
       case CLOCKS -> changeClocks();
@@ -152,10 +159,7 @@ final class Episodes {
   }
 
   private boolean isMember(NodeId server) {
-    return cluster.servers().stream()
-        .flatMap(id -> cluster.process(id).stream())
-        .flatMap(process -> process.replicas().stream())
-        .anyMatch(replica -> replica.configuration().isMember(server));
+    return replicas().anyMatch(replica -> replica.configuration().isMember(server));
   }
 
   /// A server is lost for good. The steward replaces it, or else the operator does.
@@ -193,6 +197,40 @@ final class Episodes {
     cut(
         "split",
         (map, server) -> server.admin().cutter(map).split(map.shardMap().owner(at).id(), at));
+  }
+
+  private void cancelSplit() {
+    split();
+    operator.pause(chance.skewed(2 * SECONDS));
+    operator
+        .ask(server -> server.admin().cancelSplit(false))
+        .ifPresent(map -> count("cancelled split"));
+  }
+
+  /// The disks stay full until the shard has ended its split, one way or the other.
+  private void splitWithFullDisks() {
+    operator.await("the end of a cession", () -> !operator.map().cuts().isChanging());
+    split();
+    Cessions planned = operator.map().cuts().cessions();
+    if (planned.plan().filter(plan -> !plan.founders().isEmpty()).isPresent()) {
+      List<NodeId> full = cluster.servers();
+      full.forEach(server -> cluster.setFull(server, true));
+      operator.await("the end of a split without disk space", () -> hasLogged(planned.count() + 1));
+      full.forEach(server -> cluster.setFull(server, false));
+      count("full disks");
+    }
+  }
+
+  private boolean hasLogged(int cessions) {
+    return replicas()
+        .flatMap(replica -> replica.logged().stream())
+        .anyMatch(map -> map.cessions().count() >= cessions);
+  }
+
+  private Stream<LocalReplica> replicas() {
+    return cluster.servers().stream()
+        .flatMap(id -> cluster.process(id).stream())
+        .flatMap(process -> process.replicas().stream());
   }
 
   private void merge() {

@@ -3,6 +3,7 @@ package meridian.simulate;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.directory.ClusterMap;
+import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.node.ClockRule;
@@ -25,7 +26,10 @@ final class MapHistory {
             (id, shard) ->
                 means(by, "configuration " + shard.configuration() + " of " + id, shard.members()));
     var cessions = map.cuts().cessions();
-    cessions.plan().ifPresent(plan -> means(by, "the plan of stage " + cessions.stage(), plan));
+    cessions
+        .with(Cessions.Withdrawal.NEVER)
+        .plan()
+        .ifPresent(plan -> means(by, "the plan of stage " + cessions.stage(), plan));
     ClockRule rule = ControlPlan.rule(map);
     means(by, "clock rule " + rule.version(), rule);
     if (rule.version() > newest.version()) {

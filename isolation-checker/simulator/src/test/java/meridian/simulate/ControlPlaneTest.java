@@ -333,6 +333,38 @@ class ControlPlaneTest {
   }
 
   @Test
+  void noSplitIsPlannedWithoutDiskSpace() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          cluster.setFull(n(3), true);
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), operator.ask(n(1), splitting(S2, "t")));
+          cluster.setFull(n(3), false);
+          split(operator, S2, "t");
+        });
+  }
+
+  @Test
+  void anOperatorCancelsASplitThatCannotGoOn() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          assertEquals(Optional.empty(), operator.ask(server -> server.admin().cancelSplit(false)));
+          nodes(1, 2, 3).forEach(id -> cluster.site(id).setWithheld(Optional.of(S3)));
+          assertTrue(operator.ask(n(1), splitting(S2, "t")).isPresent());
+          operator.pause(2 * SECONDS);
+          assertTrue(operator.ask(n(2), server -> server.admin().cancelSplit(false)).isPresent());
+          operator.pause(3 * SECONDS);
+          assertEquals(List.of(1), operator.map().cuts().withdrawals());
+          assertEquals(S2, operator.map().shardMap().owner(Key.utf8("t")).id());
+          nodes(1, 2, 3).forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+        });
+  }
+
+  @Test
   void aWatchFollowsACounterThatHasGoneBack() {
     play(
         3,
