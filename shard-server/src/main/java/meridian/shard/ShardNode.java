@@ -14,6 +14,7 @@ import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.Hlc;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -319,6 +320,8 @@ public final class ShardNode implements Node {
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
     switch (deliver.message()) {
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
+      case PaxosMessage.PreVote m when left.containsKey(m.shard()) ->
+          tellSuccessors(m, deliver.from(), out);
       case PaxosMessage m ->
           addressed(m.shard())
               .filter(ShardReplica::canFollow)
@@ -346,6 +349,19 @@ public final class ShardNode implements Node {
       }
       default -> {}
     }
+  }
+
+  /// The asker may know only of members that have all left since. Without a word from one of them
+  /// it would keep its replica for ever (rule N7).
+  private void tellSuccessors(PaxosMessage.PreVote m, NodeId asker, Effects out) {
+    left.getOrDefault(m.shard(), RecoveredLog.EMPTY)
+        .configuration()
+        .filter(later -> later.number() > m.ballot().configuration() && !later.members().isEmpty())
+        .map(
+            later ->
+                new PaxosMessage.Members(
+                    m.shard(), KeyRange.NONE, 0, later, PaxosMessage.Wish.KNOW))
+        .ifPresent(members -> out.send(asker, members));
   }
 
   private void decline(ParticipantMessage message, NodeId from, Effects out) {

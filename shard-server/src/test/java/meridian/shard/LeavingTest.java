@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.log.Ballot;
 import meridian.log.Command;
@@ -194,5 +195,20 @@ class LeavingTest {
       assertTrue(said.stream().anyMatch(PaxosMessage.Accepted.class::isInstance), said::toString);
       assertEquals(isMember, said.stream().anyMatch(CoordinatorMessage.Voted.class::isInstance));
     }
+  }
+
+  @Test
+  void aNodeThatHasLeftTellsAnOutdatedReplicaWhoCameAfter() {
+    hears(1, OTHERS, FIRST, Wish.LEAVE);
+    NodeId outdated = new NodeId(3);
+    var question = new PaxosMessage.PreVote(SHARD, new Ballot(2, outdated));
+    Effects out = new Effects();
+    node.step(new Input.Deliver(outdated, Timestamp.ZERO, question), new Now(1, 1), out);
+    var later = new Configuration(1, OTHERS, FIRST);
+    assertEquals(
+        List.of(new PaxosMessage.Members(SHARD, KeyRange.NONE, 0, later, Wish.KNOW)),
+        Stream.concat(out.sendsAhead().stream(), out.sends().stream())
+            .map(Effects.Send::message)
+            .toList());
   }
 }
