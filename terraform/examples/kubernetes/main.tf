@@ -30,12 +30,6 @@ variable "memory" {
   default     = "4Gi"
 }
 
-variable "replaced" {
-  description = "By pod whose volume was lost, a new number for its server: { n3 = 4 } for meridian-3."
-  type        = map(number)
-  default     = {}
-}
-
 locals {
   labels = { app = "meridian" }
   nodes  = 3
@@ -47,9 +41,8 @@ locals {
 module "topology" {
   source = "../../modules/topology"
 
-  name     = "shop"
-  survive  = "zone"
-  replaced = var.replaced
+  name    = "shop"
+  survive = "zone"
   regions = {
     home = { nodes = local.nodes, hosts = local.hosts, zones = ["first", "second", "third"] }
   }
@@ -60,16 +53,7 @@ locals {
     apiVersion = "v1"
     kind       = "ConfigMap"
     metadata   = { name = "meridian", namespace = var.namespace, labels = local.labels }
-    # A file for each pod, so that a replacement leaves the pod template, and so the other pods, alone.
-    data = merge({ "cluster.yaml" = module.topology.cluster_file }, {
-      for name, node in module.topology.nodes : "${node.machine}.yaml" => join("", [
-        node.file,
-        # A server that joins announces the address on which it listens.
-        node.joins ? "" : "listen: 0.0.0.0:${node.port}\n",
-        # The refused starts of the old server may have left files on the new volume.
-        "data: /var/lib/meridian/${node.replaces ? name : "data"}\n",
-      ]) if node.active
-    })
+    data       = { "cluster.yaml" = module.topology.cluster_file }
   }
 
   # Gives each pod a name. Nodes look for each other before they are ready.
@@ -151,10 +135,15 @@ locals {
           containers = [{
             name  = "server"
             image = var.image
-            args  = ["server", "--config", "/etc/meridian/n$(POD_INDEX).yaml"]
+            args  = ["server"]
             env = [
-              { name = "POD_INDEX", valueFrom = { fieldRef = { fieldPath = "metadata.labels['apps.kubernetes.io/pod-index']" } } },
+              { name = "MERIDIAN_NODE", valueFrom = { fieldRef = { fieldPath = "metadata.labels['apps.kubernetes.io/pod-index']" } } },
+              { name = "MERIDIAN_CLUSTER", value = "/etc/meridian/cluster.yaml" },
+              { name = "MERIDIAN_DATA", value = "/var/lib/meridian/data" },
+              { name = "MERIDIAN_LISTEN", value = "0.0.0.0:7101" },
               { name = "MERIDIAN_HEALTH", value = "0.0.0.0:8101" },
+              { name = "MERIDIAN_INSECURE", value = "true" },
+              { name = "MERIDIAN_REPLACES", value = "auto" }, # after the loss of its volume, a pod takes its own place
             ]
             ports          = [{ name = "grpc", containerPort = 7101 }, { name = "health", containerPort = 8101 }]
             readinessProbe = { httpGet = { path = "/healthz", port = "health" }, periodSeconds = 2 }

@@ -131,6 +131,7 @@ resource "terraform_data" "ready" {
       MERIDIAN = local.meridian
       ROOT     = var.topology.tls ? local.root : ""
       HEALTH   = local.admin
+      REPLACED = join(" ", local.replaced)
       URLS     = join(" ", values(local.health))
     }
   }

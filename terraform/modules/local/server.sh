@@ -3,6 +3,7 @@
 set -euo pipefail
 
 LEAVES_SECONDS=10 # a server lets others lead before it ends
+COPY_SECONDS=300  # until a replacement has its replicas
 READY_SECONDS=60  # twice; no transaction may take longer
 
 fail() {
@@ -184,7 +185,19 @@ ready() {
   local look=("$MERIDIAN" shell --connect "$1" --timeout $READY_SECONDS -e 'scan limit 1')
   "${look[@]}" >/dev/null 2>&1 || "${look[@]}" >/dev/null
   [ -z "$ROOT" ] || add_administrator
+  await_replacements
   await_health
+}
+
+# The cluster retires a replaced server when its successor has all its replicas.
+await_replacements() {
+  local node nodes end=$((SECONDS + COPY_SECONDS))
+  for node in $REPLACED; do
+    until nodes=$("$MERIDIAN" admin nodes --at "$HEALTH" 2>&1) && grep -qE "^ *$node .*retired" <<<"$nodes"; do
+      [ $SECONDS -lt $end ] || fail "$node is still being replaced; apply again to go on waiting: $nodes"
+      sleep 2
+    done
+  done
 }
 
 # So that the next apply of a rolling upgrade finds a cluster that can spare a node. One that the operator has
