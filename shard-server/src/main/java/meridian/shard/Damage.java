@@ -223,6 +223,8 @@ public final class Damage {
   }
 
   /// Sends a peer what this replica has of a key.
+  ///
+  /// @throws CorruptRecord if the tables are stored damaged; the next flush writes them anew
   void onRepairFetch(StateMessage.RepairFetch m, NodeId from, Effects out) {
     out.send(from, stored(m.key()));
   }

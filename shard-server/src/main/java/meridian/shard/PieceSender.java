@@ -74,13 +74,9 @@ final class PieceSender {
   /// Offers the last flushed state to a follower that wants what was cut.
   ///
   /// @param newest the configuration that this replica knows of
-  void offer(NodeId follower, Ballot ballot, Configuration newest, Effects out) {
+  void offer(NodeId follower, Ballot ballot, Tables flushed, Configuration newest, Effects out) {
     Optional<Configuration> told = Optional.of(newest).filter(any -> any.number() > 0);
-    state
-        .tables(shard)
-        .ifPresent(
-            tables ->
-                out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, tables, told)));
+    out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, flushed, told));
   }
 
   /// Sends a piece, if what comes after it is still in the log.

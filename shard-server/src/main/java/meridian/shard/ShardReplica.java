@@ -209,7 +209,8 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.SnapshotFetch m ->
           orRepair(() -> sender.onFetch(m, from, group.log(), now, out), now, out);
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
-      case StateMessage.RepairFetch m -> damage.onRepairFetch(m, from, out);
+      case StateMessage.RepairFetch m ->
+          orRepair(() -> damage.onRepairFetch(m, from, out), now, out);
       case StateMessage.RepairRow m -> answered(tables -> damage.repair(m, tables), out);
       case StateMessage.OutcomeFetch m ->
           orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
@@ -377,6 +378,11 @@ public final class ShardReplica implements StateMachine {
     if (flushing.filter(flush -> flush.cargo() != Cargo.PIECE).isPresent()) {
       return;
     }
+    // Elected since it asked: its log has all that the transfer would bring, and the last piece
+    // would replace the participant that leads (rule M5).
+    if (replica.leader().isPresent()) {
+      return;
+    }
     transfer
         .onChunk(m, ledger(), flushedTables, now, out)
         .ifPresent(
@@ -514,7 +520,7 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public void offerSnapshot(NodeId follower, Ballot ballot, Effects out) {
-    sender.offer(follower, ballot, replica.membership().newest(), out);
+    sender.offer(follower, ballot, flushedTables, replica.membership().newest(), out);
   }
 
   @Override

@@ -251,4 +251,19 @@ class RepairTest {
         new Damage(SHARD, List::of, state, 1 << 20).repair(answer, here).orElseThrow();
     assertEquals(answer.slot(), repair.tables().wholeFromSlot());
   }
+
+  /// The next flush writes the tables anew from memory.
+  @Test
+  void damagedTablesStopNeitherTheServerNorATransfer() {
+    bench.leaveBehind();
+    var a = bench.machines.get(A);
+    a.isStuck = true;
+    bench.run(500_000, A, B);
+    assertTrue(a.disk.corruptTables(SHARD, new Random(1)));
+    var fetch = new StateMessage.RepairFetch(SHARD, Key.utf8("k007"));
+    bench.step(A, new Input.Deliver(B, Timestamp.ZERO, fetch));
+    bench.run(1_000_000, A, B, C);
+    a.isStuck = false;
+    bench.catchUp(A);
+  }
 }

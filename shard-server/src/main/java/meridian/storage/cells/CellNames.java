@@ -26,6 +26,10 @@ public final class CellNames {
     return Layer.startsWith(name, Layer.of(shard, key).versions(key));
   }
 
+  public static boolean isTables(byte[] name, ShardId shard) {
+    return Arrays.equals(name, StateNames.tables(shard));
+  }
+
   public static boolean isLogEntry(byte[] name) {
     return LogNames.isEntry(name);
   }

@@ -184,14 +184,16 @@ public final class CellStateStore implements StateStore {
   }
 
   /// Erases some keys of a shard, or else some of the rest. The tables tell that there is more:
-  /// they go when all else has gone.
-  private static void erase(ShardId shard, Cells.Writer writer) {
+  /// they go when all else has gone. Until then they are written anew, in case they were damaged.
+  private void erase(ShardId shard, Cells.Writer writer) {
     Tables everything = Tables.empty();
     boolean isAny =
         VersionWriter.of(writer, shard, everything).erase(ERASED_KEYS)
             || deleteSome(writer, StateNames.outcomes(shard))
             || deleteSome(writer, StateNames.garbageOf(shard));
-    if (!isAny) {
+    if (isAny) {
+      put(writer, StateNames.tables(shard), format.encode(everything));
+    } else {
       writer.delete(StateNames.sweep(shard));
       writer.delete(StateNames.tables(shard));
     }

@@ -96,6 +96,11 @@ public final class MemoryDisk {
     return corrupt(state, CellNames::isOutcome, random);
   }
 
+  /// Flips a bit of the tables of a shard; false if there are none.
+  public boolean corruptTables(ShardId shard, RandomGenerator random) {
+    return corrupt(state, name -> CellNames.isTables(name, shard), random);
+  }
+
   /// Flips a bit of the name of some cell of the state, of any kind; false if there is none.
   public boolean corruptName(RandomGenerator random) {
     List<byte[]> names = state.names(CellNames::isIntact);

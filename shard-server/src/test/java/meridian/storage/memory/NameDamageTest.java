@@ -66,6 +66,16 @@ class NameDamageTest {
         });
   }
 
+  /// A node reads the tables after each step, to learn whether the erasure is over.
+  @Test
+  void anErasureGetsPastDamagedTables() {
+    assertTrue(whole.corruptTables(SHARD, new Random(1)));
+    StateStore store = whole.openState();
+    store.flush(StateFlush.erasure(SHARD));
+    NameDamage.erase(store);
+    assertEquals(List.of(), whole.state().names());
+  }
+
   /// The flush is of another shard, and does not come near the cells.
   @Test
   void theNextFlushRestoresTheNamesThatReadsHaveMet() {
