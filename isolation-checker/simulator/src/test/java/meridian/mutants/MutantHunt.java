@@ -47,6 +47,11 @@ final class MutantHunt {
     for (long seed = 1; seed <= seedsMax; seed++) {
       Optional<String> how = call(loader, "meridian.mutants.Judge", kind, Long.class, seed);
       if (how.isPresent()) {
+        // A seed that fails anyway would pass for a catch of every mutant.
+        ClassLoader unchanged = MutantLoader.ofNothing();
+        if (call(unchanged, "meridian.mutants.Judge", kind, Long.class, seed).isPresent()) {
+          throw new AssertionError("it fails without a mutant too: " + how.get());
+        }
         return new Result(mutant, seed, how);
       }
     }
