@@ -1,11 +1,13 @@
 package meridian.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
+import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.Test;
 
 /// Queries and expressions that H2 alone would refuse or answer differently from PostgreSQL.
@@ -40,6 +42,9 @@ class QueriesTest extends Cases {
         "0A000",
         "UNION ALL",
         "with recursive r(n) as (select 1 union select 3 - n from r) select * from r");
+    gives(
+        "1;2",
+        "with recursive r as (select 1 n union all select n + 1 from r where n < 2), s as (select r.n from r) select n from s");
     gives("1", "with recursive r(n) as (select 1 union select 1) select * from r");
   }
 
@@ -80,6 +85,53 @@ class QueriesTest extends Cases {
     gives("[2]", "update t set j = ? returning j", "[2]");
     fails("22P02", "pairs", "insert into t(b) values ('\\x0')");
     fails("22018", "", "insert into t(j) values ('{\"a\": 1')");
+  }
+
+  @Test
+  void literalsTakeTheTypeOfTheirColumn() throws SQLException {
+    run(
+        "create table t(id int, j jsonb not null default '{}', json text default '[ ]', b bytea, k json)",
+        "alter table t alter column b set default '\\x01'",
+        "insert into t(id, k) values (1, '{\"a\": 1}')",
+        "alter table t add column later bytea default '\\x02'");
+    gives("{} [ ] 01 02", "select j, json, rawtohex(b), rawtohex(later) from t");
+    gives("1", "select id from t where j = '{ }' and k -> 'a' in ('1', '2')");
+  }
+
+  @Test
+  void storedDefinitionsCallOnlyWhatEarlierReleasesHave() throws SQLException {
+    run(
+        "create table t(s text check (upper(s) <> 'X'), j json, d text default lower('\"PUBLIC\".\"A\"('))");
+    String stored = c.unwrap(SqlSession.class).catalog().definitions().toString();
+    assertTrue(stored.contains("=UPPER(\"s\")"), stored);
+    fails("0A000", "views", "alter table t add check (j ->> 'a' = 'b')");
+  }
+
+  @Test
+  void aViewOfAnEarlierReleaseKeepsItsWithQuery() throws SQLException {
+    run("create table w(id int)");
+    String stored =
+        "WITH \"w\"(\"id\") AS (SELECT 1 AS \"id\") SELECT \"w\".\"id\" FROM \"w\" \"w\"";
+    assertEquals("1", Local.rows(c.unwrap(SqlSession.class).h2(), Dialect.ofStored(stored)));
+  }
+
+  @Test
+  void aDuplicateNamesItsConstraint() throws SQLException {
+    run(
+        "create table t(id int primary key, s text constraint one_s unique)",
+        "insert into t values (1, 'a')");
+    fails("23505", "unique constraint one_s on t(s)", "insert into t values (2, 'a')");
+    fails("23505", "primary key on t(id)", "insert into t values (1, 'b')");
+  }
+
+  @Test
+  void aSequenceOfADefaultCannotBeDropped() throws SQLException {
+    run("create sequence s", "create table t(id int default nextval('s'))");
+    fails("90107", "depends", "drop sequence s");
+    gives("1", "insert into t default values returning id");
+    gives(
+        "2 0.5",
+        "select 4 / next value for s, cast(1 / percentile_disc(1) within group (order by 2.0) as real)");
   }
 
   @Test

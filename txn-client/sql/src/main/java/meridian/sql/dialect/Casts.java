@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import meridian.sql.dialect.Term.SqlType;
 
 /// Conversions that mean something else in H2 than in PostgreSQL.
@@ -11,6 +12,11 @@ final class Casts {
   static final String BYTEA = "MERIDIAN_BYTEA";
   static final String IN_ZONE = "MERIDIAN_IN_ZONE";
   static final String LOCAL_TIME = "MERIDIAN_LOCAL_TIME";
+
+  /// Any other text stands for a JSON string, as when it is assigned to a column.
+  private static final Pattern JSON_TEXT =
+      Pattern.compile(
+          "(?s)\\s*([{\\[\"].*|true|false|null|-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?)\\s*");
 
   private Casts() {}
 
@@ -35,8 +41,19 @@ final class Casts {
     return type == SqlType.INTERVAL ? interval(value) : Term.of(asWritten, type);
   }
 
-  /// A string literal as the bytes that it stands for.
-  static Term bytes(Term literal) throws SQLException {
+  /// A string literal as a value of the type beside it; any other term as it is.
+  static Term coerced(Term term, SqlType type) throws SQLException {
+    if (term.is(Node.Kind.STRING) && type == SqlType.BINARY) {
+      return bytes(term);
+    }
+    boolean isJson =
+        term.is(Node.Kind.STRING)
+            && type == SqlType.JSON
+            && JSON_TEXT.matcher(term.first().value()).matches();
+    return isJson ? Term.of(Node.sql("JSON #", term.nodes()), type) : term;
+  }
+
+  private static Term bytes(Term literal) throws SQLException {
     String hex = HexFormat.of().formatHex(Literals.bytea(literal.first().value()));
     return Term.of(Node.sql("X'" + hex + "'"), SqlType.BINARY);
   }

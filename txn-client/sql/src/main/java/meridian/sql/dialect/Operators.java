@@ -22,6 +22,9 @@ final class Operators {
   private static final Set<SqlType> POINTS =
       Set.of(SqlType.DATE, SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ);
 
+  private static final Set<String> BEFORE_NAME =
+      Set.of("ADD", "ALTER", "COLUMN", "CONSTRAINT", "EXISTS", "REFERENCES", "TABLE");
+
   private final List<Term> in;
   private final List<Term> out = new ArrayList<>();
   private final ColumnTypes columns;
@@ -92,6 +95,7 @@ final class Operators {
       case "REGEXP" -> regexp(term);
       case "=", "<>", "!=", "<", "<=", ">", ">=" -> compare(term);
       case "IN" -> in(term);
+      case "DEFAULT" -> columnDefault(term);
       default -> {
         if (isMixedInterval(term)) {
           throw Node.unsupported(
@@ -244,39 +248,58 @@ final class Operators {
       List<Node> column = out.removeLast().nodes();
       emit(SqlType.UNKNOWN, "COALESCE(#, #)", column, column);
     }
-    if (hasEscapes(last(1)) && !last(2).is("||") && next(0).type() == SqlType.BINARY) {
-      out.add(Casts.bytes(out.removeLast()));
+    if (last(1).is(Node.Kind.STRING) && !last(2).is("||")) {
+      out.add(Casts.coerced(out.removeLast(), next(0).type()));
     }
-    boolean isBytes = hasEscapes(next(0)) && last(1).type() == SqlType.BINARY;
+    SqlType left = next(0).is(Node.Kind.STRING) ? last(1).type() : SqlType.UNKNOWN;
     out.add(operator);
-    if (isBytes) {
-      out.add(Casts.bytes(in.get(at++)));
+    if (left != SqlType.UNKNOWN) {
+      out.add(Casts.coerced(in.get(at++), left));
     }
   }
 
   private void in(Term operator) throws SQLException {
     Term left = last(last(1).is("NOT") ? 2 : 1);
     out.add(operator);
-    if (next(0).is("(")
-        && !Node.at(next(0).first().children(), 0).is("SELECT")
-        && Node.any(next(0).nodes(), Operators::hasEscapes)
-        && left.type() == SqlType.BINARY) {
-      Node list = in.get(at++).first();
+    List<Node> list = next(0).first().children();
+    if (next(0).is("(") && Node.at(list, 0).kind() == Node.Kind.STRING) {
+      SqlType type = left.type();
       var values = new ArrayList<Node>();
-      for (Node node : list.children()) {
-        Term value = Term.of(List.of(node), SqlType.UNKNOWN);
-        values.addAll((hasEscapes(node) ? Casts.bytes(value) : value).nodes());
+      for (Node node : list) {
+        values.addAll(Casts.coerced(Term.of(List.of(node), SqlType.UNKNOWN), type).nodes());
       }
-      out.add(Term.of(List.of(list.with(values)), SqlType.UNKNOWN));
+      out.add(Term.of(List.of(in.get(at++).first().with(values)), SqlType.UNKNOWN));
     }
   }
 
-  private static boolean hasEscapes(Term term) {
-    return term.nodes().size() == 1 && hasEscapes(term.first());
+  private void columnDefault(Term word) throws SQLException {
+    SqlType type = last(1).is("SET") ? last(2).type() : declaredType();
+    out.add(word);
+    List<Node> call = next(0).nodes();
+    List<Node> arguments = Node.at(call, 1).children();
+    if (call.getFirst().is("NEXTVAL")
+        && call.size() == 2
+        && arguments.size() == 1
+        && arguments.getFirst().text().matches("'\\w+'")) {
+      at++; // only in this form does H2 keep the sequence from being dropped
+      emit(SqlType.INTEGER, "NEXT VALUE FOR #", Node.quoted(arguments.getFirst().value()));
+    } else if (next(0).is(Node.Kind.STRING)) {
+      out.add(Casts.coerced(in.get(at++), type));
+    }
   }
 
-  private static boolean hasEscapes(Node node) {
-    return node.kind() == Node.Kind.STRING && node.text().indexOf('\\') >= 0;
+  /// The type of the column whose definition the output ends with, if that is binary or JSON.
+  private SqlType declaredType() {
+    for (int back = 1; back < out.size() && !last(back).is(","); back++) {
+      SqlType type = SqlType.named(last(back).first().word());
+      Term name = last(back + 1);
+      if ((type == SqlType.BINARY || type == SqlType.JSON)
+          && name.first().isName()
+          && !name.isAny(BEFORE_NAME)) {
+        return type;
+      }
+    }
+    return SqlType.UNKNOWN;
   }
 
   private static boolean isColumn(List<Node> nodes) {

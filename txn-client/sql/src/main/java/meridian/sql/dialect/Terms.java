@@ -79,7 +79,13 @@ final class Terms {
         at++;
         List<Node> type = typeName();
         term = Casts.cast(term, type, Node.sql("#::#", term.nodes(), type));
-      } else if (take("[") || take("FILTER", "(") || take("OVER", "(")) {
+      } else if (take("[")
+          || take("FILTER", "(")
+          || take("OVER", "(")
+          || take("WITHIN", "GROUP", "(")
+          || take("IGNORE", "NULLS")
+          || take("RESPECT", "NULLS")
+          || takeWindowName()) {
         var nodes = new ArrayList<>(term.nodes());
         nodes.addAll(level.subList(start, at));
         term = Term.of(nodes, SqlType.UNKNOWN);
@@ -87,6 +93,12 @@ final class Terms {
         return term;
       }
     }
+  }
+
+  private boolean takeWindowName() {
+    boolean isNext = peek(-1).is("(") && peek(0).is("OVER") && isFunction(peek(1));
+    at += isNext ? 2 : 0;
+    return isNext;
   }
 
   private List<Node> typeName() {
@@ -117,6 +129,10 @@ final class Terms {
         return typedLiteral(start, type);
       }
       at = start;
+    }
+    if (peek(3).isName() && (take("NEXT", "VALUE", "FOR") || take("CURRENT", "VALUE", "FOR"))) {
+      at += (peek(1).is(".") && peek(2).isName()) ? 3 : 1;
+      return Term.of(level.subList(start, at), SqlType.INTEGER);
     }
     at++;
     if (node.is("CASE")) {

@@ -96,15 +96,38 @@ final class WithQueries {
       if (isNew) {
         check(query, isRecursive && Node.any(query, fresh::equals));
       }
-      Node columns = level.get(name + 1);
+      List<Node> columns =
+          level.subList(name + 1, level.get(name + 1).is("(") ? name + 2 : name + 1);
       out.addAll(
-          Node.sql("## AS (#)", fresh, columns.is("(") ? List.of(columns) : List.of(), query));
+          Node.sql(
+              "## AS (#)",
+              fresh,
+              (isRecursive && columns.isEmpty()) ? columnsOf(query) : columns,
+              query));
       if (!Node.at(level, body + 1).is(",") || body(level, body + 2) < 0) {
         return body;
       }
       out.add(level.get(body + 1));
       name = body + 2;
     }
+  }
+
+  /// The names of what a query selects: after WITH RECURSIVE, H2 wants them listed.
+  private static List<Node> columnsOf(List<Node> query) throws SQLException {
+    int start = Node.at(query, 1).is("DISTINCT") ? 2 : 1;
+    int end = Math.min(Node.find(query, start, "FROM"), Node.find(query, start, "UNION"));
+    var names = new ArrayList<Node>();
+    for (List<Node> item : Node.split(query.subList(Math.min(start, end), end), ",")) {
+      Node name = Node.at(item, item.size() - 1);
+      Node before = Node.at(item, item.size() - 2);
+      boolean isNamed = before.kind() != Node.Kind.SIGN || before.is(".") || item.size() == 1;
+      if (!Node.at(query, 0).is("SELECT") || !name.isName() || !isNamed) {
+        throw Node.unsupported(
+            "WITH RECURSIVE with unnamed columns", "list them, as in WITH RECURSIVE r(a, b) AS");
+      }
+      names.addAll(Node.sql(names.isEmpty() ? "#" : ", #", name));
+    }
+    return Node.sql("(#)", names);
   }
 
   private static void check(List<Node> query, boolean isRecursive) throws SQLException {

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import meridian.sql.Local;
 import meridian.sql.postgres.Statements.Difference;
 import meridian.sql.postgres.Statements.Sql;
@@ -48,6 +49,7 @@ class PostgresDifferentialTest {
   private record Outcome(String state, String text) {}
 
   private final Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
+  private final Map<String, Integer> refusals = new TreeMap<>();
   private final List<String> wrong = new ArrayList<>();
 
   @Test
@@ -64,7 +66,7 @@ class PostgresDifferentialTest {
         run(seed, theirs);
       }
     }
-    System.out.println("compared with PostgreSQL: " + verdicts);
+    System.out.println("compared with PostgreSQL: " + verdicts + ", both refuse: " + refusals);
     wrong.forEach(System.out::println);
     assertTrue(
         wrong.isEmpty(), () -> wrong.size() + " seeds differ, the first: " + wrong.getFirst());
@@ -125,6 +127,7 @@ class PostgresDifferentialTest {
     }
     Outcome their = outcome(theirs, sql);
     if (!our.state.isEmpty() && !their.state.isEmpty()) {
+      refusals.merge(our.state + "/" + their.state, 1, Integer::sum);
       return Verdict.BOTH_REFUSE;
     }
     if (our.equals(their)) {
