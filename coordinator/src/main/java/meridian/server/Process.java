@@ -70,7 +70,11 @@ final class Process {
     if (dismissal.reason() == Dismissal.Reason.RETIRED) {
       TimeUnit.MILLISECONDS.sleep(LAST_ANSWER_MILLIS);
     }
-    Runtime.getRuntime().removeShutdownHook(hook);
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException signalled) {
+      hook.join(); // it ends the process
+    }
     node.crash();
     vertx.close().await();
     throw dismissal;

@@ -30,11 +30,15 @@ public record Greeting(
     return new Greeting(ALL, labels(inUse), isNew, identity);
   }
 
-  /// The same for a coordinator of a release without identities. It would refuse a server that uses
-  /// them, although nothing in the messages between the two depends on them.
-  public Greeting withoutIdentities() {
+  /// The same for a node of a release without identities. A coordinator of that release would
+  /// refuse a server for any feature that it does not know, so those that cannot concern it are
+  /// left out. A server of that release is refused if one of them is in use.
+  public Greeting forEarlierRelease() {
     SortedSet<String> rest = new TreeSet<>(inUse);
     rest.remove(Feature.IDENTITIES.label());
+    if (!uses(Feature.CESSIONS)) {
+      rest.remove(Feature.WITHDRAWALS.label());
+    }
     return new Greeting(known, rest, isNew, NodeIdentity.RELEASED);
   }
 

@@ -112,6 +112,10 @@ class FeaturesTest {
   void aCoordinatorWithoutIdentitiesIsAdmittedUnlessThereAreUsers() {
     Run first = world.found().getFirst();
     assertEquals(Verdict.ADMIT, first.greetedBy(COORDINATOR, released(false)));
+    assertEquals(
+        List.of("automation", "bounded-batches", "handing-on", "procedures", "programs"),
+        List.copyOf(first.gate().greeting().forEarlierRelease().inUse()),
+        "it refuses a server that names a feature which it does not know");
     assertInstanceOf(Verdict.Refuse.class, first.greetedBy(COORDINATOR, released(false, "users")));
     first.gate().begin(Feature.USERS, List.of());
     assertInstanceOf(Verdict.Refuse.class, first.greetedBy(COORDINATOR, released(false)));

@@ -7,12 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.identity.Dismissal.Reason;
 import meridian.identity.World.Run;
 import meridian.identity.World.Volume;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import org.junit.jupiter.api.Test;
@@ -49,6 +55,48 @@ class GatekeeperTest {
     Run late = five.startEmpty(1);
     five.meet(late, four.get(0), four.get(1), four.get(2));
     assertTrue(five.talk(late, four.get(0)));
+  }
+
+  @Test
+  void splitVotesAreResolvedOnceAllFoundersHaveVoted() {
+    World five = new World(5, 1);
+    List<Run> all = new ArrayList<>();
+    for (int number = 1; number <= 5; number++) {
+      Volume volume = new Volume();
+      volume.keep(new Memory(new NodeIdentity(number, 100 + number % 3, false, Roster.NONE)));
+      all.add(five.start(number, volume));
+    }
+    five.meet(all.subList(0, 4));
+    assertEquals(0, all.getFirst().cluster(), "the fifth vote may complete a majority");
+    five.meet(all);
+    all.forEach(run -> assertEquals(101, run.cluster()));
+  }
+
+  @Test
+  void anUnconfirmedServerTakesNoStep() {
+    List<Input> taken = new ArrayList<>();
+    Node node =
+        new Node() {
+          @Override
+          public void step(Input input, Now now, Effects out) {
+            taken.add(input);
+          }
+
+          @Override
+          public void finish(Now now, Effects out) {}
+
+          @Override
+          public Timestamp clock(Now now) {
+            return Timestamp.ZERO;
+          }
+        };
+    Run first = world.startEmpty(1);
+    Node guarded = new Quarantine(node, () -> first.identity().isConfirmed());
+    guarded.step(new Input.Tick(), new Now(0, 0), new Effects());
+    assertEquals(0, taken.size());
+    world.meet(first, world.startEmpty(2), world.startEmpty(3));
+    guarded.step(new Input.Tick(), new Now(0, 0), new Effects());
+    assertEquals(1, taken.size());
   }
 
   @Test

@@ -98,8 +98,8 @@ class GrowingClusterIT {
 
       admin(at, "drain", "n1");
       admin(at, "retire", "n1");
-      processes.terminate("n1");
-      assertEquals(0, processes.exitCode("n1"));
+      assertEquals(73, processes.exitCode("n1"));
+      assertTrue(processes.said("n1").contains("n1 is retired"));
       clients.goOn();
 
       withDatabase(

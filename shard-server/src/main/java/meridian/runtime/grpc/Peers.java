@@ -119,7 +119,7 @@ final class Peers {
 
   private Greeting greetingFor(Greeting theirs) {
     Greeting ours = features.greeting();
-    return theirs.identity().isReleased() ? ours.withoutIdentities() : ours;
+    return theirs.identity().isReleased() ? ours.forEarlierRelease() : ours;
   }
 
   /// Calls the gatekeeper, and acts on whatever has changed.

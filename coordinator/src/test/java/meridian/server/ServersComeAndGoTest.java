@@ -1,0 +1,285 @@
+package meridian.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.directory.ClusterMap;
+import meridian.identity.Dismissal;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Servers with real data directories and sockets lose disks, join, and return. A server has the
+/// name of its data directory.
+@Timeout(120)
+class ServersComeAndGoTest {
+  private static final Key KEY = Key.utf8("h");
+  private static final NodeId N3 = new NodeId(3);
+
+  @TempDir private Path folder;
+
+  private final Vertx vertx = NodeServer.vertx(2);
+  private final Map<String, HostedNode> running = new TreeMap<>();
+  private final BlockingQueue<Throwable> stops = new LinkedBlockingQueue<>();
+  private final List<Integer> ports = new ArrayList<>();
+
+  @BeforeEach
+  void choosePorts() throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      ports.add(sockets.getLast().getLocalPort());
+    }
+    for (ServerSocket socket : sockets) {
+      socket.close();
+    }
+  }
+
+  @AfterEach
+  void stopAll() {
+    running.values().forEach(HostedNode::crash);
+    vertx.close().await();
+  }
+
+  private String address(int machine) {
+    return "127.0.0.1:" + ports.get(machine - 1);
+  }
+
+  private void found(int size) throws Exception {
+    StringBuilder file = new StringBuilder("cluster: shop\nnodes:\n");
+    for (int id = 1; id <= size; id++) {
+      file.append(
+          "  - {id: %1$d, region: r%1$d, host: 127.0.0.1, port: %2$d}\n"
+              .formatted(id, ports.get(id - 1)));
+    }
+    Files.writeString(
+        folder.resolve("cluster.yaml"), file + "shards: {count: 1, replicas: " + size + "}");
+    for (int id = 1; id <= size; id++) {
+      founder(id);
+    }
+    put("old");
+    await(
+        () ->
+            running.values().stream()
+                .flatMap(node -> node.view().replicas().stream())
+                .allMatch(replica -> replica.applied() > 0));
+  }
+
+  private HostedNode founder(int id) throws Exception {
+    return start("n" + id, "cluster: cluster.yaml, node: " + id);
+  }
+
+  private String joining(int machine) {
+    return "join: '%s', region: r3, listen: '%s'".formatted(address(1), address(machine));
+  }
+
+  private Overlay told(String name, String settings) throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("node.yaml"), "{data: %s, %s}".formatted(name, settings));
+    return new Overlay(Optional.of(file), Map.of(), Map.of());
+  }
+
+  private HostedNode start(String name, String settings) throws Exception {
+    Overlay told = told(name, settings);
+    Joining.joinIfTold(told);
+    NodeConfig config = NodeConfig.server(told);
+    HostedNode node = HostedNode.start(vertx, config, new Wan(), List.of(), stops::add);
+    running.put(name, node);
+    node.join(config.cluster().cluster());
+    return node;
+  }
+
+  private HostedNode node(String name) {
+    return Optional.ofNullable(running.get(name)).orElseThrow();
+  }
+
+  private void stop(String... names) {
+    for (String name : names) {
+      node(name).crash();
+      running.remove(name);
+    }
+  }
+
+  private void loseDisk(String name) throws IOException {
+    stop(name);
+    Files.move(folder.resolve(name), folder.resolve(name + "-lost"));
+  }
+
+  private void put(String value) {
+    try (Database db = Meridian.connect("meridian://" + address(1))) {
+      db.put(KEY, Value.utf8(value));
+    }
+  }
+
+  private void assertValue(int machine, String value) {
+    try (Database db = Meridian.connect("meridian://" + address(machine))) {
+      assertEquals(Optional.of(Value.utf8(value)), db.get(KEY));
+    }
+  }
+
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      Thread.sleep(10);
+    }
+  }
+
+  private void assertDismissed(String name, Dismissal.Reason reason) throws InterruptedException {
+    assertEquals(reason, assertInstanceOf(Dismissal.class, stops.take()).reason());
+    stop(name);
+  }
+
+  private long cluster(String name) {
+    return node(name).server().features().greeting().identity().roster().cluster();
+  }
+
+  @Test
+  void anEmptyDiskNeverVotesInASplitShardAndTheMachineReturnsWithReplaces() throws Exception {
+    found(3);
+    MapKeeper keeper = node("n1").map();
+    keeper.use(Feature.CESSIONS);
+    keeper.cut("a test", map -> keeper.cutter(map).split(new ShardId(1), Key.utf8("g")));
+    await(() -> node("n2").map().map().cuts().cessions().count() == 1);
+    stop("n2");
+    put("new");
+    loseDisk("n3");
+    stop("n1");
+
+    founder(3);
+    stop("n3");
+    founder(2);
+    for (int start = 0; start < 2; start++) {
+      HostedNode empty = founder(3);
+      assertDismissed("n3", Dismissal.Reason.EMPTY_DISK);
+      assertTrue(empty.view().replicas().stream().allMatch(NodeView.Replica::isNewcomer));
+    }
+    founder(1);
+    assertValue(2, "new");
+
+    String same = joining(3) + ", replaces: n3";
+    assertEquals(new NodeId(4), start("n3", same).server().self());
+    stop("n3");
+    assertEquals(new NodeId(4), start("n3", same).server().self());
+    await(() -> isRetired(N3));
+    stop("n1");
+    assertValue(3, "new");
+
+    start("n3-lost", "cluster: cluster.yaml, node: 3, listen: '%s'".formatted(address(5)));
+    assertDismissed("n3-lost", Dismissal.Reason.RETIRED);
+  }
+
+  private boolean isRetired(NodeId id) {
+    return node("n2").map().map().node(id).orElseThrow().state() == ClusterMap.State.RETIRED;
+  }
+
+  /// The first answer is lost, so the new server asks twice.
+  @Test
+  void aDeadServerIsReplacedAfterTheOthersHaveRestarted() throws Exception {
+    found(3);
+    stop("n3", "n2", "n1");
+    founder(1);
+    founder(2);
+    assertEquals(
+        Optional.empty(), node("n1").server().complaintAboutBeginning(Feature.USERS).await());
+    put("new");
+    String settings = joining(4) + ", replaces: n3";
+    Joined.prepare(folder.resolve("n4"));
+    String beforeAnswer = Files.readString(folder.resolve("n4/JOINED"));
+    Joining.joinIfTold(told("n4", settings));
+    Files.writeString(folder.resolve("n4/JOINED"), beforeAnswer);
+    assertEquals(new NodeId(4), start("n4", settings).server().self());
+    await(() -> isRetired(N3));
+    assertEquals(2, node("n2").map().map().replicasOf(new NodeId(4)));
+  }
+
+  @Test
+  void aJoinThatCannotSucceedChangesNothing() throws Exception {
+    found(1);
+    assertThrows(BindException.class, () -> start("new", joining(1)));
+    assertThrows(
+        BindException.class, () -> start("new", joining(2) + ", health: '" + address(1) + "'"));
+    assertThrows(BadConfig.class, () -> start("new", joining(2) + ", helth: x"));
+    assertThrows(BadConfig.class, () -> start("new", joining(2) + ", replaces: 1"));
+    Files.writeString(Files.createDirectory(folder.resolve("home")).resolve("notes"), "");
+    assertThrows(StoreUnusable.class, () -> start("home", joining(2)));
+    for (String lost : List.of("n1", "n9")) {
+      assertThrows(IOException.class, () -> start("new", joining(2) + ", replaces: " + lost));
+    }
+    assertFalse(node("n1").server().features().isInUse(Feature.CONFIGURATIONS));
+    stop("n1");
+    assertThrows(StoreUnusable.class, () -> start("n1", joining(2)));
+    founder(1);
+    assertValue(1, "old");
+  }
+
+  @Test
+  void aCopyOfARunningServerIsRefusedAndStops() throws Exception {
+    found(1);
+    start("n2", joining(2));
+    await(() -> node("n1").map().isUp(new NodeId(2)));
+    Files.copy(
+        folder.resolve("n2/JOINED"),
+        Files.createDirectory(folder.resolve("copy")).resolve("JOINED"));
+    start("copy", joining(3));
+    assertDismissed("copy", Dismissal.Reason.DUPLICATE);
+    assertEquals(
+        address(2), node("n1").map().map().node(new NodeId(2)).orElseThrow().address().toString());
+  }
+
+  /// The earlier release wrote the same files, but for the roster and its line in the format.
+  @Test
+  void aClusterOfTheEarlierReleaseGetsAnIdentityAndKeepsItsData() throws Exception {
+    found(3);
+    stop("n1", "n2", "n3");
+    for (int id = 1; id <= 3; id++) {
+      Files.delete(folder.resolve("n" + id + "/ROSTER"));
+      Path format = folder.resolve("n" + id + "/FORMAT");
+      Files.writeString(format, Files.readString(format).replaceAll("identities .*\n", ""));
+      founder(id);
+    }
+    assertValue(3, "old");
+    assertEquals(0, cluster("n1"));
+    assertFalse(Files.readString(folder.resolve("n1/FORMAT")).contains("identities"));
+
+    await(() -> node("n2").finishUpgrade().await().isEmpty());
+    assertNotEquals(0, cluster("n2"));
+    await(() -> Stream.of("n1", "n3").allMatch(name -> cluster(name) == cluster("n2")));
+    loseDisk("n3");
+    founder(3);
+    assertValue(3, "old");
+    stop("n3");
+    start("n3-lost", "cluster: cluster.yaml, node: 3");
+    assertDismissed("n3-lost", Dismissal.Reason.SUPERSEDED);
+  }
+}
