@@ -35,6 +35,7 @@ final class LmdbFile {
   private static final int FREE_PAGES_AT = 48;
   private static final int FREE_ROOT_AT = 80;
   private static final int MAIN_PAGES_AT = 96;
+  private static final int MAIN_RECORDS_AT = 120;
   private static final int MAIN_ROOT_AT = 128;
   private static final int LAST_PAGE_AT = 136;
   private static final int TXN_AT = 144;
@@ -60,7 +61,13 @@ final class LmdbFile {
   /// @param mapBytes how large the map was at that transaction, at most
   /// @param lastPage the last page in use
   record Meta(
-      long txn, int pageBytes, long mapBytes, long lastPage, long freeRoot, long mainRoot) {}
+      long txn,
+      int pageBytes,
+      long mapBytes,
+      long lastPage,
+      long freeRoot,
+      long mainRoot,
+      long records) {}
 
   /// Whether it holds anything, as far as it can be read.
   boolean isUsed() {
@@ -133,10 +140,11 @@ final class LmdbFile {
         file -> {
           Meta meta = check(file);
           PageCheck pages = new PageCheck(file, meta);
-          for (long root : new long[] {meta.freeRoot(), meta.mainRoot()}) {
-            if (root != NO_ROOT) {
-              pages.checkTree(root);
-            }
+          if (meta.freeRoot() != NO_ROOT) {
+            pages.checkTree(meta.freeRoot());
+          }
+          if (meta.mainRoot() != NO_ROOT) {
+            pages.checkMain();
           }
           return meta;
         });
@@ -204,7 +212,8 @@ final class LmdbFile {
         page.getLong(MAP_BYTES_AT),
         page.getLong(LAST_PAGE_AT),
         page.getLong(FREE_ROOT_AT),
-        page.getLong(MAIN_ROOT_AT));
+        page.getLong(MAIN_ROOT_AT),
+        page.getLong(MAIN_RECORDS_AT));
   }
 
   private static void checkRoot(FailingDisk file, Meta meta, long root) throws IOException {

@@ -33,6 +33,9 @@ final class PageCheck {
   /// More than there are means that some lead in a circle.
   private long treePages;
 
+  /// Records in the leaves that were read.
+  private long records;
+
   PageCheck(FailingDisk file, LmdbFile.Meta meta) {
     this.file = file;
     this.meta = meta;
@@ -43,6 +46,17 @@ final class PageCheck {
   /// @throws Damaged at the first page that cannot be read, or is not what leads there says
   void checkTree(long root) throws IOException {
     checkTree(root, 0);
+  }
+
+  /// Reads the tree of the cells. A record that has vanished from its page breaks no seal.
+  ///
+  /// @throws Damaged also if it has another number of records than the header says
+  void checkMain() throws IOException {
+    records = 0;
+    checkTree(meta.mainRoot());
+    if (records != meta.records()) {
+      throw new Damaged("it has " + records + " records of " + meta.records());
+    }
   }
 
   private void checkTree(long number, int depth) throws IOException {
@@ -57,6 +71,7 @@ final class PageCheck {
         || ++treePages > meta.lastPage()) {
       throw damaged(number);
     }
+    records += flags == FLAG_LEAF ? nodes : 0;
     for (int i = 0; i < nodes; i++) {
       int at = Short.toUnsignedInt(page.getShort(HEADER_BYTES + i * Short.BYTES));
       if (at < HEADER_BYTES || at + NODE_BYTES > meta.pageBytes()) {

@@ -109,6 +109,19 @@ class LmdbNameDamageTest {
     assertTrue(directory.isReplacement());
   }
 
+  /// The page's header counts one record less. All that is left is intact and in order.
+  @Test
+  void aRecordThatHasVanishedFromItsPageIsMissedAtTheNextStart() throws IOException {
+    int pageBytes = new LmdbFile(directory.state()).check().pageBytes();
+    int endOfPointers = inLeaves.getFirst().offset() / pageBytes * pageBytes + 12;
+    ByteBuffer page = ByteBuffer.wrap(whole).order(ByteOrder.nativeOrder());
+    page.putChar(endOfPointers, (char) (page.getChar(endOfPointers) - 2));
+    Files.write(file(), whole);
+    StoreUnusable found =
+        assertThrows(StoreUnusable.class, () -> LmdbStores.openState(directory, SMALL));
+    assertTrue(found.isDamage() && found.damage().contains("records of"), found::toString);
+  }
+
   private boolean isGivenUp(StateStore store, int trial) {
     try {
       content.write(store, 3);

@@ -1,0 +1,84 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.sim.Chance;
+
+/// Deletes keys and writes them again, so that transfers, repairs and splits meet collected
+/// deletions. A few keys get more versions than a piece holds; the others stay deleted for seconds.
+/// The history is told nothing: [Replicas] holds every replica to what the logs have chosen.
+final class Churn implements Workload {
+  private static final int KEYS = 96;
+  private static final int HOT_KEYS = 3;
+  private static final int WRITES_MAX = 3;
+  private static final int VALUE_BYTES = 400;
+
+  private long written;
+
+  @Override
+  public String name() {
+    return "churn";
+  }
+
+  /// Spread over all shards.
+  private static Key key(long number) {
+    return Key.utf8((char) ('a' + number * 7 % 26) + "~churn/" + number);
+  }
+
+  /// Every other key is a counter, whose versions each depend on the one before.
+  private static boolean isCounter(long number) {
+    return number % 2 == 1;
+  }
+
+  @Override
+  public List<Script> setup() {
+    return List.of(
+        tx -> {
+          IntStream.range(0, KEYS).forEach(number -> tx.putPrivately(key(number), Value.number(0)));
+          tx.commit();
+        });
+  }
+
+  @Override
+  public Script next(Chance chance) {
+    if (chance.percent(10)) {
+      return scan(KeyRange.prefix(Key.utf8((char) ('a' + chance.between(0, 25)) + "~churn/")));
+    }
+    long seed = chance.nextLong();
+    return tx -> {
+      Chance same = new Chance(seed);
+      for (long left = same.between(1, WRITES_MAX); left > 0; left--) {
+        write(tx, same.between(0, (same.percent(30) ? HOT_KEYS : KEYS) - 1), same);
+      }
+      tx.commit();
+    };
+  }
+
+  private void write(Tx tx, long number, Chance chance) {
+    if (chance.percent(number < HOT_KEYS ? 10 : 45)) {
+      tx.deletePrivately(key(number));
+    } else if (isCounter(number)) {
+      tx.addPrivately(key(number), chance.between(1, 99));
+    } else {
+      String text = ++written + " ";
+      tx.putPrivately(key(number), Value.utf8(text.repeat(VALUE_BYTES / text.length())));
+    }
+  }
+
+  private static Script scan(KeyRange range) {
+    return new Script() {
+      @Override
+      public void run(Tx tx) {
+        tx.readPrivately(range, rows -> tx.commit());
+      }
+
+      @Override
+      public boolean isReadOnly() {
+        return true;
+      }
+    };
+  }
+}
