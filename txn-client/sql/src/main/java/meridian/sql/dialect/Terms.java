@@ -139,9 +139,7 @@ final class Terms {
       return caseExpression(start);
     }
     if (node.kind() == Node.Kind.NUMBER) {
-      boolean isExact = node.text().matches("[\\d_]*\\.[\\d_]*");
-      SqlType other = node.text().matches("\\d+") ? SqlType.INTEGER : SqlType.UNKNOWN;
-      return Term.of(List.of(node), isExact ? SqlType.NUMERIC : other);
+      return new Term(List.of(node), () -> typeOfNumber(node.text()));
     }
     if (node.is("(")) {
       return new Term(List.of(node), () -> typeOf(node.children()));
@@ -163,6 +161,13 @@ final class Terms {
       case "LOCALTIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMP);
       default -> new Term(level.subList(start, at), () -> columns.of(name.key()));
     };
+  }
+
+  private static SqlType typeOfNumber(String literal) {
+    if (literal.matches("[\\d_]*\\.[\\d_]*")) {
+      return SqlType.NUMERIC;
+    }
+    return literal.matches("\\d+") ? SqlType.INTEGER : SqlType.UNKNOWN;
   }
 
   private Term typedLiteral(int start, List<Node> type) throws SQLException {
