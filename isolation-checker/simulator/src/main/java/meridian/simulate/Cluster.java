@@ -111,7 +111,7 @@ final class Cluster {
               conflicts.chosen(shard, entry);
               versions.chosen(shard, entry);
             });
-    this.replicas = new Replicas(world);
+    this.replicas = new Replicas(world, versions);
     this.clockWatch = new Clocks(world);
     world.observe(chosenLog);
     world.observe(outcomes);
