@@ -15,6 +15,7 @@ final class ControlFaults {
   private static final long SECONDS = Operator.SECONDS;
 
   private final ControlCluster cluster;
+  private final Operator operator;
   private final World world;
   private final Chance chance;
   private final Nemesis nemesis;
@@ -23,7 +24,8 @@ final class ControlFaults {
   private boolean isOn;
   private long ambushMicros;
 
-  ControlFaults(ControlCluster cluster) {
+  ControlFaults(ControlCluster cluster, Operator operator) {
+    this.operator = operator;
     this.cluster = cluster;
     this.world = cluster.world();
     this.chance = world.chance("faults");
@@ -41,7 +43,7 @@ final class ControlFaults {
       world.after(
           0,
           () -> {
-            if (isOn && cluster.nodes().contains(node)) {
+            if (mayStrike() && cluster.nodes().contains(node)) {
               nemesis.begin(new Fault.Crash(node, CrashPoint.NOW, chance.between(0, 2 * SECONDS)));
             }
           });
@@ -59,9 +61,13 @@ final class ControlFaults {
     cluster.nodes().forEach(node -> cluster.site(node).setMapFileBroken(false));
   }
 
+  private boolean mayStrike() {
+    return isOn && !operator.isImpatient();
+  }
+
   private void strike() {
     world.after(chance.between(SECONDS / 2, gapMicrosMax), this::strike);
-    if (!isOn) {
+    if (!mayStrike()) {
       return;
     }
     NodeId node = chance.pick(cluster.nodes());

@@ -46,7 +46,7 @@ public final class ControlSimulation {
 
   private static void play(ControlCluster cluster, Chance chance) {
     Operator operator = new Operator(cluster);
-    ControlFaults faults = new ControlFaults(cluster);
+    ControlFaults faults = new ControlFaults(cluster, operator);
     Episodes episodes = new Episodes(cluster, operator, faults);
     operator.awaitService();
     operator.change("no automation", map -> map.with(Automation.NONE));

@@ -23,9 +23,10 @@ import meridian.sim.World;
 final class Operator {
   static final long SECONDS = 1_000_000;
 
-  /// Whatever is possible ends within this time, since no fault lasts longer than seconds.
-  private static final long DEADLINE_MICROS = 120 * SECONDS;
+  /// Faults may delay anything, so they pause once the operator has waited this long.
+  private static final long PATIENCE_MICROS = 40 * SECONDS;
 
+  private static final long DEADLINE_MICROS = PATIENCE_MICROS + 80 * SECONDS;
   private static final long POLL_MICROS = 50_000;
 
   /// Runs on a thread of a server.
@@ -41,6 +42,7 @@ final class Operator {
   private final World world;
   private final Chance chance;
   private long disks;
+  private boolean isImpatient;
   private String lastAnswer = "";
 
   Operator(ControlCluster cluster) {
@@ -67,16 +69,23 @@ final class Operator {
 
   /// Waits until there is no complaint, and fails the run with one that remains.
   void awaitNo(Supplier<Optional<String>> complaint) {
-    long deadline = world.nowMicros() + DEADLINE_MICROS;
+    long began = world.nowMicros();
+    boolean wasImpatient = isImpatient;
     for (Optional<String> left = complaint.get(); left.isPresent(); left = complaint.get()) {
       Invariant.check(
-          world.nowMicros() < deadline,
+          world.nowMicros() - began < DEADLINE_MICROS,
           "at %s s, still waiting for: %s; last answer: %s",
           world.nowMicros() / SECONDS,
           left.get(),
           lastAnswer);
+      isImpatient = wasImpatient || world.nowMicros() - began > PATIENCE_MICROS;
       pause(POLL_MICROS);
     }
+    isImpatient = wasImpatient;
+  }
+
+  boolean isImpatient() {
+    return isImpatient;
   }
 
   /// The newest map that a running node has.

@@ -152,7 +152,7 @@ class ControlPlaneTest {
         5,
         3,
         (cluster, operator) -> {
-          Episodes episodes = new Episodes(cluster, operator, new ControlFaults(cluster));
+          Episodes episodes = new Episodes(cluster, operator, new ControlFaults(cluster, operator));
           nodes(4, 5).forEach(id -> operator.set(id, State.DRAINING));
           operator.await(
               "the drain",
@@ -269,7 +269,7 @@ class ControlPlaneTest {
           rebuild(operator, S2);
           cluster.site(n(5)).setWithheld(Optional.empty());
           rebuild(operator, S1);
-          new Episodes(cluster, operator, new ControlFaults(cluster)).replace(n(3));
+          new Episodes(cluster, operator, new ControlFaults(cluster, operator)).replace(n(3));
           operator.startClients();
         });
   }
