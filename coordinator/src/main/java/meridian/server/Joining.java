@@ -51,15 +51,12 @@ record Joining(
   /// @throws BadConfig if it was told something wrong
   /// @throws IOException if a port is taken, or no server lets it in
   static void joinIfTold(Overlay told) throws BadConfig, IOException {
+    if (!isDue(told)) {
+      return;
+    }
     List<String> complaints = new ArrayList<>();
     Section top = new Section(told.merged(KEYS), complaints);
-    if (!top.has(JOIN)) {
-      return;
-    }
     Optional<Path> data = top.path("data", "a server wants a data directory");
-    if (data.flatMap(Joined::of).isPresent() || NodeConfig.isSelfReplacingFounder(told)) {
-      return;
-    }
     List<HostPort> servers = servers(top);
     Replaces replaces = replaces(top);
     NodeId number =
@@ -92,6 +89,14 @@ record Joining(
             data.orElseThrow(),
             files.isNone() ? Optional.empty() : Optional.of(Certificates.open(files).current()))
         .join();
+  }
+
+  /// Whether [#joinIfTold] would ask a cluster to let this server in.
+  static boolean isDue(Overlay told) throws BadConfig {
+    Section top = new Section(told.merged(KEYS), new ArrayList<>());
+    return top.has(JOIN)
+        && top.path("data", "a server wants a data directory").flatMap(Joined::of).isEmpty()
+        && !NodeConfig.isSelfReplacingFounder(told);
   }
 
   /// Has a founder whose empty disk was refused join in its own place.

@@ -1,6 +1,7 @@
 package meridian.server;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -90,6 +91,11 @@ public final class ServerCommand implements Callable<Integer> {
                   region,
                   Joining.REPLACES,
                   replaces));
+      if (flags.printConfig() && Joining.isDue(told)) {
+        throw new BadConfig(
+            List.of(
+                "--print-config: this server gets its configuration when it joins: start it once without this option"));
+      }
       Joining.joinIfTold(told);
       NodeConfig config = NodeConfig.server(told);
       try {
