@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
 
 /// Decides which peers a node exchanges messages with, and whether the node may run at all.
 ///
@@ -162,6 +163,8 @@ public final class Gatekeeper {
   }
 
   /// A peer has greeted, on a new stream or an open one.
+  ///
+  /// @throws StoreUnusable if the store fails; the caller closes the stream then
   public void heard(NodeId peer, Greeting theirs) {
     if (!peer.isServer() || dismissal.isPresent()) {
       return;
@@ -175,7 +178,12 @@ public final class Gatekeeper {
       keep(memory.with(learned(peer, theirs.identity())));
       peers.put(peer, theirs);
     }
-    settle();
+    try {
+      settle();
+    } catch (StoreUnusable diskFailed) {
+      peers.remove(peer);
+      throw diskFailed;
+    }
   }
 
   /// The last stream to a peer has closed.

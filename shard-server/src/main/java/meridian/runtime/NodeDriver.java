@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import meridian.identity.Dismissal;
 import meridian.model.Invariant;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -54,7 +55,7 @@ public final class NodeDriver {
   /// What production does: says why, and ends the process, at once and without cleaning up.
   public static final Fatal HALT =
       why -> {
-        if (why instanceof StoreUnusable) {
+        if (why instanceof StoreUnusable || why instanceof Dismissal) {
           // Nothing is wrong in here: the message says what to do.
           System.err.println("meridian: " + why.getMessage());
           Runtime.getRuntime().halt(UNUSABLE_EXIT);

@@ -219,7 +219,7 @@ public final class NodeServer {
             request -> driver.deliverFromClient(NodeId.DIRECTORY_CLIENT, request, 0));
     driver.onCrowded(crowded -> clients.setReading(!crowded));
     GrpcServer grpc = GrpcServer.server(loop.owner(), Services.grpcServerOptions());
-    grpc.callHandler(Services.PEER_SERVED, peers::accept);
+    grpc.callHandler(Services.PEER_SERVED, peers.acceptor()::accept);
     grpc.callHandler(Services.STORE_SERVED, clients::accept);
     setup.services.forEach(grpc::addService);
     String name = setup.self.toString();
@@ -293,7 +293,7 @@ public final class NodeServer {
 
   /// Has somebody let new servers into the cluster.
   public void admission(NodeAdmission by) {
-    loop.runOnContext(go -> peers.admission(by));
+    loop.runOnContext(go -> peers.acceptor().admission(by));
   }
 
   /// Has somebody look at each request first, who returns whether he answers it in place of gRPC.

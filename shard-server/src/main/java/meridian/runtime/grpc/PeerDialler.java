@@ -149,7 +149,7 @@ final class PeerDialler {
             "%s should be at %s:%d, but %s is"
                 .formatted(member.id(), member.host(), member.port(), them.node()));
       }
-      return peers.complaintAbout(them, stream.certificate()).or(() -> peers.refusalOf(them));
+      return peers.hearFirst(them, stream.certificate()).or(() -> peers.refusalOf(them));
     }
 
     private void over(String why) {

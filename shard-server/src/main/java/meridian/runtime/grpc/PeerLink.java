@@ -168,6 +168,7 @@ final class PeerLink {
 
   /// Breaks the stream off, and has whoever opened it think of what next.
   void giveUp(String why) {
+    isAdmitted = false;
     delayed.clear();
     stream.giveUp(why);
   }

@@ -1,9 +1,6 @@
 package meridian.runtime.grpc;
 
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.grpc.common.GrpcStatus;
-import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -21,6 +18,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
+import meridian.identity.NodeIdentity;
 import meridian.identity.Verdict;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -29,13 +27,12 @@ import meridian.runtime.Cluster;
 import meridian.runtime.Features;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
-import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeClaims;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
+import meridian.storage.StoreUnusable;
 import meridian.tls.Certificates;
-import meridian.wire.BadMessage;
 
 /// The streams between this node and others. Each server dials every other, so that between two of
 /// them there are two, and each speaks on the one that it has dialled; whoever is not dialled, a
@@ -76,8 +73,7 @@ final class Peers {
 
   private final SortedMap<NodeId, PeerDialler> diallers = new TreeMap<>();
   private final SortedMap<NodeId, PeerStatus> status = new ConcurrentSkipListMap<>();
-  private NodeAdmission admission = NodeAdmission.CLOSED;
-  private final RecentWarnings refusals = new RecentWarnings();
+  private final PeerAcceptor acceptor;
   private long pingTimer;
 
   private boolean isStopping;
@@ -105,6 +101,7 @@ final class Peers {
     this.handshake = new Handshake(us, certificates, claims);
     this.rejections = new Rejections(us.node(), features.greeting().isNew());
     this.fatal = fatal;
+    this.acceptor = new PeerAcceptor(this, handshake, loop, meters);
   }
 
   void start() {
@@ -117,7 +114,7 @@ final class Peers {
     return handshake.hello(features.greeting(), callee);
   }
 
-  private Greeting greetingFor(Greeting theirs) {
+  Greeting greetingFor(Greeting theirs) {
     Greeting ours = features.greeting();
     return theirs.identity().isReleased() ? ours.forEarlierRelease() : ours;
   }
@@ -192,9 +189,8 @@ final class Peers {
         Stream.ofNullable(dialled.get(peer)), Stream.ofNullable(accepted.get(peer)));
   }
 
-  /// Who lets new servers in.
-  void admission(NodeAdmission by) {
-    admission = by;
+  PeerAcceptor acceptor() {
+    return acceptor;
   }
 
   /// Keeps a stream open to a server from now on; does nothing if there is one at that address.
@@ -281,118 +277,26 @@ final class Peers {
     return new Backlog(BACKLOG_BYTES_MAX);
   }
 
-  /// A stream that another node has opened: it must say who it is first.
-  void accept(GrpcServerRequest<Buffer, Buffer> request) {
-    new Accepted(request);
-  }
-
-  /// One stream that was accepted, before and after its first frame.
-  private final class Accepted {
-    private final FrameStream stream;
-    private Optional<PeerLink> link = Optional.empty();
-
-    Accepted(GrpcServerRequest<Buffer, Buffer> request) {
-      stream =
-          FrameStream.called(
-              request,
-              backlog(),
-              meters,
-              this::read,
-              why -> link.ifPresent(l -> over(accepted, l, why)));
-    }
-
-    private void read(byte[] bytes) throws BadMessage {
-      PeerFrame frame = PeerFrame.decode(bytes);
-      if (link.isPresent()) {
-        received(link.get(), frame, bytes.length);
-        return;
-      }
-      if (frame.hello().isEmpty()) {
-        refuse("the first frame must say who speaks");
-      } else if (frame.join().isPresent()) {
-        NodeId number = frame.hello().get().node();
-        NodeAdmission.Request wanted = frame.join().get();
-        handshake
-            .complaintAboutJoining(number, wanted.region(), stream.certificate())
-            .ifPresentOrElse(this::refuse, () -> admit(wanted, number));
-      } else {
-        greeted(frame.hello().get());
-      }
-    }
-
-    private void greeted(PeerFrame.Hello them) {
-      boolean isTwin = them.node().equals(us.node()) && them.life() != us.life();
-      if (!isTwin && !them.callee().equals(NodeId.NONE) && !them.callee().equals(us.node())) {
-        // This server has the address of one that it replaces. The stream must not displace the
-        // one that is meant for it.
-        if (handshake.complaintAbout(them, stream.certificate()).isEmpty()) {
-          stream.offer(PeerFrame.ofHello(hello(NodeId.NONE)));
-        }
-        stream.refuse(
-            GrpcStatus.FAILED_PRECONDITION,
-            "%s should be at this address, but %s is".formatted(them.callee(), us.node()));
-        return;
-      }
-      Optional<String> complaint = complaintAbout(them, stream.certificate());
-      if (complaint.isPresent()) {
-        refuse(complaint.get());
-        return;
-      }
-      Optional<String> refusal = refusalOf(them);
-      PeerFrame.Hello ours = handshake.hello(greetingFor(them.greeting()), NodeId.NONE);
-      if (refusal.isEmpty() || !them.greeting().identity().isReleased()) {
-        // A refused node learns from the greeting whether it has to stop.
-        stream.offer(PeerFrame.ofHello(ours));
-      }
-      if (refusal.isPresent()) {
-        refuse(refusal.get());
-      } else {
-        stream.isOfNode();
-        link = Optional.of(opened(accepted, ours, them, stream));
-        review();
-      }
-    }
-
-    private void refuse(String why) {
-      Level level = refusals.isNews(why, System.nanoTime()) ? Level.WARNING : Level.DEBUG;
-      LOG.log(level, "{0} refused a stream: {1}", us.node(), why);
-      stream.refuse(GrpcStatus.FAILED_PRECONDITION, why);
-    }
-
-    private void admit(NodeAdmission.Request wanted, NodeId number) {
-      admission
-          .admit(wanted, number)
-          .onComplete(
-              answer ->
-                  loop.runOnContext(
-                      go -> {
-                        if (answer.succeeded()) {
-                          NodeAdmission.Granted granted = answer.result();
-                          long cluster = ask(gate -> gate.joined(granted.node(), wanted.disk()));
-                          stream.offer(
-                              PeerFrame.ofAdmitted(new NodeAdmission.Welcome(granted, cluster)));
-                        } else {
-                          stream.refuse(
-                              GrpcStatus.FAILED_PRECONDITION,
-                              String.valueOf(answer.cause().getMessage()));
-                        }
-                      }));
-    }
-  }
-
-  /// What is wrong with a node's first frame, if anything.
+  /// Checks a node's first frame, and has the gatekeeper hear it.
   ///
   /// @param shown its certificate, over TLS
-  Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
-    return handshake.complaintAbout(them, shown).or(() -> complaintAboutDuplicate(them));
+  /// @return what is wrong, if it was not heard
+  Optional<String> hearFirst(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+    return handshake
+        .complaintAbout(them, shown)
+        .or(() -> complaintAboutDuplicate(them))
+        .or(() -> hear(them.node(), them.greeting()));
   }
 
   private Optional<String> complaintAboutDuplicate(PeerFrame.Hello them) {
-    long cluster = them.greeting().identity().roster().cluster();
+    NodeIdentity theirs = them.greeting().identity();
     return links(them.node())
         .filter(link -> link.life() != them.life() && link.silenceNanos() < RUNNING_NANOS)
         // The gatekeeper has a better explanation for a server of another cluster.
-        .filter(link -> cluster == 0 || link.greeting().identity().roster().cluster() == cluster)
+        .filter(
+            link ->
+                !theirs.isConfirmed()
+                    || link.greeting().identity().roster().cluster() == theirs.roster().cluster())
         .findAny()
         .map(
             link ->
@@ -400,20 +304,36 @@ final class Peers {
                     .formatted(them.node(), Rejections.RUNNING_TWICE));
   }
 
-  /// Has the gatekeeper hear a node's first frame.
-  ///
-  /// @return why the node is refused, if it is
+  /// Why the gatekeeper refuses a node whose first frame it has heard, if it does.
   Optional<String> refusalOf(PeerFrame.Hello them) {
-    tell(gatekeeper -> gatekeeper.heard(them.node(), them.greeting()));
     return features.apply(gatekeeper -> gatekeeper.verdict(them.node(), them.greeting()))
             instanceof Verdict.Refuse(String why)
         ? Optional.of(why)
         : Optional.empty();
   }
 
+  /// @return why the greeting could not be recorded. The stream ends then, and the next one repeats
+  ///   it.
+  private Optional<String> hear(NodeId peer, Greeting theirs) {
+    try {
+      tell(gatekeeper -> gatekeeper.heard(peer, theirs));
+      return Optional.empty();
+    } catch (StoreUnusable diskFailed) {
+      return Optional.of(us.node() + " cannot record a greeting: " + diskFailed.getMessage());
+    }
+  }
+
   /// The caller calls `review` once it has the link.
   PeerLink openedDialled(PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
     return opened(dialled, ours, them, stream);
+  }
+
+  PeerLink openedAccepted(PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
+    return opened(accepted, ours, them, stream);
+  }
+
+  void overAccepted(PeerLink link, String why) {
+    over(accepted, link, why);
   }
 
   void overDialled(PeerLink link, String why) {
@@ -472,7 +392,7 @@ final class Peers {
     Optional<Greeting> again = greetingIn(frame, link.greeting());
     if (again.isPresent()) {
       link.greeted(again.get());
-      tell(gatekeeper -> gatekeeper.heard(link.peer(), again.get()));
+      hear(link.peer(), again.get()).ifPresent(link::giveUp);
     }
     if (frame.ping() != 0) {
       link.sendControl(PeerFrame.ofPong(frame.ping()));

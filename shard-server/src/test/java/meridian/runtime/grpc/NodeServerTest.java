@@ -16,8 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.commit.ParticipantMessage.MapRequest;
+import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
+import meridian.identity.Memory;
 import meridian.identity.NodeIdentity;
 import meridian.ledger.StateMessage.RepairRow;
 import meridian.model.Key;
@@ -34,6 +37,7 @@ import meridian.runtime.Meter;
 import meridian.runtime.NodeDriver;
 import meridian.storage.Feature;
 import meridian.storage.SnapshotRow;
+import meridian.storage.StoreUnusable;
 import meridian.storage.Version;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -289,6 +293,31 @@ class NodeServerTest {
     a.join(new Cluster(List.of(wrong))).await(10, TimeUnit.SECONDS);
     Nodes.await(() -> a.peers().get(wrong.id()).trouble().contains("n3 should be at"));
     assertTrue(a.peers().get(wrong.id()).trouble().contains("but n2 is"));
+  }
+
+  @Test
+  void aGreetingThatCannotBeRecordedIsRefusedUntilTheDiskWorks() throws Exception {
+    var isFull = new AtomicBoolean(true);
+    var a =
+        nodes.start(
+            A,
+            new Gatekeeper.Store() {
+              @Override
+              public void keep(Memory memory) {
+                if (isFull.get()) {
+                  throw new StoreUnusable("the disk is full");
+                }
+              }
+
+              @Override
+              public void use(Feature feature) {}
+            });
+    var b = nodes.start(B, probeB);
+    b.join(new Cluster(List.of(Nodes.member(a)))).await(10, TimeUnit.SECONDS);
+    Nodes.await(() -> b.peers().get(A).trouble().contains("the disk is full"));
+    assertFalse(a.peers().containsKey(B));
+    isFull.set(false);
+    Nodes.await(() -> a.peers().containsKey(B) && a.peers().get(B).connected());
   }
 
   @Test

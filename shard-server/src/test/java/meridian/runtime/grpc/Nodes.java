@@ -51,6 +51,10 @@ final class Nodes implements AutoCloseable {
 
   /// Of a node in a cluster of three without an identity; unless it is new, it admits every peer.
   static Features features(NodeId id, boolean isNew) {
+    return features(id, isNew, Gatekeeper.Store.NONE);
+  }
+
+  private static Features features(NodeId id, boolean isNew, Gatekeeper.Store store) {
     var founders = new TreeSet<>(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
     var identity =
         isNew
@@ -60,10 +64,7 @@ final class Nodes implements AutoCloseable {
                 : new NodeIdentity(id.number(), 0, true, Roster.NONE);
     return new Features(
         new Gatekeeper(
-            new Gatekeeper.Seat(id, founders, false),
-            new Memory(identity),
-            Set.of(),
-            Gatekeeper.Store.NONE));
+            new Gatekeeper.Seat(id, founders, false), new Memory(identity), Set.of(), store));
   }
 
   NodeServer start(NodeId id, Probe probe) throws Exception {
@@ -80,7 +81,14 @@ final class Nodes implements AutoCloseable {
 
   /// One of three servers.
   NodeServer start(NodeId id, long cluster, boolean isNew) throws Exception {
-    var features = features(id, isNew);
+    return start(id, cluster, features(id, isNew));
+  }
+
+  NodeServer start(NodeId id, Gatekeeper.Store store) throws Exception {
+    return start(id, CLUSTER, features(id, false, store));
+  }
+
+  private NodeServer start(NodeId id, long cluster, Features features) throws Exception {
     var setup =
         new NodeServer.Setup(
             id, region(id), cluster, HOST, 0, List.of(), features, NodeDriver.Settings.DEFAULT);

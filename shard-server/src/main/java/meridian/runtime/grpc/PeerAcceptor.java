@@ -1,0 +1,132 @@
+package meridian.runtime.grpc;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.server.GrpcServerRequest;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import meridian.model.NodeId;
+import meridian.runtime.Meters;
+import meridian.runtime.NodeAdmission;
+import meridian.wire.BadMessage;
+
+/// Answers the streams that other nodes open. The first frame is a greeting, or a request to join.
+final class PeerAcceptor {
+  private static final System.Logger LOG = System.getLogger("meridian.peers");
+
+  private final Peers peers;
+  private final Handshake handshake;
+  private final PeerFrame.Hello us;
+  private final ContextInternal loop;
+  private final Meters meters;
+  private final RecentWarnings refusals = new RecentWarnings();
+  private NodeAdmission admission = NodeAdmission.CLOSED;
+
+  PeerAcceptor(Peers peers, Handshake handshake, ContextInternal loop, Meters meters) {
+    this.peers = peers;
+    this.handshake = handshake;
+    this.us = handshake.us();
+    this.loop = loop;
+    this.meters = meters;
+  }
+
+  /// Who lets new servers in.
+  void admission(NodeAdmission by) {
+    admission = by;
+  }
+
+  void accept(GrpcServerRequest<Buffer, Buffer> request) {
+    new Accepted(request);
+  }
+
+  /// One stream, before and after its first frame.
+  private final class Accepted {
+    private final FrameStream stream;
+    private Optional<PeerLink> link = Optional.empty();
+
+    Accepted(GrpcServerRequest<Buffer, Buffer> request) {
+      stream =
+          FrameStream.called(
+              request,
+              Peers.backlog(),
+              meters,
+              this::read,
+              why -> link.ifPresent(open -> peers.overAccepted(open, why)));
+    }
+
+    private void read(byte[] bytes) throws BadMessage {
+      PeerFrame frame = PeerFrame.decode(bytes);
+      if (link.isPresent()) {
+        peers.received(link.get(), frame, bytes.length);
+      } else if (frame.hello().isEmpty()) {
+        refuse("the first frame must say who speaks");
+      } else if (frame.join().isPresent()) {
+        NodeId number = frame.hello().get().node();
+        NodeAdmission.Request wanted = frame.join().get();
+        handshake
+            .complaintAboutJoining(number, wanted.region(), stream.certificate())
+            .ifPresentOrElse(this::refuse, () -> admit(wanted, number));
+      } else if (isForAnother(frame.hello().get())) {
+        redirect(frame.hello().get());
+      } else {
+        PeerFrame.Hello them = frame.hello().get();
+        peers
+            .hearFirst(them, stream.certificate())
+            .ifPresentOrElse(this::refuse, () -> greeted(them));
+      }
+    }
+
+    private boolean isForAnother(PeerFrame.Hello them) {
+      boolean hasOurNumber = them.node().equals(us.node()) && them.life() != us.life();
+      return !hasOurNumber && them.callee().isServer() && !them.callee().equals(us.node());
+    }
+
+    /// This server has the address of one that it replaces. The stream must not displace the one
+    /// that is meant for it.
+    private void redirect(PeerFrame.Hello them) {
+      if (handshake.complaintAbout(them, stream.certificate()).isEmpty()) {
+        stream.offer(PeerFrame.ofHello(peers.hello(NodeId.NONE)));
+      }
+      stream.refuse(
+          GrpcStatus.FAILED_PRECONDITION,
+          "%s should be at this address, but %s is".formatted(them.callee(), us.node()));
+    }
+
+    private void greeted(PeerFrame.Hello them) {
+      Optional<String> refusal = peers.refusalOf(them);
+      PeerFrame.Hello ours = handshake.hello(peers.greetingFor(them.greeting()), NodeId.NONE);
+      if (refusal.isEmpty() || !them.greeting().identity().isReleased()) {
+        // A refused node learns from the greeting whether it has to stop.
+        stream.offer(PeerFrame.ofHello(ours));
+      }
+      if (refusal.isPresent()) {
+        refuse(refusal.get());
+      } else {
+        stream.isOfNode();
+        link = Optional.of(peers.openedAccepted(ours, them, stream));
+        peers.review();
+      }
+    }
+
+    private void refuse(String why) {
+      Level level = refusals.isNews(why, System.nanoTime()) ? Level.WARNING : Level.DEBUG;
+      LOG.log(level, "{0} refused a stream: {1}", us.node(), why);
+      stream.refuse(GrpcStatus.FAILED_PRECONDITION, why);
+    }
+
+    private void admit(NodeAdmission.Request wanted, NodeId number) {
+      Future<NodeAdmission.Granted> asked = admission.admit(wanted, number);
+      loop.<NodeAdmission.Granted>future(onLoop -> asked.onComplete(onLoop))
+          .map(
+              granted ->
+                  new NodeAdmission.Welcome(
+                      granted, peers.ask(gate -> gate.joined(granted.node(), wanted.disk()))))
+          .onSuccess(welcome -> stream.offer(PeerFrame.ofAdmitted(welcome)))
+          .onFailure(
+              why ->
+                  stream.refuse(GrpcStatus.FAILED_PRECONDITION, String.valueOf(why.getMessage())));
+    }
+  }
+}
