@@ -252,6 +252,23 @@ class RepairTest {
     assertEquals(answer.slot(), repair.tables().wholeFromSlot());
   }
 
+  /// The peer's state is in pieces, and it has replayed an addition whose base was collected.
+  @Test
+  void onlyTheSameVersionTakesThePlaceOfADamagedOne() {
+    bench.leaveBehind();
+    var a = bench.machines.get(A);
+    Key key = Key.utf8("k007");
+    Version real = a.state.version(SHARD, key, Timestamp.MAX).orElseThrow();
+    a.disk.corruptVersion(SHARD, key, new Random(1));
+    for (Version sent :
+        List.of(new Version(real.ts(), real.slot(), Optional.of(Value.number(1))), real)) {
+      var answer =
+          new StateMessage.RepairRow(SHARD, 0, new SnapshotRow(key, List.of(sent)), Timestamp.ZERO);
+      bench.step(A, new Input.Deliver(B, Timestamp.ZERO, answer));
+      assertEquals(sent.equals(real), isReadable(A, "k007"));
+    }
+  }
+
   /// The next flush writes the tables anew from memory.
   @Test
   void damagedTablesStopNeitherTheServerNorATransfer() {

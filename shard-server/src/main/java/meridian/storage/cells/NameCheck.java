@@ -40,6 +40,15 @@ final class NameCheck {
     return Optional.empty();
   }
 
+  /// Whether two contents of a version have the same head and checksums, but for one flipped bit.
+  static boolean haveSameSeal(byte[] content, byte[] other) {
+    int differing = 0;
+    for (int i = 0; i < START_BYTES; i++) {
+      differing += Integer.bitCount((content[i] ^ other[i]) & 0xff);
+    }
+    return differing <= 1;
+  }
+
   private static int headBytes(byte[] name) {
     return StateNames.isVersion(name) ? VersionCells.HEAD_BYTES : 0;
   }

@@ -67,14 +67,17 @@ record VersionWriter(
     }
   }
 
-  /// Puts whole versions in the place of damaged ones.
+  /// Puts whole versions in the place of damaged ones, if the seal shows them to be the same. A
+  /// peer that is far ahead may have a deletion or a sum of its own making at that timestamp,
+  /// before its horizon (rule M5), while this replica still builds on the true version.
   void substitute(SnapshotRow row) {
     Layer layer = Layer.of(shard, row.key());
     for (Version version : row.versions()) {
       byte[] name = layer.version(row.key(), version.ts());
-      Optional<byte[]> stored = cells.get(name);
-      if (stored.isPresent() && !VersionCells.isWhole(name, stored.get())) {
-        cells.put(name, VersionCells.encode(name, version));
+      Optional<byte[]> damaged = cells.get(name).filter(cell -> !VersionCells.isWhole(name, cell));
+      byte[] content = VersionCells.encode(name, version);
+      if (damaged.isPresent() && NameCheck.haveSameSeal(damaged.get(), content)) {
+        cells.put(name, content);
       }
     }
   }
