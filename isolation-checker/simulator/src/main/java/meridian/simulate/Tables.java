@@ -31,7 +31,7 @@ final class Tables implements Workload {
 
   /// A schema change may also meet a duplicate, lose its guard or index to another session, or fail
   /// to remove its guard.
-  private static final Set<String> DEFINITION_REFUSALS = Set.of("23505", "55006", "55000");
+  private static final Set<String> DEFINITION_REFUSALS = Set.of("23505", "42S12", "55006", "55000");
 
   /// What CHECK TABLE says of a healthy table, in which a dead client may have left a guard.
   private static final Pattern HEALTHY =
@@ -73,6 +73,9 @@ final class Tables implements Workload {
           "alter table register drop constraint if exists self",
           "alter table register alter column v set not null",
           "alter table register alter column v drop not null",
+          "alter table child alter column n type numeric(12, 1)",
+          "alter table child alter column n type int",
+          "reindex table register",
           "alter table register add column if not exists extra int default 7 not null",
           "alter table register drop column if exists extra");
 

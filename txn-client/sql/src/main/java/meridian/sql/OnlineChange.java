@@ -20,6 +20,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Requirement;
 import meridian.sql.catalog.Stage;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.h2.ColumnFiller;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.IndexFiller;
 import meridian.sql.h2.TableCheck;
@@ -67,6 +68,7 @@ final class OnlineChange {
                 return true;
               }
               case Stage.Complete complete -> {
+                removeObsoleteGuards(complete.catalog());
                 return true;
               }
               case Stage.Indivisible() -> {
@@ -139,6 +141,15 @@ final class OnlineChange {
         switch (stage.requirement()) {
           case Requirement.Entries entries ->
               fill(table, table.indexNamed(stage.guard()).orElseThrow());
+          case Requirement.Converted change ->
+              ColumnFiller.fill(
+                  kv,
+                  engine,
+                  table.number(),
+                  change.place(),
+                  table.columnNamed(stage.guard()).orElseThrow().place(),
+                  "converting %s.%s"
+                      .formatted(table.name(), table.columnAt(change.place()).name()));
           case Requirement.Condition condition ->
               validate(table, stage.guard(), condition.subject(), condition.state());
           case Requirement.Parents parents ->
@@ -255,6 +266,17 @@ final class OnlineChange {
       if (wasCancelled) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  /// Another session's change can make a guard obsolete, by converting its column for example.
+  private void removeObsoleteGuards(Catalog complete) throws SQLException {
+    try {
+      if (!withoutTemporary(complete).equals(complete)) {
+        redefine(this::withoutTemporary);
+      }
+    } catch (MeridianException unreachable) {
+      // The change has committed, and CHECK TABLE reports what is left.
     }
   }
 

@@ -3,6 +3,7 @@ package meridian.sql;
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
@@ -154,7 +156,11 @@ class OnlineChangeTest {
           new Case(
               "alter table t alter column u type smallint",
               "update t set u = 32768 where id = 19",
-              "22003"));
+              "22003"),
+          new Case(
+              "alter table t alter column u type numeric(6, 2)",
+              "update t set u = 10000 where id = 19",
+              "22001"));
 
   private void reset() throws SQLException {
     each(other, "drop table t", "create table t(id int primary key, u int, p int, s text)", ROWS);
@@ -304,6 +310,64 @@ class OnlineChangeTest {
     assertFalse(reported.get());
     assertEquals(number, table().number());
     assertEquals("7 abc", rows(other, "select id, v from t where u = 107"));
+    assertHealthy();
+  }
+
+  @Test
+  void aColumnWithIndexesAndChecksIsConvertedBesideWriters() throws SQLException {
+    each(
+        c,
+        "alter table t add column price numeric(6, 2) default 1.25 not null check (price > 0)",
+        "alter table t add constraint pair unique(price, u)",
+        "create index by_price on t(price)");
+    var writes = new AtomicInteger();
+    upkeep(c)
+        .steps()
+        .onProgress(
+            progress -> {
+              if (progress.rows() > 4) {
+                return; // once in each pass is enough
+              }
+              int n = writes.incrementAndGet();
+              assertEquals(
+                  "ok", state(other, "insert into t values (-%d, 0, 0, '', %1$d.5)".formatted(n)));
+              assertEquals(
+                  "ok", state(other, "update t set price = price + 1 where id in (1, 20)"));
+              assertEquals(
+                  "2 102 2 text 2 1.25",
+                  assertDoesNotThrow(() -> rows(other, "select * from t where id = 2"))
+                      .replace("1.2500", "1.25"));
+            });
+    String before = schema();
+    each(c, "alter table t alter column price type numeric(10, 4)");
+    assertEquals(parts(before.replace("(6, 2)", "(10, 4)")), parts(schema()));
+    int n = writes.get();
+    assertEquals("18", rows(other, "select count(*) from t where price = 1.25"));
+    assertEquals(
+        "1;20", rows(other, "select id from t where price = %d.25 order by id".formatted(n + 1)));
+    assertEquals("" + n, rows(other, "select count(*) from t where price = 0.5 - id"));
+    each(other, "update t set price = 1.2345 where id = 3");
+    assertEquals("1.2345", rows(c, "select price from t where id = 3"));
+    assertHealthy();
+  }
+
+  private static List<String> parts(String schema) {
+    return Stream.of(schema.split(",?\n", -1)).sorted().toList();
+  }
+
+  @Test
+  void twoConversionsOfAColumnLeaveNoGuard() throws SQLException {
+    atReport(2, () -> each(other, "alter table t alter column u type numeric(8, 1)"));
+    each(c, "alter table t alter column u type numeric(9, 2)");
+    assertEquals("107.00", rows(other, "select u from t where id = 7"));
+    assertHealthy();
+  }
+
+  /// Such a change still works in one transaction, up to its limits.
+  @Test
+  void aKeyIsNotConvertedInSteps() throws SQLException {
+    each(c, "alter table t alter column id type numeric(12, 1)");
+    assertEquals("7.0", rows(other, "select id from t where id = 7"));
     assertHealthy();
   }
 

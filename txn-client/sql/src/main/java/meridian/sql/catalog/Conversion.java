@@ -18,7 +18,9 @@ public sealed interface Conversion {
   record Narrowing(String condition, String state) implements Conversion {}
 
   /// Values get other bytes.
-  record Rewrite() implements Conversion {}
+  ///
+  /// @param keepsValues whether every expression gives equal results for them
+  record Rewrite(boolean keepsValues) implements Conversion {}
 
   /// Classifies a change between two types, as [ColumnDefinition#type] has them.
   static Conversion of(String from, String to) {
@@ -30,17 +32,17 @@ public sealed interface Conversion {
     if (old.range().isPresent() && next.range().isPresent()) {
       return old.scale() == next.scale()
           ? ofNumbers(old.range().get(), next.range().get(), next.scale())
-          : new Rewrite();
+          : new Rewrite(hasMoreDigits(old, next));
     }
     if (!old.name().equals(next.name())) {
-      return new Rewrite();
+      return new Rewrite(false);
     }
     return switch (old.name()) {
       case "CHARACTER VARYING" -> ofLengths(old, next, "CHAR_LENGTH");
       case "BINARY VARYING" -> ofLengths(old, next, "OCTET_LENGTH");
       case "TIME" -> ofFractions(old, next, 0);
       case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE" -> ofFractions(old, next, 6);
-      default -> new Rewrite();
+      default -> new Rewrite(false);
     };
   }
 
@@ -55,6 +57,13 @@ public sealed interface Conversion {
             "22003");
   }
 
+  /// An integer is no such case, since it is divided differently.
+  private static boolean hasMoreDigits(Type old, Type next) {
+    return old.precision().isPresent()
+        && next.scale() > old.scale()
+        && next.precision().orElseThrow() - next.scale() >= old.precision().get() - old.scale();
+  }
+
   private static Conversion ofLengths(Type old, Type next, String function) {
     int length = next.precision().orElse(Integer.MAX_VALUE);
     return length >= old.precision().orElse(Integer.MAX_VALUE)
@@ -65,7 +74,7 @@ public sealed interface Conversion {
   private static Conversion ofFractions(Type old, Type next, int defaultDigits) {
     return next.precision().orElse(defaultDigits) >= old.precision().orElse(defaultDigits)
         ? new Widening()
-        : new Rewrite();
+        : new Rewrite(false);
   }
 
   /// The values of an exact numeric type, without the decimal point.

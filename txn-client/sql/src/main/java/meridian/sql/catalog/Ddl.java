@@ -56,6 +56,7 @@ public final class Ddl {
     return quoted(column.name())
         + " "
         + column.type()
+        + (Guards.isGuard(column.name()) ? " INVISIBLE" : "")
         + filling
         + column.onUpdate().map(expression -> " ON UPDATE " + expression).orElse("")
         + (column.comment().isEmpty() ? "" : " COMMENT " + literal(column.comment()))

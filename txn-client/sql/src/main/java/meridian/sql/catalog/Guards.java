@@ -5,31 +5,29 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/// Temporary constraints and indexes that keep writers from breaking a [Requirement] while it is
-/// established for the stored rows.
+/// Temporary constraints, indexes and columns that keep writers from breaking a [Requirement] while
+/// it is established for the stored rows.
 ///
-/// A guard is an ordinary CHECK, foreign key or unfilled index, so clients of every release obey
-/// it. Only its name marks it: `pending_`, a hash of the requirement, and the version of the
-/// definitions that added it. The hash lets a repeated statement find the guard again. The version
-/// distinguishes it from one that was dropped and added again, which proves nothing.
+/// A guard is an ordinary CHECK, foreign key, unfilled index or generated column, so clients of
+/// every release obey it. Only its name marks it: `pending_`, a hash of the requirement, and the
+/// version of the definitions that added it. The hash lets a repeated statement find the guard
+/// again. The version distinguishes it from one that was dropped and added again, which proves
+/// nothing.
 public final class Guards {
   private static final Pattern NAME = Pattern.compile("pending_\\p{XDigit}{8}_\\d+");
 
   private Guards() {}
 
-  /// Whether a constraint or an index of this name is a guard.
+  /// Whether a constraint, index or column of this name is a guard.
   public static boolean isGuard(String name) {
     return NAME.matcher(name).matches();
   }
 
   /// The name of a table's guard for a requirement.
   static Optional<String> find(TableDefinition table, Requirement requirement) {
-    return Stream.concat(
-            table.constraints().stream().map(ConstraintDefinition::name),
-            table.indexes().stream().map(IndexDefinition::name))
+    return table.unfinished().stream()
         .filter(name -> name.startsWith(prefix(requirement)) && isGuard(name))
         .findFirst();
   }
@@ -44,12 +42,18 @@ public final class Guards {
     return "pending_%08x_".formatted(hash.getValue());
   }
 
-  /// A table without the named constraints and indexes, and without the indexes that only those
-  /// constraints used.
+  /// A table without the named constraints, indexes and columns, and without the indexes that only
+  /// those constraints used.
   public static TableDefinition without(TableDefinition table, Collection<String> names) {
     List<ConstraintDefinition> kept =
         table.constraints().stream().filter(one -> !names.contains(one.name())).toList();
-    TableDefinition left = table.constrained(kept);
+    TableDefinition left =
+        table
+            .constrained(kept)
+            .withColumns(
+                table.columns().stream()
+                    .filter(column -> !(isGuard(column.name()) && names.contains(column.name())))
+                    .toList());
     return left.with(
         table.indexes().stream()
             .filter(index -> !names.contains(index.name()))

@@ -62,6 +62,11 @@ public final class Keys {
     return note(table + " index " + index);
   }
 
+  /// The key of the row at which the conversion into the column at a place continues.
+  public static Key conversionPosition(long table, int place) {
+    return note(table + " column " + place);
+  }
+
   /// The notes about a table begin with this: their names begin with its number and a blank.
   public static Key notesOf(long table) {
     byte[] whole = note(table + " ").unsafeBytes();

@@ -49,8 +49,18 @@ public sealed interface Requirement {
     }
   }
 
-  /// What one definition of a table requires beyond another, the cheapest first. The index of a
-  /// foreign key precedes the key.
+  /// Every row has the value of the column at a place in another type too.
+  ///
+  /// @param keepsValues see [Conversion.Rewrite]
+  record Converted(long table, int place, String type, boolean keepsValues) implements Requirement {
+    @Override
+    public String identity() {
+      return "column " + place + " " + type;
+    }
+  }
+
+  /// What one definition of a table requires beyond another, in the order in which to prove it. The
+  /// index of a foreign key precedes the key.
   static List<Requirement> between(TableDefinition old, TableDefinition wanted) {
     var all = new ArrayList<Requirement>();
     for (ColumnDefinition column : wanted.columns()) {
@@ -82,13 +92,17 @@ public sealed interface Requirement {
       TableDefinition table, ColumnDefinition old, ColumnDefinition wanted) {
     var all = new ArrayList<Requirement>();
     String name = Ddl.quoted(old.name());
-    String ofColumn = " of column " + old.name();
+    String ofColumn = " of column " + wanted.name();
+    switch (Conversion.of(old.type(), wanted.type())) {
+      case Conversion.Widening() -> {}
+      case Conversion.Narrowing(String fits, String state) ->
+          all.add(
+              condition(table, fits.formatted(name), "type " + wanted.type() + ofColumn, state));
+      case Conversion.Rewrite(boolean keepsValues) ->
+          all.add(new Converted(table.number(), old.place(), wanted.type(), keepsValues));
+    }
     if (old.isNullable() && !wanted.isNullable()) {
       all.add(condition(table, name + " IS NOT NULL", "NOT NULL" + ofColumn, "23502"));
-    }
-    if (Conversion.of(old.type(), wanted.type())
-        instanceof Conversion.Narrowing(String fits, String state)) {
-      all.add(condition(table, fits.formatted(name), "type " + wanted.type() + ofColumn, state));
     }
     return all;
   }

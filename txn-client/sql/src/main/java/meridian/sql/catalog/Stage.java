@@ -43,15 +43,27 @@ public sealed interface Stage {
     if (!wanted.all(Definition.Sequence.class).equals(stored.all(Definition.Sequence.class))) {
       return new Indivisible();
     }
+    if (requirements.stream().map(Requirement::identity).distinct().count() < requirements.size()) {
+      return new Indivisible(); // two equal indexes cannot share one guard
+    }
     Catalog complete = wanted;
     for (Requirement requirement : requirements) {
       var table = (TableDefinition) stored.get(requirement.table());
+      if (requirement instanceof Requirement.Converted change
+          && !ShadowColumn.isPossible(stored, change)) {
+        return new Indivisible();
+      }
       Optional<String> guard = Guards.find(table, requirement);
       if (guard.isEmpty()) {
         return guarded(stored, wanted, table, requirement);
       }
       if (!proven.contains(guard.get())) {
         return new Prove(stored, requirement, guard.get(), false);
+      }
+      if (requirement instanceof Requirement.Converted change) {
+        var converted = (TableDefinition) wanted.get(change.table());
+        return next(
+            stored, wanted.with(ShadowColumn.swapped(converted, change, guard.get())), proven);
       }
       complete = complete.with(promoted(complete, requirement, guard.get()));
     }
@@ -67,6 +79,9 @@ public sealed interface Stage {
         var check = new ConstraintDefinition.Check(guard, condition.expression());
         yield new Prove(stored.followedBy(table.plus(check)), requirement, guard, true);
       }
+      case Requirement.Converted change ->
+          new Prove(
+              stored.followedBy(ShadowColumn.added(table, change, guard)), change, guard, true);
       case Requirement.Entries entries -> {
         IndexDefinition index = entries.index();
         boolean isUsers =

@@ -48,6 +48,10 @@ public record TableDefinition(
         number, name, stamp, columns, placesUsed, others, used, constraints, comment);
   }
 
+  public Optional<ColumnDefinition> columnNamed(String columnName) {
+    return columns.stream().filter(one -> one.name().equalsIgnoreCase(columnName)).findFirst();
+  }
+
   public Optional<IndexDefinition> index(int indexNumber) {
     return indexes.stream().filter(index -> index.number() == indexNumber).findFirst();
   }
@@ -64,7 +68,10 @@ public record TableDefinition(
   public List<String> unfinished() {
     return Stream.concat(
             indexes.stream().filter(index -> !index.isFilled()).map(IndexDefinition::name),
-            constraints.stream().map(ConstraintDefinition::name).filter(Guards::isGuard))
+            Stream.concat(
+                    constraints.stream().map(ConstraintDefinition::name),
+                    columns.stream().map(ColumnDefinition::name))
+                .filter(Guards::isGuard))
         .toList();
   }
 
@@ -77,6 +84,12 @@ public record TableDefinition(
                   case ConstraintDefinition.ForeignKey key -> key.index() == index.number();
                   case ConstraintDefinition.Check check -> false;
                 });
+  }
+
+  TableDefinition withColumns(List<ColumnDefinition> others) {
+    int used = others.stream().mapToInt(column -> column.place() + 1).reduce(placesUsed, Math::max);
+    return new TableDefinition(
+        number, name, stamp, others, used, indexes, indexesUsed, constraints, comment);
   }
 
   TableDefinition constrained(List<ConstraintDefinition> others) {

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Conversion;
+import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
@@ -81,7 +82,8 @@ final class KvSchema extends Schema {
       throw DbException.getUnsupportedException(
           "column " + name + " of type " + column.getType().getTraceSQL());
     }
-    if (column.getDomain() != null || !column.getVisible() || column.isDefaultOnNull()) {
+    boolean isInvisible = !column.getVisible() && !Guards.isGuard(name);
+    if (column.getDomain() != null || isInvisible || column.isDefaultOnNull()) {
       throw DbException.getUnsupportedException(
           "column " + name + " with a domain, INVISIBLE or DEFAULT ON NULL");
     }
@@ -161,12 +163,11 @@ final class KvSchema extends Schema {
   }
 
   private boolean hasSameBytes(Column old, Column column) {
+    // While the rows are hidden, the caller takes care of them.
     boolean fits =
-        switch (Conversion.of(Describer.type(old), Describer.type(column))) {
-          case Conversion.Widening() -> true;
-          case Conversion.Narrowing narrowing -> engine.existingRows().isHidden(); // proven later
-          case Conversion.Rewrite() -> false;
-        };
+        engine.existingRows().isHidden()
+            || Conversion.of(Describer.type(old), Describer.type(column))
+                instanceof Conversion.Widening;
     return fits && !engine.isConverting() && old.isGenerated() == column.isGenerated();
   }
 

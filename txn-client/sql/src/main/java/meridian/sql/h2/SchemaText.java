@@ -92,7 +92,9 @@ public final class SchemaText {
   /// @param isWhole whether its foreign keys come too, which want their parents to be there
   public String createTable(TableDefinition table, boolean isWhole) {
     var parts = new ArrayList<String>();
-    table.columns().forEach(column -> parts.add(column(column)));
+    table.columns().stream()
+        .filter(column -> !Guards.isGuard(column.name()))
+        .forEach(column -> parts.add(column(column)));
     for (ConstraintDefinition constraint : validated(table)) {
       if (isWhole || !(constraint instanceof ConstraintDefinition.ForeignKey)) {
         parts.add(constraint(table, constraint));
@@ -150,7 +152,12 @@ public final class SchemaText {
         table.constraints().stream()
             .filter(constraint -> Guards.isGuard(constraint.name()))
             .map(constraint -> constraint(table, constraint));
-    return Stream.concat(indexes, guards)
+    Stream<String> columns =
+        table.columns().stream()
+            .filter(column -> Guards.isGuard(column.name()))
+            .map(column -> "COLUMN " + column(column));
+    return Stream.of(indexes, guards, columns)
+        .flatMap(texts -> texts)
         .map(text -> "-- unfinished: " + text.replaceAll("\\R", " "))
         .toList();
   }

@@ -12,6 +12,7 @@ import meridian.model.Value;
 import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Keys;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
 import meridian.txn.Entry;
 import org.h2.constraint.Constraint;
@@ -32,6 +33,7 @@ public final class TableCheck {
 
   private final Snapshot then;
   private final KvTable table;
+  private final TableDefinition definition;
   private final List<Problem> problems = new ArrayList<>();
   private long rows;
 
@@ -47,6 +49,7 @@ public final class TableCheck {
         engine
             .table(name)
             .orElseThrow(() -> new SQLException("there is no table " + name, "42S02"));
+    this.definition = (TableDefinition) engine.catalog().get(table.layout().number());
     engine.stream(then); // an expression of a CHECK may read other tables
   }
 
@@ -82,11 +85,11 @@ public final class TableCheck {
         }
       }
     }
-    for (Constraint constraint : table.getConstraints()) {
-      if (Guards.isGuard(constraint.getName()) && constraint.getTable().equals(table)) {
+    for (String name : definition.unfinished()) {
+      if (definition.indexNamed(name).isEmpty()) {
         problems.add(
             new Problem(
-                constraint.getName(),
+                name,
                 "is not validated: unless its ALTER TABLE is running, run that again, or drop it"));
       }
     }

@@ -1,0 +1,127 @@
+package meridian.sql.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+
+/// Changes the type of a column whose values get other bytes. Its guard is a generated column of
+/// the new type. Once every row has a value there, that place in the row becomes the column's.
+final class ShadowColumn {
+  private ShadowColumn() {}
+
+  /// Whether a column can be converted like this. The keys of rows and foreign keys depend on its
+  /// bytes, and stored expressions on its values.
+  static boolean isPossible(Catalog stored, Requirement.Converted change) {
+    var table = (TableDefinition) stored.get(change.table());
+    ColumnDefinition column = table.columnAt(change.place());
+    boolean isKey =
+        table.index(IndexDefinition.ROWS).stream()
+            .anyMatch(rows -> rows.places().contains(change.place()));
+    boolean isPlain =
+        column.filling() instanceof Filling.Nothing || column.filling() instanceof Filling.Default;
+    return isPlain
+        && !isKey
+        && !isInForeignKey(stored, change)
+        && (change.keepsValues() || !isInExpression(table, column));
+  }
+
+  private static boolean isInForeignKey(Catalog stored, Requirement.Converted change) {
+    for (TableDefinition table : stored.all(TableDefinition.class)) {
+      for (ConstraintDefinition constraint : table.constraints()) {
+        if (constraint instanceof ConstraintDefinition.ForeignKey key
+            && ((table.number() == change.table() && key.places().contains(change.place()))
+                || (key.parent() == change.table()
+                    && key.parentPlaces().contains(change.place())))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isInExpression(TableDefinition table, ColumnDefinition column) {
+    String name = Ddl.quoted(column.name());
+    return table.constraints().stream()
+            .anyMatch(
+                one ->
+                    one instanceof ConstraintDefinition.Check check
+                        && check.expression().contains(name))
+        || table.columns().stream()
+            .filter(one -> !Guards.isGuard(one.name()))
+            .anyMatch(
+                one ->
+                    one.filling() instanceof Filling.Generated(String expression)
+                        && expression.contains(name));
+  }
+
+  /// A table with the guard for a conversion.
+  static TableDefinition added(TableDefinition table, Requirement.Converted change, String guard) {
+    var shadow =
+        new ColumnDefinition(
+            guard,
+            table.placesUsed(),
+            change.type(),
+            true,
+            new Filling.Generated(Ddl.quoted(table.columnAt(change.place()).name())),
+            Optional.empty(),
+            "",
+            Optional.empty());
+    return table.withColumns(Stream.concat(table.columns().stream(), Stream.of(shadow)).toList());
+  }
+
+  /// The wanted table, in which the column has the place of its guard. The indexes on the column
+  /// get new numbers, so they have to be built again.
+  static TableDefinition swapped(
+      TableDefinition wanted, Requirement.Converted change, String guard) {
+    int place = wanted.columnNamed(guard).orElseThrow().place();
+    UnaryOperator<List<Integer>> moved =
+        places -> places.stream().map(one -> one == change.place() ? place : one).toList();
+    TableDefinition table =
+        wanted.withColumns(
+            wanted.columns().stream()
+                .filter(column -> column.place() != place)
+                .map(column -> column.place() == change.place() ? at(column, place) : column)
+                .toList());
+    for (IndexDefinition index : wanted.indexes()) {
+      if (index.places().contains(change.place())) {
+        table =
+            table.replacing(
+                index,
+                new IndexDefinition(
+                    table.indexesUsed() + 1,
+                    index.name(),
+                    index.kind(),
+                    moved.apply(index.places()),
+                    index.isOfConstraint(),
+                    false));
+      }
+    }
+    return table.constrained(
+        table.constraints().stream()
+            .map(
+                constraint ->
+                    constraint instanceof ConstraintDefinition.Unique unique
+                        ? new ConstraintDefinition.Unique(
+                            unique.name(),
+                            moved.apply(unique.places()),
+                            unique.index(),
+                            unique.isPrimary())
+                        : constraint)
+            .toList());
+  }
+
+  /// Every row was written since the place exists, so none needs a value for older rows.
+  private static ColumnDefinition at(ColumnDefinition column, int place) {
+    return new ColumnDefinition(
+        column.name(),
+        place,
+        column.type(),
+        column.isNullable(),
+        column.filling(),
+        column.onUpdate(),
+        column.comment(),
+        Optional.empty());
+  }
+}

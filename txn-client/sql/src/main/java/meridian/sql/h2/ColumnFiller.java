@@ -1,0 +1,67 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.Database;
+import meridian.client.Transaction;
+import meridian.model.Value;
+import meridian.sql.catalog.Keys;
+import meridian.txn.Entry;
+import org.h2.message.DbException;
+import org.h2.result.Row;
+import org.h2.table.Column;
+
+/// Fills a generated column in the rows that are older than it, in many transactions. All clients
+/// compute it for the rows that they write.
+public final class ColumnFiller {
+  private ColumnFiller() {}
+
+  /// Gives a column the converted values of another. The engine's definitions must contain both.
+  ///
+  /// @param from the place of the column that has the values
+  /// @param to the place of the column to fill
+  /// @return false if one of them was dropped meanwhile
+  /// @throws SQLException if a value cannot be converted
+  public static boolean fill(
+      Database kv, Engine engine, long table, int from, int to, String activity)
+      throws SQLException {
+    return new RowPass(kv, engine, table, Keys.conversionPosition(table, to), activity)
+        .run(true, current -> work(current, from, to));
+  }
+
+  private static Optional<RowPass.PageWork> work(KvTable table, int from, int to) {
+    Optional<Column> source = columnAt(table, from);
+    Optional<Column> target = columnAt(table, to);
+    if (source.isEmpty() || target.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of((tx, rows) -> write(tx, table, source.get(), target.get(), rows));
+  }
+
+  private static Optional<Column> columnAt(KvTable table, int place) {
+    return Arrays.stream(table.getColumns()).filter(one -> table.place(one) == place).findFirst();
+  }
+
+  private static long write(
+      Transaction tx, KvTable table, Column source, Column target, List<Entry> rows)
+      throws SQLException {
+    long bytes = 0;
+    try {
+      for (Entry entry : rows) {
+        Row row = table.format().decode(entry.value());
+        row.setValue(
+            target.getColumnId(),
+            row.getValue(source.getColumnId())
+                .convertForAssignTo(target.getType(), table.session(), source.getName()));
+        Value converted = table.format().encode(row);
+        tx.put(entry.key(), converted);
+        bytes += converted.size();
+      }
+    } catch (DbException unfit) {
+      throw DbException.toSQLException(unfit);
+    }
+    return bytes;
+  }
+}
