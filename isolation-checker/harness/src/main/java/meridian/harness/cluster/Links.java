@@ -17,10 +17,14 @@ import java.util.TreeSet;
 /// can cut them: what is sent stands still and arrives when the cut is mended, as on a network that
 /// loses packets for a while.
 ///
-/// Every server is known to the others by a name. Each resolves it to an address of its own on
-/// loopback, 127.0.FROM.TO, and there listens one of these. Linux has those addresses; elsewhere
-/// they must be made first.
+/// Every server is known to the others as `localhost` and a port, which a server that joins may
+/// also use without TLS. The server in slot S resolves that name to 127.0.S.1. It listens on its
+/// own port of that address, and this process listens on all other ports. Linux has those
+/// addresses; elsewhere they must be made first.
 final class Links implements AutoCloseable {
+  /// What the cluster calls every server.
+  static final String HOST = "localhost";
+
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int BACKLOG = 50;
 
@@ -43,7 +47,9 @@ final class Links implements AutoCloseable {
     try {
       for (int from = 1; from <= ports.size(); from++) {
         for (int to = 1; to <= ports.size(); to++) {
-          links.open(from, to);
+          if (from != to) {
+            links.open(from, to);
+          }
         }
       }
       return links;
@@ -54,28 +60,20 @@ final class Links implements AutoCloseable {
   }
 
   private void open(int from, int to) throws IOException {
-    InetAddress address = InetAddress.getByName(address(from, to));
+    InetAddress address = InetAddress.getByName(address(from));
     ServerSocket door = new ServerSocket(ports.get(to - 1), BACKLOG, address);
     doors.add(door);
     Thread.ofVirtual().start(() -> accept(door, from, to));
   }
 
-  private static String address(int from, int to) {
-    return "127.0." + from + "." + to;
+  /// The address on which the server in a slot listens.
+  static String address(int slot) {
+    return "127.0." + slot + ".1";
   }
 
-  /// What the cluster file calls a server.
-  static String host(int node) {
-    return "node-" + node;
-  }
-
-  /// The hosts file of one server.
-  String hosts(int from) {
-    StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
-    for (int to = 1; to <= ports.size(); to++) {
-      text.append(address(from, to)).append(' ').append(host(to)).append('\n');
-    }
-    return text.toString();
+  /// The hosts file of the server in a slot.
+  static String hosts(int slot) {
+    return address(slot) + " " + HOST + "\n";
   }
 
   /// Cuts a server off from all others.
@@ -90,7 +88,7 @@ final class Links implements AutoCloseable {
   }
 
   private synchronized boolean awaitWay(int from, int to) throws InterruptedException {
-    while (!isOver && from != to && (lonely.contains(from) || lonely.contains(to))) {
+    while (!isOver && (lonely.contains(from) || lonely.contains(to))) {
       wait();
     }
     return !isOver;
@@ -113,8 +111,7 @@ final class Links implements AutoCloseable {
       if (!keep(near) || !keep(far) || !awaitWay(from, to)) {
         return;
       }
-      InetAddress loopback = InetAddress.getByName("127.0.0.1");
-      far.connect(new InetSocketAddress(loopback, ports.get(to - 1)));
+      far.connect(new InetSocketAddress(address(to), ports.get(to - 1)));
       near.setTcpNoDelay(true);
       far.setTcpNoDelay(true);
       Thread back = Thread.ofVirtual().start(() -> carry(far, near, from, to));

@@ -139,6 +139,16 @@ public final class Processes implements AutoCloseable {
     return process.exitValue();
   }
 
+  /// Whether a process has ended, or ends within so many seconds.
+  public boolean endsWithin(String name, long seconds) throws InterruptedException {
+    return process(name).waitFor(seconds, TimeUnit.SECONDS);
+  }
+
+  /// The exit code of a process that has ended.
+  public Optional<Integer> ended(String name) {
+    return Optional.of(process(name)).filter(any -> !any.isAlive()).map(Process::exitValue);
+  }
+
   public boolean isAlive(String name) {
     Process process = running.get(name);
     return process != null && process.isAlive();

@@ -11,10 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.model.Key;
 
 /// Servers, and if wanted a coordinator of its own, as processes on loopback. Each server is in a
 /// region of its own; the shards split the small letters. Their wall clocks can be made wrong.
+///
+/// A slot is an address. The founders have the slots of their numbers. A server that joins takes a
+/// spare slot, or that of a server that is gone.
 public final class ServerCluster implements AutoCloseable {
   public static final String COORDINATOR = "coordinator";
 
@@ -25,7 +29,8 @@ public final class ServerCluster implements AutoCloseable {
       List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
   private static final int REPLICAS_USUAL = 3;
 
-  private static final String LETTERS = "g, n, t";
+  /// The first key of each shard but the first, by default.
+  public static final List<Key> LETTERS = List.of(Key.utf8("g"), Key.utf8("n"), Key.utf8("t"));
 
   private static final String LISTENS = "listens on";
 
@@ -34,6 +39,13 @@ public final class ServerCluster implements AutoCloseable {
   private final List<Integer> ports;
   private final int nodes;
   private final Optional<Links> links;
+
+  /// What has a port in addition to the founders.
+  private enum Extra {
+    NOTHING,
+    COORDINATOR,
+    SPARE_SLOT
+  }
 
   private ServerCluster(Path folder, List<Integer> ports, int nodes, Optional<Links> links) {
     this.folder = folder;
@@ -48,20 +60,20 @@ public final class ServerCluster implements AutoCloseable {
   /// @throws IOException if one of them does not come to listen
   public static ServerCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, false, false, LETTERS);
+    return start(folder, nodes, Extra.NOTHING, false, LETTERS);
   }
 
   /// The same, with the ways between them leading through this process, so that it can cut them.
   /// Needs all addresses of 127.0.0.0/16, which Linux has.
   public static ServerCluster startWithLinks(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, false, true, LETTERS);
+    return start(folder, nodes, Extra.NOTHING, true, LETTERS);
   }
 
   /// The same, and a coordinator of its own.
   public static ServerCluster startWithCoordinator(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, true, false, LETTERS);
+    return start(folder, nodes, Extra.COORDINATOR, false, LETTERS);
   }
 
   /// Starts servers, with or without links.
@@ -70,8 +82,14 @@ public final class ServerCluster implements AutoCloseable {
   public static ServerCluster start(
       Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
-    return start(
-        folder, nodes, false, withLinks, splits.map(ServerCluster::asYaml).orElse(LETTERS));
+    return start(folder, nodes, Extra.NOTHING, withLinks, splits.orElse(LETTERS));
+  }
+
+  /// The same, with a spare slot, `nodes + 1`, for a server that joins.
+  public static ServerCluster startWithSpareSlot(
+      Path folder, int nodes, boolean withLinks, List<Key> splits)
+      throws IOException, InterruptedException {
+    return start(folder, nodes, Extra.SPARE_SLOT, withLinks, splits);
   }
 
   private static String asYaml(List<Key> keys) {
@@ -81,17 +99,16 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   private static ServerCluster start(
-      Path folder, int nodes, boolean coordinator, boolean withLinks, String splits)
+      Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits)
       throws IOException, InterruptedException {
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("want 1 to " + NODES_MAX + " servers, not " + nodes);
     }
-    List<Integer> ports = Processes.freePorts(nodes + (coordinator ? 1 : 0));
-    Optional<Links> links =
-        withLinks ? Optional.of(Links.open(ports.subList(0, nodes))) : Optional.empty();
+    List<Integer> ports = Processes.freePorts(nodes + (extra == Extra.NOTHING ? 0 : 1));
+    Optional<Links> links = withLinks ? Optional.of(Links.open(ports)) : Optional.empty();
     ServerCluster cluster = new ServerCluster(folder, ports, nodes, links);
     try {
-      cluster.startAll(splits);
+      cluster.startAll(asYaml(splits), extra);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       cluster.close();
@@ -99,15 +116,15 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  private void startAll(String splits) throws IOException, InterruptedException {
+  private void startAll(String splits, Extra extra) throws IOException, InterruptedException {
     Files.writeString(folder.resolve("cluster.yaml"), clusterFile(splits));
+    for (int slot = 1; links.isPresent() && slot <= ports.size(); slot++) {
+      Files.writeString(folder.resolve(hosts(slot)), Links.hosts(slot));
+    }
     for (int node = 1; node <= nodes; node++) {
-      if (links.isPresent()) {
-        Files.writeString(folder.resolve(hosts(node)), links.get().hosts(node));
-      }
       startNode(node);
     }
-    if (ports.size() > nodes) {
+    if (extra == Extra.COORDINATOR) {
       startCoordinator();
       processes.awaitSaid(COORDINATOR, LISTENS);
     }
@@ -122,7 +139,7 @@ public final class ServerCluster implements AutoCloseable {
             .mapToObj(
                 i ->
                     "  - {id: %d, region: %s, host: %s, port: %d}\n"
-                        .formatted(i + 1, REGIONS.get(i), host(i + 1), ports.get(i)))
+                        .formatted(i + 1, region(i + 1), host(), ports.get(i)))
             .collect(Collectors.joining());
     int replicas = Math.min(REPLICAS_USUAL, nodes - (nodes + 1) % 2);
     return "cluster: e2e\nnodes:\n%sshards: {split: [%s], replicas: %d}\n"
@@ -143,8 +160,13 @@ public final class ServerCluster implements AutoCloseable {
     return processes;
   }
 
-  private String host(int node) {
-    return links.isPresent() ? Links.host(node) : "127.0.0.1";
+  /// The region of a founder.
+  public static String region(int node) {
+    return REGIONS.get(node - 1);
+  }
+
+  private String host() {
+    return links.isPresent() ? Links.HOST : "127.0.0.1";
   }
 
   private static String hosts(int node) {
@@ -155,29 +177,65 @@ public final class ServerCluster implements AutoCloseable {
   ///
   /// @param more arguments
   public void startNode(int node, String... more) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(List.of("--cluster", "cluster.yaml", "--listen", address(node)));
+    arguments.addAll(List.of(more));
+    startServer(node, node, arguments);
+  }
+
+  /// Starts a server that joins through any of the other slots, or starts it again.
+  ///
+  /// @param more arguments
+  public void startJoiner(int node, int slot, String region, List<String> more) throws IOException {
+    String others =
+        IntStream.rangeClosed(1, ports.size())
+            .filter(other -> other != slot)
+            .mapToObj(this::advertised)
+            .collect(Collectors.joining(","));
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("--join", others, "--region", region, "--listen", advertised(slot)));
+    arguments.addAll(more);
+    startServer(node, slot, arguments);
+  }
+
+  private String advertised(int slot) {
+    return host() + ":" + ports.get(slot - 1);
+  }
+
+  private void startServer(int node, int slot, List<String> more) throws IOException {
     // Its names are ours to resolve, by the JDK, which can be given a file, and not by Netty.
     Map<String, String> environment =
         links.isPresent()
             ? Map.of(
                 "JDK_JAVA_OPTIONS",
-                "-Dvertx.disableDnsResolver=true -Djdk.net.hosts.file=" + hosts(node))
+                "-Dvertx.disableDnsResolver=true -Djdk.net.hosts.file=" + hosts(slot))
             : Map.of();
     List<String> arguments =
         new ArrayList<>(
             List.of(
                 "server",
-                "--cluster",
-                "cluster.yaml",
                 "--node",
                 String.valueOf(node),
-                "--listen",
-                address(node),
                 "--data",
-                "data-" + node,
+                data(node),
                 "--clock-fault",
                 clock(node)));
-    arguments.addAll(List.of(more));
+    arguments.addAll(more);
     processes.start(name(node), environment, arguments.toArray(String[]::new));
+  }
+
+  private static String data(int node) {
+    return "data-" + node;
+  }
+
+  /// Deletes the data directory of a server that is not running.
+  public void deleteData(int node) throws IOException {
+    try (Stream<Path> files = Files.walk(folder.resolve(data(node)))) {
+      for (Path file : files.toList().reversed()) {
+        Files.delete(file);
+      }
+    }
   }
 
   private static String clock(int node) {
@@ -191,11 +249,11 @@ public final class ServerCluster implements AutoCloseable {
     Files.move(written, folder.resolve(clock(node)), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /// Cuts a server off from all others; clients still reach it.
+  /// Cuts the server in a slot off from all others; clients still reach it.
   ///
   /// @throws IllegalStateException if it was started without links
-  public void cut(int node) {
-    links.orElseThrow(() -> new IllegalStateException("there are no links to cut")).cut(node);
+  public void cut(int slot) {
+    links.orElseThrow(() -> new IllegalStateException("there are no links to cut")).cut(slot);
   }
 
   /// Mends all cuts.
@@ -217,7 +275,7 @@ public final class ServerCluster implements AutoCloseable {
 
   /// Where a server listens, or behind the servers the coordinator.
   public String address(int number) {
-    return "127.0.0.1:" + ports.get(number - 1);
+    return (links.isPresent() ? Links.address(number) : "127.0.0.1") + ":" + ports.get(number - 1);
   }
 
   /// All addresses, one of them first.

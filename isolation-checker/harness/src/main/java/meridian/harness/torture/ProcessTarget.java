@@ -3,12 +3,13 @@ package meridian.harness.torture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import meridian.harness.cluster.ServerCluster;
+import meridian.harness.torture.Servers.Server;
 import meridian.model.Key;
 
 /// Server processes of our own, with their files and logs in a folder that stays.
@@ -17,19 +18,32 @@ final class ProcessTarget implements Target {
   static final List<Nemesis> NEMESES =
       List.of(Nemesis.KILL, Nemesis.KILL_ALL, Nemesis.PAUSE, Nemesis.PARTITION, Nemesis.CLOCK);
 
-  private static final int LAST_WORDS = 400;
-
   private final ServerCluster cluster;
+  private final boolean isChanged;
+  private final Servers servers;
+  private final ShardChanges shardChanges;
+  private final ServerChanges serverChanges;
 
-  private ProcessTarget(ServerCluster cluster) {
+  private ProcessTarget(ServerCluster cluster, List<Key> splits, boolean isChanged) {
+    this.isChanged = isChanged;
     this.cluster = cluster;
+    this.servers = new Servers(cluster);
+    this.shardChanges = new ShardChanges(servers, cluster.addresses(1), splits);
+    this.serverChanges = new ServerChanges(servers);
   }
 
   /// @param withLinks whether servers are to be cut off from one another
-  static ProcessTarget start(Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
+  /// @param changes those that will be made
+  static ProcessTarget start(
+      Path folder, int nodes, boolean withLinks, List<Key> splits, List<Change> changes)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
-    return new ProcessTarget(ServerCluster.start(folder, nodes, withLinks, splits));
+    return new ProcessTarget(
+        changes.contains(Change.JOIN)
+            ? ServerCluster.startWithSpareSlot(folder, nodes, withLinks, splits)
+            : ServerCluster.start(folder, nodes, withLinks, Optional.of(splits)),
+        splits,
+        !changes.isEmpty());
   }
 
   @Override
@@ -39,78 +53,85 @@ final class ProcessTarget implements Target {
 
   @Override
   public String endpoints(int client) {
-    return cluster.addresses(1 + client % cluster.nodes());
+    List<Server> present = servers.all();
+    return cluster.addresses(present.get(client % present.size()).slot());
   }
 
   @Override
   public Fault strike(Nemesis nemesis, Random random) throws IOException, InterruptedException {
-    int node = 1 + random.nextInt(cluster.nodes());
+    Server server = servers.any(random);
     return switch (nemesis) {
-      case KILL -> kill(List.of(node));
-      case KILL_ALL -> kill(IntStream.rangeClosed(1, cluster.nodes()).boxed().toList());
-      case PAUSE -> pause(ServerCluster.name(node));
-      case PARTITION -> partition(node);
-      case CLOCK -> clock(node, Nemesis.clockMillis(random));
+      case KILL -> kill(List.of(server));
+      case KILL_ALL -> kill(servers.all());
+      case PAUSE -> pause(server);
+      case PARTITION -> partition(server);
+      case CLOCK -> clock(server, Nemesis.clockMillis(random));
     };
   }
 
-  private Fault kill(List<Integer> nodes) throws InterruptedException {
-    List<String> names = nodes.stream().map(ServerCluster::name).toList();
-    for (String name : names) {
-      cluster.processes().kill(name);
+  private Fault kill(List<Server> victims) throws InterruptedException {
+    for (Server victim : victims) {
+      servers.kill(victim);
     }
     return new Fault(
-        "kill -9 " + String.join(" ", names),
+        "kill -9 " + victims.stream().map(Server::name).collect(Collectors.joining(" ")),
         () -> {
-          for (int node : nodes) {
-            cluster.startNode(node);
+          for (Server victim : victims) {
+            servers.restart(victim);
+          }
+          // On a slow machine the next fault would come first, and no change would ever finish.
+          if (isChanged) {
+            servers.awaitListening(victims);
           }
         });
   }
 
-  private Fault partition(int node) {
-    cluster.cut(node);
-    return new Fault("partition of " + ServerCluster.name(node), cluster::heal);
+  private Fault partition(Server server) {
+    cluster.cut(server.slot());
+    return new Fault("partition of " + server.name(), cluster::heal);
   }
 
-  private Fault pause(String name) throws IOException, InterruptedException {
-    cluster.processes().signal(name, "STOP");
-    return new Fault("kill -STOP " + name, () -> cluster.processes().signal(name, "CONT"));
+  private Fault pause(Server server) throws IOException, InterruptedException {
+    servers.signal(server, "STOP");
+    return new Fault("kill -STOP " + server.name(), () -> servers.signal(server, "CONT"));
   }
 
-  /// Returns when the server says that it is so.
-  private Fault clock(int node, int millis) throws IOException, InterruptedException {
-    String name = ServerCluster.name(node);
-    cluster.setClockOffset(node, millis);
-    cluster.processes().awaitSaid(name, "the wall clock is wrong by " + millis + " ms");
+  /// Returns when the server says that it is so, or has ended.
+  private Fault clock(Server server, int millis) throws IOException, InterruptedException {
+    cluster.setClockOffset(server.number(), millis);
+    try {
+      cluster.processes().awaitSaid(server.name(), "the wall clock is wrong by " + millis + " ms");
+    } catch (IOException silent) {
+      // A server that has ended without a reason is among the casualties.
+      if (servers.isSettled(server)) {
+        throw silent;
+      }
+    }
     return new Fault(
-        "clock of %s wrong by %+d ms".formatted(name, millis),
-        () -> cluster.setClockOffset(node, 0));
+        "clock of %s wrong by %+d ms".formatted(server.name(), millis),
+        () -> cluster.setClockOffset(server.number(), 0));
+  }
+
+  @Override
+  public Optional<String> change(Change change, Random random, Consumer<String> step)
+      throws IOException, InterruptedException {
+    return switch (change) {
+      case SPLIT -> shardChanges.split(random, step);
+      case MERGE -> shardChanges.merge(random, step);
+      case JOIN -> Optional.of(serverChanges.join(random, step));
+      case REPLACE_DISK -> Optional.of(serverChanges.replaceDisk(random, step));
+    };
   }
 
   @Override
   public List<String> casualties() {
-    List<String> casualties = new ArrayList<>();
-    for (int node = 1; node <= cluster.nodes(); node++) {
-      String name = ServerCluster.name(node);
-      if (!cluster.processes().isAlive(name)) {
-        casualties.add(name + " has ended by itself; its last words: " + lastWords(name));
-      }
-    }
-    return casualties;
-  }
-
-  private String lastWords(String name) {
-    try {
-      String said = cluster.processes().said(name);
-      return said.substring(Math.max(0, said.length() - LAST_WORDS)).strip();
-    } catch (IOException unreadable) {
-      return "unreadable, " + unreadable.getMessage();
-    }
+    return servers.casualties();
   }
 
   @Override
   public void close() {
+    shardChanges.close();
+    serverChanges.close();
     cluster.close();
   }
 }

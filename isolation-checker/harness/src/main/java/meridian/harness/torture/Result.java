@@ -10,10 +10,15 @@ import meridian.harness.workload.Findings;
 /// What a run has shown, apart from what the checker makes of its history.
 ///
 /// @param troubles what went wrong that no nemesis had wanted
-record Result(List<Done> workloads, List<Strikes.Struck> faults, List<String> troubles) {
+record Result(
+    List<Done> workloads,
+    List<Strikes.Struck> faults,
+    List<Changes.Made> changes,
+    List<String> troubles) {
   Result {
     workloads = List.copyOf(workloads);
     faults = List.copyOf(faults);
+    changes = List.copyOf(changes);
     troubles = List.copyOf(troubles);
   }
 
@@ -73,6 +78,7 @@ record Result(List<Done> workloads, List<Strikes.Struck> faults, List<String> tr
     json.put("expected", asked.levels().stream().map(level -> level.label()).toList());
     json.put("workloads", workloads.stream().map(done -> asJson(done, asked)).toList());
     json.put("faults", faults.stream().map(Result::asJson).toList());
+    json.put("changes", changes.stream().map(Result::asJson).toList());
     json.put("troubles", troubles);
     return json;
   }
@@ -86,6 +92,15 @@ record Result(List<Done> workloads, List<Strikes.Struck> faults, List<String> tr
     json.put("invariant", done.standing(asked).name().toLowerCase(java.util.Locale.ROOT));
     json.put("findings", done.findings.count());
     json.put("remarks", done.remarks(asked).toList());
+    return json;
+  }
+
+  private static Map<String, Object> asJson(Changes.Made change) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("kind", change.kind().label());
+    json.put("what", change.what());
+    json.put("began", change.beganMicros());
+    json.put("ended", change.endedMicros());
     return json;
   }
 

@@ -62,7 +62,16 @@ public record Round(int transactions, Optional<String> violation, Optional<Strin
     Level level = Level.STRICT_SERIALIZABLE;
     Settings settings =
         new Settings(
-            WORKLOADS, List.of(), time, CLIENTS, rate, seed, List.of(level), folder, false);
+            WORKLOADS,
+            List.of(),
+            List.of(),
+            time,
+            CLIENTS,
+            rate,
+            seed,
+            List.of(level),
+            folder,
+            false);
     Files.createDirectories(folder);
     Result result;
     try (Recorder recorder = Recorder.to(settings.history())) {

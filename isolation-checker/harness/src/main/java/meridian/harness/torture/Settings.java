@@ -3,12 +3,15 @@ package meridian.harness.torture;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.LongStream;
 import meridian.checker.Level;
 
 /// What to run, and for how long.
 ///
 /// @param workloads their names
 /// @param nemeses none for a quiet run
+/// @param changes what changes the cluster meanwhile
 /// @param clients of each workload
 /// @param rate transactions a second, of all clients together; 0 for as many as they can
 /// @param levels those that must hold
@@ -16,6 +19,7 @@ import meridian.checker.Level;
 record Settings(
     List<String> workloads,
     List<Nemesis> nemeses,
+    List<Change> changes,
     Duration time,
     int clients,
     int rate,
@@ -26,7 +30,31 @@ record Settings(
   Settings {
     workloads = List.copyOf(workloads);
     nemeses = List.copyOf(nemeses);
+    changes = List.copyOf(changes);
     levels = List.copyOf(levels);
+  }
+
+  /// The rounds of a run, each with its own keys, history and folder. A run that is not longer than
+  /// a round is its only round.
+  List<Settings> rounds(Duration longest) {
+    long count = Math.ceilDiv(time.toMillis(), longest.toMillis());
+    return count == 1
+        ? List.of(this)
+        : LongStream.range(0, count)
+            .mapToObj(
+                round ->
+                    new Settings(
+                        workloads,
+                        nemeses,
+                        changes,
+                        time.dividedBy(count),
+                        clients,
+                        rate,
+                        seed + round,
+                        levels,
+                        out.resolve(String.format(Locale.ROOT, "round-%03d", round + 1)),
+                        isSql))
+            .toList();
   }
 
   /// Where the checker's history goes.

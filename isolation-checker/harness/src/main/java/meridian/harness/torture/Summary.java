@@ -1,7 +1,9 @@
 package meridian.harness.torture;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import meridian.checker.Level;
 import meridian.harness.torture.Result.Done;
 import meridian.harness.torture.Result.Standing;
@@ -10,10 +12,8 @@ import meridian.harness.torture.Result.Standing;
 final class Summary {
   private Summary() {}
 
-  /// Prints it.
-  ///
-  /// @return what to end with
-  static int print(Settings settings, Result result, Verdict verdict, PrintWriter out) {
+  /// Prints the end of a round.
+  static Standing round(Settings settings, Result result, Verdict verdict, PrintWriter out) {
     out.printf("%-14s %10s %9s %9s  %s%n", "", "committed", "aborted", "unknown", "invariant");
     for (Done done : result.workloads()) {
       out.printf(
@@ -44,7 +44,22 @@ final class Summary {
       out.println("  as each transaction asked: " + verdict.asked());
     }
     out.println("everything is in " + settings.out());
-    Standing all = result.standing(settings).and(verdict.standing());
+    out.flush();
+    return result.standing(settings).and(verdict.standing());
+  }
+
+  /// Prints the end of the run. A kind of change that never succeeded was not tested.
+  ///
+  /// @param rounds what all rounds come to
+  /// @param made how often each kind of change succeeded
+  /// @return the exit code
+  static int run(Standing rounds, List<Change> asked, Map<Change, Integer> made, PrintWriter out) {
+    Standing all = rounds;
+    for (Change kind : asked) {
+      int count = made.getOrDefault(kind, 0);
+      out.printf("%s: %s%n", kind.label(), count == 0 ? "never succeeded" : count + " completed");
+      all = all.and(count == 0 ? Standing.UNKNOWN : Standing.HOLDS);
+    }
     out.println(word(all));
     out.flush();
     return code(all);

@@ -2,7 +2,9 @@ package meridian.harness.torture;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /// A cluster that is up, and what can be done to it.
 interface Target extends AutoCloseable {
@@ -16,6 +18,17 @@ interface Target extends AutoCloseable {
   ///
   /// @throws IllegalArgumentException if this is none of its nemeses
   Fault strike(Nemesis nemesis, Random random) throws IOException, InterruptedException;
+
+  /// Changes it, and returns when the change is complete. Faults strike meanwhile, and one change
+  /// of shards may run beside one change of servers.
+  ///
+  /// @param step is told what the change is waiting for
+  /// @return what was done; nothing if the cluster has no room for such a change now
+  /// @throws IllegalArgumentException if it cannot be changed
+  default Optional<String> change(Change change, Random random, Consumer<String> step)
+      throws IOException, InterruptedException {
+    throw new IllegalArgumentException(about() + " cannot be given " + change.label());
+  }
 
   /// Nodes that have ended by themselves, with their last words.
   List<String> casualties();

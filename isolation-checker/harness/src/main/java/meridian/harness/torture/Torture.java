@@ -21,15 +21,23 @@ import meridian.history.Recorder;
 final class Torture {
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final Options OPTIONS =
-      Options.defaults().withTimeout(TIMEOUT).withConnectTimeout(CONNECT);
+
+  /// A cluster that is being changed restarts with many more replicas.
+  private static final Duration CONNECT_IN_CHANGES = Duration.ofSeconds(60);
+
   private static final long OPEN_SECONDS_MAX = 60;
+
+  /// How long a change may take after the last fault, and how long a run waits for its first
+  /// changes.
+  private static final Duration CHANGE_MAX = Duration.ofMinutes(2);
+
   private static final long LOOK_MILLIS = 500;
 
   private final Target target;
   private final Settings settings;
   private final Progress progress;
   private final Recorder recorder;
+  private final Options options;
 
   private final CountDownLatch over = new CountDownLatch(1);
   private final Pace pace;
@@ -50,6 +58,10 @@ final class Torture {
     this.settings = settings;
     this.progress = progress;
     this.recorder = recorder;
+    this.options =
+        Options.defaults()
+            .withTimeout(TIMEOUT)
+            .withConnectTimeout(settings.changes().isEmpty() ? CONNECT : CONNECT_IN_CHANGES);
     this.pace = new Pace(settings.rate(), over);
   }
 
@@ -73,34 +85,38 @@ final class Torture {
     }
     Random random = new Random(settings.seed());
     Strikes strikes = new Strikes(target, settings.nemeses(), new Random(random.nextLong()), over);
+    Changes changes = new Changes(target, settings.changes(), over);
     try {
       startClients(random);
       if (settings.isSql()) {
         startStatements(random);
       }
       Thread nemesis = strikes.start();
-      watch(strikes);
+      changes.start(random);
+      watch(strikes, changes);
       over.countDown();
       nemesis.join();
+      progress.say("waiting for the changes that are under way");
+      changes.finish(CHANGE_MAX);
       for (Thread client : clients) {
         client.join();
       }
     } finally {
       over.countDown(); // Nobody goes on after a failure.
     }
-    return result(strikes);
+    return result(strikes, changes);
   }
 
   private Store connect(int client) throws Unreachable {
     return settings.isSql()
         ? connectSql(client)
         : new DatabaseStore(
-            Meridian.connect(target.endpoints(client), OPTIONS.withRecorder(recorder)));
+            Meridian.connect(target.endpoints(client), options.withRecorder(recorder)));
   }
 
   private SqlStore connectSql(int client) throws Unreachable {
     return new SqlStore(
-        Meridian.connect(target.endpoints(client), OPTIONS), new SqlTables(id), recorder);
+        Meridian.connect(target.endpoints(client), options), new SqlTables(id), recorder);
   }
 
   private void open(Store store) throws InterruptedException, Unreachable {
@@ -156,12 +172,13 @@ final class Torture {
     }
   }
 
-  private void watch(Strikes strikes) throws InterruptedException {
+  private void watch(Strikes strikes, Changes changes) throws InterruptedException {
     long begun = System.nanoTime();
     long past = 0;
-    while (past < settings.time().toMillis()) {
-      long left = settings.time().toMillis() - past;
-      TimeUnit.MILLISECONDS.sleep(Math.min(LOOK_MILLIS, left));
+    long planned = settings.time().toMillis();
+    while (past < planned || (!changes.hasTriedAll() && past < planned + CHANGE_MAX.toMillis())) {
+      TimeUnit.MILLISECONDS.sleep(
+          past < planned ? Math.min(LOOK_MILLIS, planned - past) : LOOK_MILLIS);
       past = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
       progress.say(
           "%d of %d s: %,d committed, %,d aborted, %,d unknown %s"
@@ -175,7 +192,7 @@ final class Torture {
     }
   }
 
-  private Result result(Strikes strikes) {
+  private Result result(Strikes strikes, Changes changes) {
     List<Result.Done> done = new ArrayList<>();
     try (Store last = connect(0)) {
       for (Active active : workloads) {
@@ -197,8 +214,9 @@ final class Torture {
     }
     List<String> troubles = new ArrayList<>(strikes.troubles());
     target.casualties().stream().filter(t -> !troubles.contains(t)).forEach(troubles::add);
+    troubles.addAll(changes.troubles());
     troubles.addAll(surprises);
-    return new Result(done, strikes.struck(), troubles);
+    return new Result(done, strikes.struck(), changes.made(), troubles);
   }
 
   private Findings checkTables() {

@@ -6,9 +6,13 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import meridian.checker.format.Json;
 import meridian.client.MeridianException;
+import meridian.harness.torture.Result.Standing;
 import meridian.history.Recorder;
 import meridian.server.ExitCode;
 import meridian.server.Logging;
@@ -34,8 +38,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nEnds with%n",
     exitCodeList = {
       " 0:every level that was asked for holds, and so does every invariant",
-      " 1:one is violated, or a node ended by itself",
-      " 2:nobody can tell",
+      " 1:one is violated, a node ended by itself, or a change did not finish",
+      " 2:the result is unknown, or a kind of change never succeeded",
       ExitCode.HELP_USAGE,
       "69:the cluster cannot be reached, or does not start",
       ExitCode.HELP_INTERNAL,
@@ -45,6 +49,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian torture --minutes 2",
+      "  meridian torture --minutes 60 --nemesis kill,pause,split,merge,join,replace-disk",
       "  meridian torture --sql --nemesis kill,partition",
       "  meridian torture --in-process 5 --nemesis partition,clock --workload bank,list-append",
       "  meridian torture --connect 127.0.0.1:7101 --seconds 20 --expect snapshot"
@@ -57,26 +62,24 @@ public final class TortureCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     options.checkCluster();
     Settings settings = options.settings();
+    List<Settings> rounds = options.rounds(settings);
+    Path firstHistory = rounds.getFirst().history();
     PrintWriter err = spec.commandLine().getErr();
     Progress progress = new Progress(err, isTerminal());
     try {
       Files.createDirectories(settings.out());
-      if (Files.exists(settings.history())) {
+      if (Files.exists(settings.history()) || Files.exists(firstHistory)) {
         throw new ParameterException(
             spec.commandLine(), settings.out() + " has the history of another run");
       }
       Logging.toFile(settings.out().resolve("torture.log"));
-      Result result = run(settings, progress);
-      progress.say("checking");
-      Verdict verdict = Verdict.of(settings.history(), settings.out(), settings.levels());
-      JepsenExport.write(settings.history(), settings.out());
-      Files.writeString(
-          settings.out().resolve("workloads.json"), Json.text(result.asJson(settings)));
-      progress.clear();
-      return Summary.print(settings, result, verdict, spec.commandLine().getOut());
+      progress.say("starting the cluster");
+      try (Target target = start(settings)) {
+        return run(target, rounds, progress);
+      }
     } catch (Unreachable unreachable) {
       progress.clear();
-      deleteIfEmpty(settings.history());
+      deleteIfEmpty(firstHistory);
       err.println("meridian: " + unreachable.getMessage());
       err.flush();
       return ExitCode.UNAVAILABLE;
@@ -86,13 +89,43 @@ public final class TortureCommand implements Callable<Integer> {
     }
   }
 
-  private Result run(Settings settings, Progress progress)
-      throws Unreachable, InterruptedException {
-    progress.say("starting the cluster");
-    try (Target target = options.target(settings.out().resolve("cluster"));
-        Recorder recorder = Recorder.to(settings.history())) {
-      return new Torture(target, settings, progress, recorder).run();
+  private Target start(Settings settings) throws Unreachable, InterruptedException {
+    try {
+      return options.target(settings.out().resolve("cluster"));
     } catch (IOException | MeridianException failure) {
+      throw new Unreachable(String.valueOf(failure.getMessage()));
+    }
+  }
+
+  /// Runs and checks one round after the other, until one is violated.
+  private int run(Target target, List<Settings> rounds, Progress progress)
+      throws Unreachable, IOException, InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    Map<Change, Integer> made = new EnumMap<>(Change.class);
+    Standing all = Standing.HOLDS;
+    for (int i = 0; i < rounds.size() && all != Standing.VIOLATED; i++) {
+      Settings round = rounds.get(i);
+      Files.createDirectories(round.out());
+      Result result = record(target, round, progress);
+      progress.say("checking");
+      Verdict verdict = Verdict.of(round.history(), round.out(), round.levels());
+      JepsenExport.write(round.history(), round.out());
+      Files.writeString(round.out().resolve("workloads.json"), Json.text(result.asJson(round)));
+      progress.clear();
+      if (rounds.size() > 1) {
+        out.printf("%nround %d of %d%n", i + 1, rounds.size());
+      }
+      all = all.and(Summary.round(round, result, verdict, out));
+      result.changes().forEach(change -> made.merge(change.kind(), 1, Integer::sum));
+    }
+    return Summary.run(all, rounds.getFirst().changes(), made, out);
+  }
+
+  private static Result record(Target target, Settings settings, Progress progress)
+      throws Unreachable, InterruptedException {
+    try (Recorder recorder = Recorder.to(settings.history())) {
+      return new Torture(target, settings, progress, recorder).run();
+    } catch (MeridianException failure) {
       throw new Unreachable(String.valueOf(failure.getMessage()));
     }
   }

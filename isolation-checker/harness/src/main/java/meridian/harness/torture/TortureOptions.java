@@ -24,6 +24,8 @@ final class TortureOptions {
   private static final List<Nemesis> USUAL = List.of(Nemesis.KILL, Nemesis.PAUSE);
   private static final List<Nemesis> USUAL_IN_PROCESS =
       List.of(Nemesis.KILL, Nemesis.PARTITION, Nemesis.CLOCK);
+  private static final Duration ROUND_DEFAULT = Duration.ofMinutes(3);
+  private static final int NODES_TO_LOSE_A_DISK = 3;
   private static final long SEEDS = 1_000_000;
 
   @Spec(Spec.Target.MIXEE)
@@ -76,7 +78,11 @@ final class TortureOptions {
         "pause: SIGSTOP to a server, later SIGCONT; not --in-process.",
         "partition: a node can neither send to the others nor hear them; what processes send stands"
             + " still meanwhile, and comes later. Processes need Linux for it.",
-        "clock: a node's wall clock is up to half a second wrong."
+        "clock: a node's wall clock is up to half a second wrong.",
+        "These change a cluster of processes while the others strike:",
+        "split, merge: a shard is split at a key of the workloads; two neighbours are merged.",
+        "join: a server joins; another is drained and retired.",
+        "replace-disk: a server is killed, loses its data, and returns with --replaces."
       })
   private List<String> nemeses = List.of();
 
@@ -85,6 +91,15 @@ final class TortureOptions {
 
   @Option(names = "--minutes", paramLabel = "M", description = "For how long, in minutes.")
   private Optional<Integer> minutes = Optional.empty();
+
+  @Option(
+      names = "--round-seconds",
+      paramLabel = "S",
+      description =
+          "Divide the run into rounds of at most S seconds. Each has its own keys and history, so"
+              + " memory stays bounded (default: 180 if the cluster is changed, otherwise one"
+              + " round).")
+  private Optional<Integer> roundSeconds = Optional.empty();
 
   @Option(
       names = "--clients",
@@ -151,6 +166,7 @@ final class TortureOptions {
     return new Settings(
         workloads(),
         nemeses(),
+        changes(),
         time,
         clients,
         rate,
@@ -158,6 +174,34 @@ final class TortureOptions {
         levels.isEmpty() ? List.of(level(expect)) : levels.stream().map(this::level).toList(),
         out.orElse(Path.of("torture-" + named)),
         isSql);
+  }
+
+  /// The rounds of a run.
+  List<Settings> rounds(Settings run) {
+    if (roundSeconds.filter(longest -> longest < 1).isPresent()) {
+      throw wrong("--round-seconds: 1 or more");
+    }
+    return run.rounds(
+        roundSeconds
+            .map(Duration::ofSeconds)
+            .orElse(run.changes().isEmpty() ? run.time() : ROUND_DEFAULT));
+  }
+
+  private List<Change> changes() {
+    List<Change> changes =
+        nemeses.stream().distinct().flatMap(name -> Change.named(name).stream()).toList();
+    if (!changes.isEmpty() && (!connect.isEmpty() || inProcess.isPresent())) {
+      throw wrong(
+          "--nemesis: %s needs servers that torture starts: use --processes"
+              .formatted(changes.getFirst().label()));
+    }
+    if (changes.contains(Change.REPLACE_DISK)
+        && processes.orElse(NODES_USUAL) < NODES_TO_LOSE_A_DISK) {
+      throw wrong(
+          "--nemesis: replace-disk would delete the only replica of a shard: use --processes %d or more"
+              .formatted(NODES_TO_LOSE_A_DISK));
+    }
+    return changes;
   }
 
   private List<String> workloads() {
@@ -182,7 +226,11 @@ final class TortureOptions {
     if (nemeses.equals(List.of("none"))) {
       return List.of();
     }
-    return nemeses.stream().distinct().map(name -> nemesis(name, able)).toList();
+    return nemeses.stream()
+        .distinct()
+        .filter(name -> Change.named(name).isEmpty())
+        .map(name -> nemesis(name, able))
+        .toList();
   }
 
   private Nemesis nemesis(String name, List<Nemesis> able) {
@@ -197,8 +245,9 @@ final class TortureOptions {
 
   private ParameterException noNemesis(String name) {
     return wrong(
-        "--nemesis: there is no %s; there are none, %s"
-            .formatted(name, String.join(", ", Nemesis.labels())));
+        "--nemesis: there is no %s; there are none, %s, %s"
+            .formatted(
+                name, String.join(", ", Nemesis.labels()), String.join(", ", Change.labels())));
   }
 
   /// The faults that the cluster can be given.
@@ -238,7 +287,8 @@ final class TortureOptions {
             folder,
             processes.orElse(NODES_USUAL),
             nemeses.contains(Nemesis.PARTITION.label()),
-            splits);
+            splits.orElse(ServerCluster.LETTERS),
+            changes());
   }
 
   /// Refuses what makes no sense as a cluster, before anything is written.

@@ -60,6 +60,30 @@ class TortureIT {
     assertEquals(recorded - empty, lists + registers);
   }
 
+  /// The run lasts until each kind of change has had its turn.
+  @Test
+  void aClusterWhoseShardsServersAndDisksChangeKeepsItsPromise() throws Exception {
+    String said =
+        torture(
+            0,
+            "--seconds=1",
+            "--rate=30",
+            "--clients=1",
+            "--workload=list-append,bank,register",
+            "--nemesis=pause,kill,split,merge,join,replace-disk");
+    for (String kind : Change.labels()) {
+      assertTrue(said.lines().anyMatch(line -> line.matches(kind + ": \\d+ completed")), said);
+    }
+    Path out = folder.resolve("out");
+    String changes = Files.readString(out.resolve("workloads.json"));
+    assertTrue(
+        Pattern.compile("was split at \\S*[a-z]-[a-z]+\\d").matcher(changes).find(), changes);
+    assertTrue(Files.exists(out.resolve("cluster/n5.log")));
+    try (Stream<Path> files = Files.list(out.resolve("cluster"))) {
+      assertEquals(3, files.filter(file -> file.toString().matches(".*data-\\d+")).count());
+    }
+  }
+
   /// The groups of the first match in a file, with blanks between them.
   private static String said(Path folder, String file, String pattern) throws Exception {
     var found = Pattern.compile(pattern).matcher(Files.readString(folder.resolve(file)));
@@ -124,6 +148,8 @@ class TortureIT {
     assertTrue(
         torture(64, "--in-process", "3", "--nemesis", "pause")
             .contains("it takes kill, kill-all, partition, clock"));
+    assertTrue(torture(64, "--in-process=3", "--nemesis=split").contains("use --processes"));
+    assertTrue(torture(64, "--processes=2", "--nemesis=replace-disk").contains("only replica"));
     assertTrue(torture(64, "--processes", "3", "--connect", "a:1").contains("one of"));
     assertTrue(torture(69, "--connect", "127.0.0.1:1").contains("127.0.0.1:1"));
   }

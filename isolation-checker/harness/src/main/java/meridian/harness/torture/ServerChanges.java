@@ -1,0 +1,80 @@
+package meridian.harness.torture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.Random;
+import java.util.function.Consumer;
+import meridian.harness.torture.Servers.Server;
+
+/// Replaces the servers of a cluster, one at a time. Each method returns only when the old server
+/// is retired, which the cluster allows once no shard has a replica on it. So a shard never lacks
+/// more than one disk.
+final class ServerChanges implements AutoCloseable {
+  private final Servers servers;
+  private final Operator operator;
+
+  ServerChanges(Servers servers) {
+    this.servers = servers;
+    this.operator = new Operator(servers);
+  }
+
+  /// A server joins in the region of another, which is then drained and retired.
+  String join(Random random, Consumer<String> step) throws IOException, InterruptedException {
+    Server old = servers.any(random);
+    Server fresh = servers.join(old.region());
+    awaitJoined(fresh, step);
+    operator.insist(step, "drain", old.name());
+    servers.retiring(old);
+    // A split that began before the drain may have left a new replica there.
+    for (var error = operator.run("retire", old.name());
+        error.isPresent();
+        error = operator.run("retire", old.name())) {
+      step.accept("admin retire %s, after %s".formatted(old.name(), error.get()));
+      operator.rest();
+      var _ = operator.run("drain", old.name());
+    }
+    step.accept("waiting for the retired server %s to exit".formatted(old.name()));
+    while (!servers.hasRetired(old)) {
+      operator.rest();
+    }
+    servers.remove(old);
+    return "%s joined; %s was drained and retired".formatted(fresh.name(), old.name());
+  }
+
+  /// A server loses its disk, and the cluster gives its replicas to its replacement.
+  String replaceDisk(Random random, Consumer<String> step)
+      throws IOException, InterruptedException {
+    Server lost = servers.any(random);
+    Server fresh = servers.replace(lost);
+    awaitJoined(fresh, step);
+    step.accept("waiting for %s to take the replicas of %s".formatted(fresh.name(), lost.name()));
+    operator.awaitMap(map -> isRetired(map, lost));
+    return "%s lost its disk; %s replaced it".formatted(lost.name(), fresh.name());
+  }
+
+  private void awaitJoined(Server fresh, Consumer<String> step)
+      throws IOException, InterruptedException {
+    while (operator.map(fresh).isEmpty()) {
+      step.accept(
+          "waiting for %s to join; its log ends: %s"
+              .formatted(fresh.name(), servers.lastWords(fresh)));
+      servers.retryJoin(fresh);
+      operator.rest();
+    }
+    servers.joined(fresh);
+  }
+
+  private static boolean isRetired(JsonNode map, Server server) {
+    for (JsonNode node : map.path("nodes")) {
+      if (node.path("node").asText().equals(server.name())) {
+        return node.path("state").asText().equals("retired");
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void close() {
+    operator.close();
+  }
+}

@@ -1,0 +1,213 @@
+package meridian.harness.torture;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import meridian.harness.cluster.Processes;
+import meridian.harness.cluster.ServerCluster;
+import meridian.net.HostPort;
+import meridian.server.ExitCode;
+
+/// The server processes that a cluster has now. Faults and changes act on them from different
+/// threads, so a server may be gone by the time that its fault is mended.
+final class Servers {
+  private static final int LAST_WORDS = 400;
+  private static final Duration START_MAX = Duration.ofMinutes(1);
+  private static final Duration LOOK = Duration.ofMillis(100);
+
+  /// @param slot its address in the [ServerCluster]
+  /// @param replaces the name of the server whose disk was lost
+  record Server(int number, int slot, String region, Optional<String> replaces) {
+    String name() {
+      return ServerCluster.name(number);
+    }
+  }
+
+  private final ServerCluster cluster;
+  private final Processes processes;
+  private final List<Server> present = new ArrayList<>();
+  private final Set<Server> killed = new HashSet<>();
+  private final Set<Server> joining = new HashSet<>();
+  private final Set<Server> retiring = new HashSet<>();
+  private final List<String> earlierCasualties = new ArrayList<>();
+  private int numberLast;
+
+  Servers(ServerCluster cluster) {
+    this.cluster = cluster;
+    this.processes = cluster.processes();
+    this.numberLast = cluster.nodes();
+    for (int node = 1; node <= numberLast; node++) {
+      present.add(new Server(node, node, ServerCluster.region(node), Optional.empty()));
+    }
+  }
+
+  synchronized List<Server> all() {
+    return List.copyOf(present);
+  }
+
+  synchronized Server any(Random random) {
+    return present.get(random.nextInt(present.size()));
+  }
+
+  /// Where clients and operators reach a server.
+  String address(Server server) {
+    return cluster.address(server.slot);
+  }
+
+  /// Whether a server runs, and is not joining.
+  synchronized boolean isSettled(Server server) {
+    return isAlive(server) && !joining.contains(server);
+  }
+
+  private boolean isAlive(Server server) {
+    return processes.isAlive(server.name());
+  }
+
+  synchronized void kill(Server server) throws InterruptedException {
+    if (present.contains(server)) {
+      casualty(server).ifPresent(earlierCasualties::add);
+      processes.kill(server.name());
+      killed.add(server);
+    }
+  }
+
+  synchronized void restart(Server server) throws IOException {
+    if (killed.remove(server)) {
+      start(server);
+    }
+  }
+
+  /// Waits until each of some servers accepts connections or has ended, for a minute at most.
+  void awaitListening(List<Server> some) throws InterruptedException {
+    long end = System.nanoTime() + START_MAX.toNanos();
+    for (Server server : some) {
+      while (isAlive(server) && !isListening(server) && System.nanoTime() < end) {
+        Thread.sleep(LOOK);
+      }
+    }
+  }
+
+  private boolean isListening(Server server) {
+    HostPort address = HostPort.parse(address(server));
+    try (Socket probe = new Socket(address.host(), address.port())) {
+      return probe.isConnected();
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+
+  /// Sends a signal to a server, unless it has ended.
+  void signal(Server server, String signal) throws IOException, InterruptedException {
+    try {
+      if (isAlive(server)) {
+        processes.signal(server.name(), signal);
+      }
+    } catch (IOException failure) {
+      if (!processes.endsWithin(server.name(), 1)) {
+        throw failure;
+      }
+    }
+  }
+
+  private void start(Server server) throws IOException {
+    if (server.number <= cluster.nodes()) {
+      cluster.startNode(server.number);
+    } else {
+      List<String> more =
+          server.replaces.map(lost -> List.of("--replaces", lost)).orElse(List.of());
+      cluster.startJoiner(server.number, server.slot, server.region, more);
+    }
+  }
+
+  /// Starts a new server in the free slot.
+  synchronized Server join(String region) throws IOException {
+    int free =
+        IntStream.rangeClosed(1, cluster.nodes() + 1)
+            .filter(slot -> present.stream().noneMatch(server -> server.slot == slot))
+            .findFirst()
+            .orElseThrow();
+    return add(new Server(++numberLast, free, region, Optional.empty()));
+  }
+
+  /// Kills a server, deletes its data, and starts its replacement at the same address.
+  synchronized Server replace(Server lost) throws IOException, InterruptedException {
+    remove(lost);
+    return add(new Server(++numberLast, lost.slot, lost.region, Optional.of(lost.name())));
+  }
+
+  private Server add(Server server) throws IOException {
+    start(server);
+    present.add(server);
+    joining.add(server);
+    return server;
+  }
+
+  /// Starts a joining server again if the cluster could not admit it, as a supervisor would.
+  synchronized void retryJoin(Server server) throws IOException {
+    if (!killed.contains(server) && wasNotAdmitted(server)) {
+      start(server);
+    }
+  }
+
+  private boolean wasNotAdmitted(Server server) {
+    return joining.contains(server) && hasEndedWith(server, ExitCode.IO);
+  }
+
+  /// From now on a server must not fail to start.
+  synchronized void joined(Server server) {
+    joining.remove(server);
+  }
+
+  /// From now on a server may end because it was retired.
+  synchronized void retiring(Server server) {
+    retiring.add(server);
+  }
+
+  synchronized boolean hasRetired(Server server) {
+    return retiring.contains(server) && hasEndedWith(server, ExitCode.CANNOT_CREATE);
+  }
+
+  private boolean hasEndedWith(Server server, int code) {
+    return processes.ended(server.name()).equals(Optional.of(code));
+  }
+
+  /// Ends a server for good, and deletes its data.
+  synchronized void remove(Server server) throws IOException, InterruptedException {
+    kill(server);
+    present.remove(server);
+    killed.remove(server);
+    retiring.remove(server);
+    cluster.deleteData(server.number);
+  }
+
+  /// Servers that have ended by themselves, with the end of their logs.
+  synchronized List<String> casualties() {
+    List<String> all = new ArrayList<>(earlierCasualties);
+    present.forEach(server -> casualty(server).ifPresent(all::add));
+    return all.stream().distinct().toList();
+  }
+
+  private Optional<String> casualty(Server server) {
+    boolean isExpected =
+        isAlive(server) || killed.contains(server) || wasNotAdmitted(server) || hasRetired(server);
+    return isExpected
+        ? Optional.empty()
+        : Optional.of(server.name() + " has ended by itself; its last words: " + lastWords(server));
+  }
+
+  String lastWords(Server server) {
+    try {
+      String said = processes.said(server.name());
+      return said.substring(Math.max(0, said.length() - LAST_WORDS)).strip();
+    } catch (IOException unreadable) {
+      return "unreadable, " + unreadable.getMessage();
+    }
+  }
+}
