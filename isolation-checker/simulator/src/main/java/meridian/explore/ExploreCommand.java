@@ -34,7 +34,10 @@ public final class ExploreCommand implements Callable<Integer> {
       names = "--scenario",
       paramLabel = "NAME",
       defaultValue = "one-shard",
-      description = "one-shard (the default), two-shards, or batch: a program over two shards.")
+      description = {
+        "one-shard (the default), two-shards, or batch: a program over two shards.",
+        "split, merge, members: such a change, and a transaction that is sent again to a coordinator with a stale map."
+      })
   private String name = "one-shard";
 
   @Option(
@@ -42,7 +45,7 @@ public final class ExploreCommand implements Callable<Integer> {
       paramLabel = "N",
       description = {
         "How often a message may be late, that is wait until no other is under way. By default any",
-        "number in one-shard, and 3 in the others."
+        "number in one-shard, 3 in two-shards and batch, and 1 in a change."
       })
   private Optional<Integer> preemptions = Optional.empty();
 
@@ -95,7 +98,7 @@ public final class ExploreCommand implements Callable<Integer> {
   public Integer call() throws ReflectiveOperationException {
     check();
     boolean isSmall = name.equals("one-shard");
-    int most = preemptions.orElse(isSmall ? -1 : 3);
+    int most = preemptions.orElse(isSmall ? -1 : isChange() ? 1 : 3);
     int changes = leaderChanges.orElse(isSmall ? 1 : 0);
     int deaths = crashes.orElse(isSmall ? 1 : 0);
     PrintWriter out = spec.commandLine().getOut();
@@ -128,12 +131,21 @@ public final class ExploreCommand implements Callable<Integer> {
     if (crashes.filter(times -> times < 0 || times > CRASHES_MAX).isPresent()) {
       throw wrong("--crashes is %d: use 0 to %d".formatted(crashes.get(), CRASHES_MAX));
     }
+    if (isChange() && (leaderChanges.orElse(0) > 0 || crashes.orElse(0) > 0)) {
+      throw wrong(
+          "the scenario %s has no server faults: leave out --leader-changes and --crashes"
+              .formatted(name));
+    }
     if (threads < 1 || threads > THREADS_MAX) {
       throw wrong("--threads is %d: use 1 to %d".formatted(threads, THREADS_MAX));
     }
     if (minutes < 1) {
       throw wrong("--minutes is %d: use 1 or more".formatted(minutes));
     }
+  }
+
+  private boolean isChange() {
+    return Scenario.of(name, Optional.empty()).change().isPresent();
   }
 
   private ParameterException wrong(String message) {

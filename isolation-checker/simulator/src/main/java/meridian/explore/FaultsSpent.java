@@ -7,43 +7,51 @@ package meridian.explore;
 /// @param stalledMask servers whose disk answers no more
 /// @param crashes how many there have been, of those whose disk stalls now too
 /// @param heldMask streams that are held back
-/// @param preemptions how often one was
+/// @param preemptions how often one was, or a message was overtaken otherwise
+/// @param ticks how often time has passed in a [Change]
+/// @param requests how many its client has sent
 record FaultsSpent(
     int leaderChanges,
     int waitedMask,
     int stalledMask,
     int crashes,
     int heldMask,
-    int preemptions) {
-  static final FaultsSpent NOTHING = new FaultsSpent(0, 0, 0, 0, 0, 0);
+    int preemptions,
+    int ticks,
+    int requests) {
+  static final FaultsSpent NOTHING = new FaultsSpent(0, 0, 0, 0, 0, 0, 0, 0);
 
+  private static final int NIBBLE = 4;
   private static final int BYTE = 8;
-  private static final int BYTE_MASK = (1 << BYTE) - 1;
   private static final int HELD_BITS = 3 * BYTE;
 
+  /// How many bits each component takes when it is packed, in their order.
+  private static final int[] BITS = {2, BYTE, BYTE, NIBBLE, HELD_BITS, BYTE, BYTE, 2};
+
   long packed() {
-    long small = leaderChanges;
-    small = (small << BYTE) | waitedMask;
-    small = (small << BYTE) | stalledMask;
-    small = (small << BYTE) | crashes;
-    small = (small << BYTE) | preemptions;
-    return (small << HELD_BITS) | heldMask;
+    int[] all = {
+      leaderChanges, waitedMask, stalledMask, crashes, heldMask, preemptions, ticks, requests
+    };
+    long packed = 0;
+    for (int i = 0; i < all.length; i++) {
+      packed = (packed << BITS[i]) | all[i];
+    }
+    return packed;
   }
 
   static FaultsSpent unpacked(long packed) {
-    long small = packed >>> HELD_BITS;
-    return new FaultsSpent(
-        (int) (small >>> (4 * BYTE)) & BYTE_MASK,
-        (int) (small >>> (3 * BYTE)) & BYTE_MASK,
-        (int) (small >>> (2 * BYTE)) & BYTE_MASK,
-        (int) (small >>> BYTE) & BYTE_MASK,
-        (int) packed & ((1 << HELD_BITS) - 1),
-        (int) small & BYTE_MASK);
+    int[] all = new int[BITS.length];
+    long rest = packed;
+    for (int i = all.length - 1; i >= 0; i--) {
+      all[i] = (int) rest & ((1 << BITS[i]) - 1);
+      rest >>>= BITS[i];
+    }
+    return new FaultsSpent(all[0], all[1], all[2], all[3], all[4], all[5], all[6], all[7]);
   }
 
   /// The phase that a node is in.
   int phase(int place) {
-    return (waitedMask & (1 << place)) != 0 ? 1 : 0;
+    return ticks + ((waitedMask & (1 << place)) != 0 ? 1 : 0);
   }
 
   boolean isStalled(int place) {
@@ -56,17 +64,38 @@ record FaultsSpent(
 
   FaultsSpent suspecting(int waiting) {
     return new FaultsSpent(
-        leaderChanges + 1, waitedMask | waiting, stalledMask, crashes, heldMask, preemptions);
+        leaderChanges + 1,
+        waitedMask | waiting,
+        stalledMask,
+        crashes,
+        heldMask,
+        preemptions,
+        ticks,
+        requests);
   }
 
   FaultsSpent waited(int place) {
     return new FaultsSpent(
-        leaderChanges, waitedMask | (1 << place), stalledMask, crashes, heldMask, preemptions);
+        leaderChanges,
+        waitedMask | (1 << place),
+        stalledMask,
+        crashes,
+        heldMask,
+        preemptions,
+        ticks,
+        requests);
   }
 
   FaultsSpent stalled(int place) {
     return new FaultsSpent(
-        leaderChanges, waitedMask, stalledMask | (1 << place), crashes + 1, heldMask, preemptions);
+        leaderChanges,
+        waitedMask,
+        stalledMask | (1 << place),
+        crashes + 1,
+        heldMask,
+        preemptions,
+        ticks,
+        requests);
   }
 
   FaultsSpent restarted(int place) {
@@ -76,17 +105,55 @@ record FaultsSpent(
         stalledMask & ~(1 << place),
         isStalled(place) ? crashes : crashes + 1,
         heldMask,
-        preemptions);
+        preemptions,
+        ticks,
+        requests);
   }
 
   FaultsSpent holding(int stream) {
+    return withHeld(heldMask | (1 << stream)).preempted();
+  }
+
+  FaultsSpent preempted() {
     return new FaultsSpent(
-        leaderChanges, waitedMask, stalledMask, crashes, heldMask | (1 << stream), preemptions + 1);
+        leaderChanges,
+        waitedMask,
+        stalledMask,
+        crashes,
+        heldMask,
+        preemptions + 1,
+        ticks,
+        requests);
+  }
+
+  FaultsSpent ticked() {
+    return new FaultsSpent(
+        leaderChanges,
+        waitedMask,
+        stalledMask,
+        crashes,
+        heldMask,
+        preemptions,
+        ticks + 1,
+        requests);
+  }
+
+  FaultsSpent requested() {
+    return new FaultsSpent(
+        leaderChanges,
+        waitedMask,
+        stalledMask,
+        crashes,
+        heldMask,
+        preemptions,
+        ticks,
+        requests + 1);
   }
 
   FaultsSpent withHeld(int mask) {
     return mask == heldMask
         ? this
-        : new FaultsSpent(leaderChanges, waitedMask, stalledMask, crashes, mask, preemptions);
+        : new FaultsSpent(
+            leaderChanges, waitedMask, stalledMask, crashes, mask, preemptions, ticks, requests);
   }
 }

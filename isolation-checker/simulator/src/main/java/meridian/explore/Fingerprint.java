@@ -9,14 +9,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.node.ClusterClock;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
-import meridian.shard.Layout;
 import meridian.shard.Tuning;
 import meridian.storage.StateReader;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,6 @@ record Fingerprint(long high, long low) {
   /// knows of others' clocks, which all show the same time.
   private static final List<Class<?>> CONSTANT =
       List.of(
-          Layout.class,
           Tuning.class,
           Settings.class,
           Timing.class,
@@ -55,12 +56,7 @@ record Fingerprint(long high, long low) {
           "meridian.participant.Horizon",
           "meridian.shard.Load",
           "meridian.shard.LeaderPlacement",
-          "meridian.paxos.Leader$Progress.heardMicros",
-          // Read when a node loses its patience with a leader. That happens once, and until then
-          // it is the same on all.
-          "meridian.paxos.Suspicion",
-          "meridian.paxos.Election.roundSeen",
-          "meridian.participant.Participant.housekeptMicros",
+          // Read when a replica checks its stored state, and there is none.
           "meridian.shard.Damage.scrubAtMicros",
           // Leaves out ticks only where a node has many replicas.
           "meridian.shard.Attention",
@@ -74,7 +70,19 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.Coordinator.isInUse",
           "meridian.coordinate.Programs.isInUse",
           "meridian.coordinate.Coordinator.gate",
-          "meridian.coordinate.Coordinator.procedures",
+          "meridian.coordinate.Coordinator.procedures");
+
+  /// The same, but only where the layout stays as it is and time passes once for each node.
+  static final Set<String> IRRELEVANT_WITHOUT_CHANGE =
+      Set.of(
+          "meridian.shard.Layout",
+          // Read when leaders do their housekeeping.
+          "meridian.paxos.Leader$Progress.heardMicros",
+          // Read when a node loses its patience with a leader. That happens once, and until then
+          // it is the same on all.
+          "meridian.paxos.Suspicion",
+          "meridian.paxos.Election.roundSeen",
+          "meridian.participant.Participant.housekeptMicros",
           // Read when a coordinator loses its patience, which each does once.
           "meridian.coordinate.Fetches",
           "meridian.coordinate.Programs.tickedMicros",
@@ -88,42 +96,59 @@ record Fingerprint(long high, long low) {
   /// @param isConstant whether none of it matters
   /// @param fields those that matter
   private record Shape(int name, boolean isConstant, boolean isRecord, Field[] fields) {
-    static Shape of(Class<?> type) {
-      if (Fingerprint.isConstant(type)) {
+    static Shape of(Class<?> type, Set<String> irrelevant) {
+      if (Fingerprint.isConstant(type, irrelevant)) {
         return new Shape(0, true, false, new Field[0]);
       }
       if (!type.getName().startsWith("meridian.") || type.isHidden()) {
         throw new IllegalStateException("what a " + type + " holds is not understood");
       }
-      return new Shape(type.getName().hashCode(), false, type.isRecord(), fieldsOf(type));
+      return new Shape(
+          type.getName().hashCode(), false, type.isRecord(), fieldsOf(type, irrelevant));
     }
   }
 
+  private static final ClassValue<Shape> SHAPES_IN_CHANGE = shapes(IRRELEVANT);
   private static final ClassValue<Shape> SHAPES =
-      new ClassValue<>() {
-        @Override
-        protected Shape computeValue(Class<?> type) {
-          return Shape.of(type);
-        }
-      };
+      shapes(
+          Stream.concat(IRRELEVANT.stream(), IRRELEVANT_WITHOUT_CHANGE.stream())
+              .collect(Collectors.toUnmodifiableSet()));
+
+  private static ClassValue<Shape> shapes(Set<String> irrelevant) {
+    return new ClassValue<>() {
+      @Override
+      protected Shape computeValue(Class<?> type) {
+        return Shape.of(type, irrelevant);
+      }
+    };
+  }
 
   /// The fingerprint of some objects in their order.
   static Fingerprint of(Object... roots) {
-    Walk walk = new Walk();
+    return walked(SHAPES, roots);
+  }
+
+  /// The same with layouts and timers, for a [Change].
+  static Fingerprint ofChanging(Object... roots) {
+    return walked(SHAPES_IN_CHANGE, roots);
+  }
+
+  private static Fingerprint walked(ClassValue<Shape> shapes, Object[] roots) {
+    Walk walk = new Walk(shapes);
     for (Object root : roots) {
       walk.visit(root);
     }
     return new Fingerprint(walk.high, walk.low);
   }
 
-  private static Field[] fieldsOf(Class<?> type) {
+  private static Field[] fieldsOf(Class<?> type, Set<String> irrelevant) {
     List<Field> fields = new ArrayList<>();
     for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {
       for (Field field : at.getDeclaredFields()) {
         boolean matters =
             !Modifier.isStatic(field.getModifiers())
-                && !isConstant(field.getType())
-                && !IRRELEVANT.contains(at.getName() + "." + field.getName());
+                && !isConstant(field.getType(), irrelevant)
+                && !irrelevant.contains(at.getName() + "." + field.getName());
         if (matters) {
           field.setAccessible(true);
           fields.add(field);
@@ -133,9 +158,9 @@ record Fingerprint(long high, long low) {
     return fields.toArray(Field[]::new);
   }
 
-  private static boolean isConstant(Class<?> type) {
+  private static boolean isConstant(Class<?> type, Set<String> irrelevant) {
     return CONSTANT.stream().anyMatch(constant -> constant.isAssignableFrom(type))
-        || IRRELEVANT.contains(type.getName());
+        || irrelevant.contains(type.getName());
   }
 
   private static final class Walk {
@@ -145,6 +170,11 @@ record Fingerprint(long high, long low) {
     private final IdentityHashMap<Object, Integer> visited = new IdentityHashMap<>();
     private long high = 1;
     private long low = 2;
+    private final ClassValue<Shape> shapes;
+
+    Walk(ClassValue<Shape> shapes) {
+      this.shapes = shapes;
+    }
 
     private void add(long number) {
       high = mixed((high ^ number) * ODD_HIGH);
@@ -173,6 +203,10 @@ record Fingerprint(long high, long low) {
         case Optional<?> optional -> {
           add(optional.isPresent() ? 5 : 6);
           optional.ifPresent(this::visit);
+        }
+        case OptionalLong optional -> {
+          add(optional.isPresent() ? 5 : 6);
+          optional.ifPresent(this::add);
         }
         case Map<?, ?> map -> visitAll(map);
         case Collection<?> all -> visitAll(all);
@@ -210,7 +244,7 @@ record Fingerprint(long high, long low) {
     }
 
     private void visitFields(Object value) {
-      Shape shape = SHAPES.get(value.getClass());
+      Shape shape = shapes.get(value.getClass());
       if (shape.isConstant) {
         return;
       }

@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.log.Ballot;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 
 /// Something that happens to one node.
@@ -56,6 +57,12 @@ sealed interface Happening {
   /// Time passes, with whatever is due by then: a follower has heard of no leader for too long, a
   /// coordinator of no answer.
   record Waits() implements Happening {}
+
+  /// It learns a map, or gets an operator's order.
+  record Gets(Input input) implements Happening {}
+
+  /// A coordinator ends for good. What it has sent still arrives.
+  record Dies() implements Happening {}
 
   /// Its disk answers no more: what it writes from now on will be lost, and what waits for that is
   /// never said. It does not notice.

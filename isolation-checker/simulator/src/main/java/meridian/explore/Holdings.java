@@ -1,7 +1,9 @@
 package meridian.explore;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import meridian.model.ShardId;
 
 /// What a server holds, shard by shard; a coordinator holds nothing. Two of the same are one
 /// object, so what was found out about one need not be found out again.
@@ -19,6 +21,10 @@ final class Holdings {
 
   private Holdings(List<ReplicaView> shards) {
     this.shards = shards;
+  }
+
+  Optional<ReplicaView> of(ShardId shard) {
+    return shards.stream().filter(held -> held.shard().equals(shard)).findFirst();
   }
 
   List<ReplicaView> shards() {

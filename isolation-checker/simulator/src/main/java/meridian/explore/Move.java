@@ -21,7 +21,13 @@ record Move(Kind kind, int at) {
     /// A coordinator has waited for answers for too long and asks again.
     RESEND,
     /// What is under way on a stream waits until nothing else is.
-    HOLD
+    HOLD,
+    /// Time passes on all nodes.
+    TICK,
+    /// The client sends its transaction to a coordinator.
+    REQUEST,
+    /// The first coordinator dies, and the client sends its transaction to the second.
+    FAIL_OVER
   }
 
   private static final int PLACES = 64;

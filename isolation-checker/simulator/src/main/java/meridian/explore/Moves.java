@@ -3,6 +3,7 @@ package meridian.explore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.NodeId;
@@ -30,6 +31,7 @@ final class Moves {
   private final Happening.Letters letters = new Happening.Letters();
   private final Parts parts;
   private final Oracle oracle;
+  private final ChangeMoves changes;
 
   Moves(Scenario scenario) {
     this(scenario, true);
@@ -45,12 +47,15 @@ final class Moves {
     this.shards = scenario.shards();
     this.txns = scenario.txns();
     this.oracle = new Oracle(scenario);
+    this.changes = new ChangeMoves(this, scenario);
+    int phases = scenario.change().isPresent() ? Change.TICKS + 1 : 2;
     NodeState.Place[] places = new NodeState.Place[nodes.size()];
     Holdings.All holdings = new Holdings.All();
     for (int i = 0; i < places.length; i++) {
       int place = i;
       places[i] =
-          new NodeState.Place(nodes, nodes.get(place), () -> boot(place), letters, holdings);
+          new NodeState.Place(
+              nodes, nodes.get(place), phases, () -> boot(place), letters, holdings);
     }
     this.parts = new Parts(places, servers, new Inbox.All(places.length), new Revealed.All());
   }
@@ -118,7 +123,7 @@ final class Moves {
   }
 
   /// All groups have their first leader and electorate, coordinators know them, and have just been
-  /// asked to commit.
+  /// asked to commit. In a change, the servers have just been given its order instead.
   State initial() {
     NodeState[] locals =
         Arrays.stream(parts.places()).map(NodeState.Place::first).toArray(NodeState[]::new);
@@ -146,13 +151,26 @@ final class Moves {
       for (ReplicaView held : leading(state)) {
         state = lets(state, coordinator, letters.of(held.logBallot().leader(), introduction(held)));
       }
-      state =
-          lets(
-              state,
-              coordinator,
-              letters.of(new NodeId(CLIENTS_FROM + i), scenario.wishes().get(i).request()));
+      if (scenario.change().isEmpty()) {
+        state = lets(state, coordinator, request(i));
+      }
+    }
+    for (int server = 0; scenario.change().isPresent() && server < servers; server++) {
+      state = lets(state, server, new Happening.Gets(scenario.change().get().order()));
     }
     return state;
+  }
+
+  /// What a client asks of its coordinator.
+  Happening request(int wish) {
+    return letters.of(new NodeId(CLIENTS_FROM + wish), scenario.wishes().get(wish).request());
+  }
+
+  /// What is wrong with a state.
+  Optional<String> complaint(State state) {
+    return scenario.change().isPresent()
+        ? ChangeOracle.complaint(scenario.change().get(), state)
+        : oracle.complaint(state);
   }
 
   /// Lets all that is under way arrive.
@@ -201,6 +219,10 @@ final class Moves {
   List<Move> enabled(State state) {
     List<Move> moves = new ArrayList<>();
     deliveries(state, moves);
+    if (scenario.change().isPresent()) {
+      changes.enabled(state, moves);
+      return moves;
+    }
     FaultsSpent spent = state.spent();
     for (int place = 0; place < servers; place++) {
       boolean mayCrash = spent.crashes() < scenario.crashes();
@@ -240,11 +262,7 @@ final class Moves {
       if (scenario.preemptions().isEmpty() || ready == 1) {
         moves.add(Move.of(Move.Kind.DELIVER, stream));
       }
-      if (ready == 2
-          && scenario
-              .preemptions()
-              .filter(most -> state.spent().preemptions() < most)
-              .isPresent()) {
+      if (ready == 2 && scenario.mayPreempt(state.spent())) {
         moves.add(Move.of(Move.Kind.HOLD, moves.getFirst().at()));
       }
     }
@@ -279,6 +297,9 @@ final class Moves {
         stepping.take(at, new Happening.Waits(), state.spent().waited(at));
       }
       case HOLD -> stepping.spend(state.spent().holding(at));
+      case TICK -> changes.tick(state, stepping);
+      case REQUEST -> changes.request(state, at, stepping);
+      case FAIL_OVER -> changes.failOver(state, stepping);
     }
     return stepping.result();
   }

@@ -7,6 +7,8 @@ import java.util.random.RandomGenerator;
 import meridian.coordinate.Coordinator;
 import meridian.coordinate.Patience;
 import meridian.coordinate.Router;
+import meridian.ledger.Ledger;
+import meridian.log.Configuration;
 import meridian.log.LogEntry;
 import meridian.model.Hlc;
 import meridian.model.Invariant;
@@ -20,6 +22,8 @@ import meridian.paxos.Acceptor;
 import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;
 import meridian.sim.DurableLogs;
+import meridian.storage.StateFlush;
+import meridian.storage.Version;
 import meridian.txn.ClientMessage;
 
 /// A node that runs: production classes, and the disk below them.
@@ -45,13 +49,34 @@ abstract sealed class NodeProcess {
     }
   }
 
+  /// Draws 0, 1, 2 and so on: a leader tells the answers of an heir apart by what it has drawn.
+  static final class Counting implements RandomGenerator {
+    private long next;
+
+    @Override
+    public long nextLong() {
+      return next++;
+    }
+  }
+
   static Timestamp start() {
     return START;
   }
 
-  private static Now at(int phase) {
-    long micros = START_MICROS + phase * PHASE_MICROS;
+  final Scenario scenario;
+
+  NodeProcess(Scenario scenario) {
+    this.scenario = scenario;
+  }
+
+  final Now at(int phase) {
+    long micros =
+        START_MICROS + phase * (scenario.change().isPresent() ? Change.TICK_MICROS : PHASE_MICROS);
     return new Now(micros, micros);
+  }
+
+  final Fingerprint fingerprintOf(Object... roots) {
+    return scenario.change().isPresent() ? Fingerprint.ofChanging(roots) : Fingerprint.of(roots);
   }
 
   /// Lets something happen.
@@ -75,14 +100,13 @@ abstract sealed class NodeProcess {
   /// A server.
   static final class Server extends NodeProcess {
     private final NodeId self;
-    private final Scenario scenario;
     private final DurableLogs disk = new DurableLogs();
     private ShardNode node;
     private boolean stalled;
 
     Server(NodeId self, Scenario scenario) {
+      super(scenario);
       this.self = self;
-      this.scenario = scenario;
       // No newcomers: they have all heard each other before the run begins.
       scenario.layout().shards().forEach(shard -> disk.of(shard.id()));
       this.node = boot(at(0));
@@ -98,7 +122,7 @@ abstract sealed class NodeProcess {
           START.plusMillis(HOUR_MILLIS),
           disk.recovered(),
           new NoState(),
-          new NoChance(),
+          scenario.change().isPresent() ? new Counting() : new NoChance(),
           now);
     }
 
@@ -109,6 +133,8 @@ abstract sealed class NodeProcess {
         case Happening.Arrives m ->
             node.stepAt(new Input.Deliver(m.from(), Timestamp.ZERO, m.message()), now, out);
         case Happening.Waits waits -> node.stepAt(new Input.Tick(), now, out);
+        case Happening.Gets gets -> node.stepAt(gets.input(), now, out);
+        case Happening.Dies dies -> throw new IllegalStateException("a server starts again");
         case Happening.Stalls stalls -> {
           stalled = true;
           return List.of();
@@ -120,7 +146,12 @@ abstract sealed class NodeProcess {
         }
       }
       node.finish(now, out);
-      Invariant.check(out.flushes().isEmpty(), "%s flushes %s", self, out.flushes());
+      // A replica that has left has no stored state to erase, and does not come back.
+      Invariant.check(
+          out.flushes().stream().allMatch(flush -> flush.equals(StateFlush.erasure(flush.shard()))),
+          "%s flushes %s",
+          self,
+          out.flushes());
       List<Effects.Send> leaving = new ArrayList<>(out.sendsAhead());
       if (!stalled) {
         out.writes().forEach(disk::apply);
@@ -132,7 +163,7 @@ abstract sealed class NodeProcess {
     /// As long as the disk answers it holds what the process does, and need not be looked at.
     @Override
     Fingerprint fingerprint() {
-      return stalled ? Fingerprint.of(node, disk) : Fingerprint.of(node);
+      return stalled ? fingerprintOf(node, disk) : fingerprintOf(node);
     }
 
     @Override
@@ -151,7 +182,19 @@ abstract sealed class NodeProcess {
           replica.replica().leader().isPresent(),
           entries,
           replica.replica().applied(),
-          replica.tentatives());
+          replica.tentatives(),
+          applied(replica.ledger(), replica.replica().membership().newest()));
+    }
+
+    private static ReplicaView.Applied applied(Ledger ledger, Configuration configuration) {
+      return new ReplicaView.Applied(
+          Change.KEYS.stream()
+              .map(key -> Ledger.sum(ledger.latest(key).flatMap(Version::value), 0).orElseThrow())
+              .toList(),
+          ledger.prepared().size(),
+          ledger.map(),
+          configuration.number(),
+          configuration.members());
     }
 
     @Override
@@ -166,9 +209,11 @@ abstract sealed class NodeProcess {
 
     private final Coordinator coordinator;
     private boolean asked;
+    private boolean isDead;
 
     /// @param aheadMillis how far its clock is ahead of everyone's
     Asker(NodeId self, Scenario scenario, long aheadMillis) {
+      super(scenario);
       Timestamp floor = START.plusMillis(aheadMillis);
       TreeMap<NodeId, Long> distances = new TreeMap<>();
       scenario.servers().forEach(server -> distances.put(server, Scenario.ROUND_TRIP_MICROS));
@@ -190,6 +235,11 @@ abstract sealed class NodeProcess {
           coordinator.step(new Input.Deliver(m.from(), Timestamp.ZERO, m.message()), now, out);
         }
         case Happening.Waits waits -> coordinator.step(new Input.Tick(), now, out);
+        case Happening.Gets gets -> coordinator.step(gets.input(), now, out);
+        case Happening.Dies dies -> {
+          isDead = true;
+          return List.of();
+        }
         case Happening.Stalls stalls -> throw new IllegalStateException("it has no disk");
         case Happening.Restarts restarts -> throw new IllegalStateException("it stays dead");
       }
@@ -202,7 +252,7 @@ abstract sealed class NodeProcess {
 
     @Override
     Fingerprint fingerprint() {
-      return isDone() ? DONE : Fingerprint.of(coordinator);
+      return isDone() ? DONE : fingerprintOf(coordinator);
     }
 
     @Override
@@ -212,7 +262,7 @@ abstract sealed class NodeProcess {
 
     @Override
     boolean isDone() {
-      return asked && coordinator.isIdle();
+      return isDead || (asked && coordinator.isIdle());
     }
   }
 }

@@ -1,10 +1,14 @@
 package meridian.explore;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.model.NodeId;
 import meridian.node.Effects;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +36,11 @@ final class NodeState {
 
   /// All the states of one place that were met.
   static final class Place {
+    private static final int LIVE_MAX = 1_000;
+
     private final List<NodeId> nodes;
     private final NodeId node;
+    private final int phases;
     private final Supplier<NodeProcess> boot;
     private final Happening.Letters letters;
     private final ConcurrentHashMap<Fingerprint, NodeState> known = new ConcurrentHashMap<>();
@@ -41,15 +48,27 @@ final class NodeState {
     private final Numbered<NodeState> numbered = new Numbered<>();
     private final Holdings.All holdings;
 
+    /// The processes of the newest states. The first step from such a state needs no replay.
+    private final Map<NodeState, NodeProcess> live =
+        Collections.synchronizedMap(
+            new LinkedHashMap<>() {
+              @Override
+              protected boolean removeEldestEntry(Map.Entry<NodeState, NodeProcess> eldest) {
+                return size() > LIVE_MAX;
+              }
+            });
+
     /// @param nodes all there are, by their places
     Place(
         List<NodeId> nodes,
         NodeId node,
+        int phases,
         Supplier<NodeProcess> boot,
         Happening.Letters letters,
         Holdings.All holdings) {
       this.nodes = nodes;
       this.node = node;
+      this.phases = phases;
       this.boot = boot;
       this.letters = letters;
       this.holdings = holdings;
@@ -75,15 +94,23 @@ final class NodeState {
         return local;
       }
       Holdings held = holdings.of(process.held());
-      return known.computeIfAbsent(
-          fingerprint,
-          fresh ->
-              numbered.add(
-                  number ->
-                      new NodeState(this, fresh, number, before, cause, held, process.isDone())));
+      NodeState added =
+          known.computeIfAbsent(
+              fingerprint,
+              fresh ->
+                  numbered.add(
+                      number ->
+                          new NodeState(
+                              this, fresh, number, before, cause, held, process.isDone())));
+      live.put(added, process);
+      return added;
     }
 
     private NodeProcess run(NodeState to) {
+      NodeProcess kept = live.remove(to);
+      if (kept != null) {
+        return kept;
+      }
       if (to.before == null || to.cause == null) {
         return boot.get();
       }
@@ -102,8 +129,7 @@ final class NodeState {
   private final boolean done;
 
   /// By phase.
-  private final List<ConcurrentHashMap<Happening, Step>> steps =
-      List.of(new ConcurrentHashMap<>(2), new ConcurrentHashMap<>(2));
+  private final List<ConcurrentHashMap<Happening, Step>> steps;
 
   private NodeState(
       Place place,
@@ -120,6 +146,10 @@ final class NodeState {
     this.cause = cause;
     this.holdings = holdings;
     this.done = done;
+    this.steps =
+        Stream.generate(() -> new ConcurrentHashMap<Happening, Step>(2))
+            .limit(place.phases)
+            .toList();
   }
 
   Fingerprint fingerprint() {

@@ -7,7 +7,10 @@ import meridian.log.Command;
 import meridian.log.Electorate;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
+import meridian.model.Key;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -25,7 +28,25 @@ record ReplicaView(
     boolean leads,
     List<LogEntry> entries,
     long applied,
-    List<Tentative> tentatives) {
+    List<Tentative> tentatives,
+    Applied ledger) {
+  /// What follows from the entries that it has applied.
+  ///
+  /// @param sums the values of [Change#KEYS], in their order; 0 for a key without one
+  /// @param undecided how many transactions are prepared
+  /// @param map if the log has one
+  /// @param configuration the number of the newest that it knows, which has the `members`
+  record Applied(
+      List<Long> sums,
+      int undecided,
+      Optional<ShardMap> map,
+      int configuration,
+      List<NodeId> members) {
+    long sum(Key key) {
+      return sums.get(Change.KEYS.indexOf(key));
+    }
+  }
+
   ReplicaView {
     entries = List.copyOf(entries);
     tentatives = List.copyOf(tentatives);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -26,13 +27,14 @@ import meridian.txn.ClientMessage;
 
 /// What is explored.
 ///
-/// @param layout on servers 1, 2 and 3; the directory is elsewhere, and never there
+/// @param layout on servers numbered from 1; the directory is elsewhere, and never there
 /// @param wishes the transactions, each of a coordinator of its own
 /// @param leaderChanges how often a replica may lose its patience with the leader
 /// @param crashes how often a server may lose what its disk has not answered for, and start again
 /// @param preemptions how often a message may be held back while others overtake it; without a
 ///   number any message may arrive next at any time
 /// @param slowAnswers whether what a server answers to a server takes time, too
+/// @param change what changes the layout meanwhile
 record Scenario(
     String name,
     Layout layout,
@@ -40,11 +42,22 @@ record Scenario(
     int leaderChanges,
     int crashes,
     Optional<Integer> preemptions,
-    boolean slowAnswers) {
+    boolean slowAnswers,
+    Optional<Change> change) {
   /// Whether every order is explored, in a world that is a little simpler for that: a coordinator
   /// asks again only when nothing is under way any more.
   boolean isComplete() {
     return preemptions.isEmpty();
+  }
+
+  /// Whether the bound on preemptions allows one more.
+  boolean mayPreempt(FaultsSpent spent) {
+    return !isCalm(spent) && preemptions.filter(most -> spent.preemptions() < most).isPresent();
+  }
+
+  /// Whether a change still runs alone and in order.
+  boolean isCalm(FaultsSpent spent) {
+    return change.filter(any -> spent.ticks() < any.calmTicks()).isPresent();
   }
 
   /// A transaction that is to be committed, or a program that is to be run.
@@ -86,9 +99,9 @@ record Scenario(
   }
 
   static final long ROUND_TRIP_MICROS = 100_000;
-  private static final long TIMEOUT_MICROS = 60_000_000;
+  static final long TIMEOUT_MICROS = 60_000_000;
   private static final long EVER = Long.MAX_VALUE / 4;
-  private static final NodeId ELSEWHERE = new NodeId(99);
+  static final NodeId ELSEWHERE = new NodeId(99);
   private static final long COORDINATORS_FROM = 70_001;
   private static final Key X = Key.utf8("x");
   private static final Key A = Key.utf8("a");
@@ -101,7 +114,7 @@ record Scenario(
   }
 
   static List<String> names() {
-    return List.of("one-shard", "two-shards", "batch");
+    return List.of("one-shard", "two-shards", "batch", "split", "merge", "members");
   }
 
   /// @param preemptions nothing for any number of them
@@ -110,6 +123,9 @@ record Scenario(
       case "one-shard" -> oneShard(preemptions);
       case "two-shards" -> twoShards(preemptions);
       case "batch" -> batch(preemptions);
+      case "split" -> Change.split(preemptions);
+      case "merge" -> Change.merge(preemptions);
+      case "members" -> Change.members(preemptions);
       default -> throw new IllegalArgumentException("no scenario is called " + name);
     };
   }
@@ -130,7 +146,8 @@ record Scenario(
         1,
         1,
         preemptions,
-        preemptions.isPresent());
+        preemptions.isPresent(),
+        Optional.empty());
   }
 
   /// Two shards on the same three servers, led from different ones. T1 reads and writes a key of
@@ -152,7 +169,8 @@ record Scenario(
         1,
         1,
         preemptions,
-        preemptions.isPresent());
+        preemptions.isPresent(),
+        Optional.empty());
   }
 
   /// The two shards again. T1 is a program that reads and writes a key of each, and so goes as a
@@ -174,23 +192,33 @@ record Scenario(
         scenario.leaderChanges,
         scenario.crashes,
         preemptions,
-        scenario.slowAnswers);
+        scenario.slowAnswers,
+        Optional.empty());
   }
 
   /// The same with other faults.
   Scenario with(int otherLeaderChanges, int otherCrashes) {
     return new Scenario(
-        name, layout, wishes, otherLeaderChanges, otherCrashes, preemptions, slowAnswers);
+        name, layout, wishes, otherLeaderChanges, otherCrashes, preemptions, slowAnswers, change);
   }
 
   /// The same with answers that take time.
   Scenario withSlowAnswers() {
-    return new Scenario(name, layout, wishes, leaderChanges, crashes, preemptions, true);
+    return new Scenario(name, layout, wishes, leaderChanges, crashes, preemptions, true, change);
+  }
+
+  /// The same with a transaction that comes only after the change.
+  Scenario afterChange() {
+    Optional<Change> calm =
+        change.map(any -> new Change(any.order(), any.goal(), Change.TICKS_TO_ASK));
+    return new Scenario(
+        name, layout, wishes, leaderChanges, crashes, preemptions, slowAnswers, calm);
   }
 
   /// The same with other transactions.
   Scenario withWishes(List<Wish> others) {
-    return new Scenario(name, layout, others, leaderChanges, crashes, preemptions, slowAnswers);
+    return new Scenario(
+        name, layout, others, leaderChanges, crashes, preemptions, slowAnswers, change);
   }
 
   /// Servers 1 to 3, one of them first.
@@ -218,12 +246,13 @@ record Scenario(
     return new ClientMessage.Commit(1, txn, reads, writes, Timestamp.ZERO, TIMEOUT_MICROS);
   }
 
-  /// No housekeeping: nothing is flushed, closed, collected or asked after.
+  /// No housekeeping: nothing is flushed, closed or collected. Only in a change, where a
+  /// coordinator may die, do shards ask after orphans.
   Tuning tuning() {
     Settings usual = Settings.DEFAULT;
     Settings settings =
         new Settings(
-            EVER,
+            change.isPresent() ? Change.TICK_MICROS : EVER,
             usual.outcomeMillis(),
             EVER,
             usual.closedLagMillis(),
@@ -244,7 +273,13 @@ record Scenario(
   }
 
   List<NodeId> servers() {
-    return List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+    return allShards().flatMap(shard -> shard.replicas().stream()).distinct().sorted().toList();
+  }
+
+  /// Before and after the change.
+  private Stream<ShardMap.Shard> allShards() {
+    return Stream.concat(
+        layout.map().all().stream(), change.stream().flatMap(any -> any.goal().all().stream()));
   }
 
   /// The coordinator of each transaction.
@@ -268,6 +303,6 @@ record Scenario(
   }
 
   List<ShardId> shards() {
-    return layout.map().shards().stream().map(ShardMap.Shard::id).toList();
+    return allShards().map(ShardMap.Shard::id).distinct().toList();
   }
 }

@@ -71,7 +71,7 @@ final class Stepping {
               throw new Moves.Broken(moves.node(place) + ": " + what);
             });
     locals[place] = step.after();
-    if (place >= servers) {
+    if (place >= servers && scenario.change().isEmpty()) {
       counts(place - servers, happening);
     }
     for (NodeState.Sent send : step.sends()) {
@@ -216,7 +216,6 @@ final class Stepping {
     }
     State state = new State(locals, inboxes, told, spent);
     moves
-        .oracle()
         .complaint(state)
         .ifPresent(
             what -> {

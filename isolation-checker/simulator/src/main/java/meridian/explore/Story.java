@@ -53,20 +53,26 @@ final class Story {
 
   private void changes(State before, State after) {
     for (int place = 0; place < after.locals().length; place++) {
-      List<ReplicaView> then = before.locals()[place].held();
-      List<ReplicaView> now = after.locals()[place].held();
-      for (int i = 0; i < now.size(); i++) {
-        if (!now.get(i).entries().equals(then.get(i).entries())) {
-          lines.add("      " + log(place, now.get(i)));
+      Holdings then = before.locals()[place].holdings();
+      for (ReplicaView now : after.locals()[place].held()) {
+        if (!now.entries()
+            .equals(then.of(now.shard()).map(ReplicaView::entries).orElse(List.of()))) {
+          lines.add("      " + log(place, now));
         }
       }
     }
     for (int txn = 0; txn < scenario.txns().size(); txn++) {
       Optional<Outcome> told = after.told().outcome(txn);
       if (told.isPresent() && before.told().outcome(txn).isEmpty()) {
-        lines.add("      the client of " + Oracle.name(txn) + " is told: " + outcome(told.get()));
+        lines.add("      " + telling(txn) + outcome(told.get()));
       }
     }
+  }
+
+  private String telling(int wish) {
+    return scenario.change().isPresent()
+        ? name(scenario.coordinators().get(wish)) + " answers: "
+        : "the client of " + Oracle.name(wish) + " is told: ";
   }
 
   private static String outcome(Outcome outcome) {
@@ -103,7 +109,8 @@ final class Story {
       case Command.Decide d -> "Decide(" + name(d.txn()) + ", " + word(d.decision()) + ")";
       case Command.TsLimit t -> "TsLimit";
       case Command.Collect c -> "Collect";
-      case Command.Remap r -> "Remap(" + r.map().cessions() + ")";
+      case Command.Remap r ->
+          r.map().cessions().plan().isPresent() ? "Remap(planned)" : "Remap(ceded)";
       case Command.Import i -> "Import(" + i.rows().size() + ")";
       case Command.Configure c -> "Configure(" + c.next().members() + ")";
     };
@@ -126,6 +133,9 @@ final class Story {
       case STALL -> "the disk of " + name(moves.node(at)) + " answers no more";
       case RESTART -> name(moves.node(at)) + " crashes, and starts again from its disk";
       case RESEND -> name(moves.node(at)) + " has waited for too long and asks again";
+      case TICK -> Change.TICK_MICROS / 1_000 + " ms pass";
+      case REQUEST -> "the client sends T1 to " + name(moves.node(at));
+      case FAIL_OVER -> "the first coordinator dies; the client sends T1 to the second";
       case HOLD ->
           "what is under way from "
               + name(moves.node(moves.from(at)))
@@ -165,12 +175,17 @@ final class Story {
 
   private String name(TxnId txn) {
     int index = scenario.txns().indexOf(txn);
-    return index < 0 ? txn.toString() : Oracle.name(index);
+    return index < 0 ? "a batch" : Oracle.name(index);
   }
 
   private String name(NodeId node) {
     int index = scenario.coordinators().indexOf(node);
-    return index < 0 ? node.toString() : "the coordinator of " + Oracle.name(index);
+    if (index < 0) {
+      return node.toString();
+    }
+    return scenario.change().isPresent()
+        ? "the " + (index == 0 ? "first" : "second") + " coordinator"
+        : "the coordinator of " + Oracle.name(index);
   }
 
   /// A text with names in place of ids.

@@ -45,7 +45,8 @@ class ExploreTest {
 
   @Test
   void whatASearchKeepsOfFaultsIsAllOfThem() {
-    FaultsSpent spent = new FaultsSpent(1, 0b10101, 0b110, 2, 0b100_0000_0000_0001, 3);
+    FaultsSpent spent =
+        new FaultsSpent(1, 0b10101, 0b110, 2, 0b1000_0000_0100_0000_0000_0001, 3, 16, 2);
     assertEquals(spent, FaultsSpent.unpacked(spent.packed()));
   }
 
@@ -83,7 +84,9 @@ class ExploreTest {
   /// states of one.
   @Test
   void whatAFingerprintLeavesOutExists() throws Exception {
-    for (String name : Fingerprint.IRRELEVANT) {
+    List<String> names = new ArrayList<>(Fingerprint.IRRELEVANT);
+    names.addAll(Fingerprint.IRRELEVANT_WITHOUT_CHANGE);
+    for (String name : names) {
       int last = name.lastIndexOf('.');
       boolean isField = Character.isLowerCase(name.charAt(last + 1));
       Class<?> type = Class.forName(isField ? name.substring(0, last) : name);
