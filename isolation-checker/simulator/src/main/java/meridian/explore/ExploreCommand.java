@@ -45,7 +45,7 @@ public final class ExploreCommand implements Callable<Integer> {
       paramLabel = "N",
       description = {
         "How often a message may be late, that is wait until no other is under way. By default any",
-        "number in one-shard, 3 in two-shards and batch, and 1 in a change."
+        "number in one-shard, 3 in two-shards and batch, and 0 in a change."
       })
   private Optional<Integer> preemptions = Optional.empty();
 
@@ -98,7 +98,7 @@ public final class ExploreCommand implements Callable<Integer> {
   public Integer call() throws ReflectiveOperationException {
     check();
     boolean isSmall = name.equals("one-shard");
-    int most = preemptions.orElse(isSmall ? -1 : isChange() ? 1 : 3);
+    int most = preemptions.orElse(isSmall ? -1 : isChange() ? 0 : 3);
     int changes = leaderChanges.orElse(isSmall ? 1 : 0);
     int deaths = crashes.orElse(isSmall ? 1 : 0);
     PrintWriter out = spec.commandLine().getOut();

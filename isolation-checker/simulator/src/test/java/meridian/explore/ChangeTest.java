@@ -32,6 +32,12 @@ class ChangeTest {
     assertComplete("members");
   }
 
+  /// The scope in which the mistake below is found.
+  @Test
+  void aTransactionWithALateMessageAfterAMergeIsAtomic() {
+    assertEquals("", story("merge", 1));
+  }
+
   /// Q6: the client would send the program again under a new id, and it would run twice.
   @Test
   void aRefusalOfAProgramThatItsBatchCommitsIsFound() throws Exception {
