@@ -18,6 +18,7 @@ import meridian.simulate.Episodes.Kind;
 /// history must be strictly serializable.
 public final class ControlSimulation {
   private static final int EPISODES = 5;
+  private static final long DEADLINE_MICROS = 120 * SECONDS;
 
   private ControlSimulation() {}
 
@@ -45,7 +46,7 @@ public final class ControlSimulation {
   }
 
   private static void play(ControlCluster cluster, Chance chance) {
-    Operator operator = new Operator(cluster);
+    Operator operator = new Operator(cluster, DEADLINE_MICROS);
     ControlFaults faults = new ControlFaults(cluster, operator);
     Episodes episodes = new Episodes(cluster, operator, faults);
     operator.awaitService();

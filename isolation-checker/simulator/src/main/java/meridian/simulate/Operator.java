@@ -26,7 +26,6 @@ final class Operator {
   /// Faults may delay anything, so they pause once the operator has waited this long.
   private static final long PATIENCE_MICROS = 40 * SECONDS;
 
-  private static final long DEADLINE_MICROS = PATIENCE_MICROS + 80 * SECONDS;
   private static final long POLL_MICROS = 50_000;
 
   /// Runs on a thread of a server.
@@ -41,11 +40,14 @@ final class Operator {
   private final ControlCluster cluster;
   private final World world;
   private final Chance chance;
+  private final long deadlineMicros;
   private long disks;
   private boolean isImpatient;
   private String lastAnswer = "";
 
-  Operator(ControlCluster cluster) {
+  /// @param deadlineMicros the longest wait for anything
+  Operator(ControlCluster cluster, long deadlineMicros) {
+    this.deadlineMicros = deadlineMicros;
     this.cluster = cluster;
     this.world = cluster.world();
     this.chance = world.chance("operator");
@@ -73,7 +75,7 @@ final class Operator {
     boolean wasImpatient = isImpatient;
     for (Optional<String> left = complaint.get(); left.isPresent(); left = complaint.get()) {
       Invariant.check(
-          world.nowMicros() - began < DEADLINE_MICROS,
+          world.nowMicros() - began < deadlineMicros,
           "at %s s, still waiting for: %s; last answer: %s",
           world.nowMicros() / SECONDS,
           left.get(),

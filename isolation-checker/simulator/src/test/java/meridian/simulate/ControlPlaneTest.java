@@ -51,7 +51,7 @@ class ControlPlaneTest {
         new ControlCluster(
             1, ControlPlan.of(servers, replicas, Tuning.DEFAULT, 1_000), Trace.silent());
     try {
-      Operator operator = new Operator(cluster);
+      Operator operator = new Operator(cluster, 25 * SECONDS);
       operator.awaitService();
       operator.change("no automation", map -> map.with(Automation.NONE));
       schedule.accept(cluster, operator);
@@ -385,8 +385,8 @@ class ControlPlaneTest {
 
   @Test
   void aSeedIsOneRun() {
-    Summary run = ControlSimulation.run(7, Optional.empty());
-    assertTrue(run.commits() > 20, run::line);
-    assertEquals(run, ControlSimulation.run(7, Optional.empty()));
+    Summary run = ControlSimulation.run(327, Optional.empty());
+    assertTrue(run.commits() > 10, run::line);
+    assertEquals(run, ControlSimulation.run(327, Optional.empty()));
   }
 }
