@@ -238,7 +238,8 @@ class ControlPlaneTest {
         });
   }
 
-  /// n4 and n5 survive. The second command comes before n4 has read the map, and n5 is then lost.
+  /// n4 and n5 survive. The second command comes before the replica on n4 has heard of the first,
+  /// and n5 is then lost.
   @Test
   void aSecondRebuildGoesOnFromTheFirst() {
     play(
@@ -247,9 +248,11 @@ class ControlPlaneTest {
         (cluster, operator) -> {
           moveAll(operator, S0, n(4));
           lose(cluster, operator, nodes(1, 2, 3));
+          cluster.site(n(4)).setWithheld(Optional.of(S1));
           var first = operator.ask(n(5), server -> server.admin().rebuild(S1)).orElseThrow();
           assertEquals(nodes(4, 5), first.shard().members());
           assertEquals(Optional.empty(), operator.ask(n(4), server -> server.admin().rebuild(S1)));
+          cluster.site(n(4)).setWithheld(Optional.empty());
           cluster.remove(n(5));
           var second = operator.ask(n(4), server -> server.admin().rebuild(S1)).orElseThrow();
           assertEquals(first.shard().configuration() + 1_000, second.shard().configuration());
