@@ -44,12 +44,7 @@ final class FeatureUse {
 
   /// Why a peer cannot be admitted, if one of the two lacks what the other uses.
   Optional<String> complaintAbout(NodeId node, Greeting theirs) {
-    List<String> lacking =
-        inUse.stream()
-            .map(Feature::label)
-            .filter(label -> !theirs.known().contains(label))
-            .sorted()
-            .toList();
+    List<String> lacking = lacking(theirs);
     // A coordinator without identities may have outlived another cluster, and know its users.
     boolean mayKnowOtherUsers =
         lacking.contains(Feature.IDENTITIES.label())
@@ -59,9 +54,7 @@ final class FeatureUse {
             || mayKnowOtherUsers
             || NEEDED_BY_COORDINATORS.stream().map(Feature::label).anyMatch(lacking::contains);
     if (matters && !lacking.isEmpty()) {
-      return Optional.of(
-          "%s runs a release that does not know %s, which this cluster uses: upgrade it"
-              .formatted(node, lacking));
+      return Optional.of(outdated(node.toString(), lacking));
     }
     List<String> unknown =
         theirs.inUse().stream().filter(label -> !Greeting.ALL.contains(label)).toList();
@@ -70,6 +63,15 @@ final class FeatureUse {
         : Optional.of(
             "%1$s uses %2$s, which this release does not know: run the release that %1$s runs"
                 .formatted(node, unknown));
+  }
+
+  /// The features in use that a node does not know.
+  List<String> lacking(Greeting theirs) {
+    return inUse.stream().map(Feature::label).filter(label -> !theirs.known().contains(label)).sorted().toList();
+  }
+
+  static String outdated(String node, List<String> lacking) {
+    return "%s runs a release that does not know %s, which this cluster uses: upgrade it".formatted(node, lacking);
   }
 
   /// A server of this cluster was admitted.

@@ -324,6 +324,14 @@ public final class Gatekeeper {
     settle();
   }
 
+  /// Why a server must not join, if it would be refused afterwards.
+  public Optional<String> complaintAboutJoining(Greeting theirs) {
+    List<String> lacking = features.lacking(theirs);
+    return lacking.isEmpty()
+        ? Optional.empty()
+        : Optional.of(FeatureUse.outdated("the new server", lacking));
+  }
+
   /// A new server has joined through this one.
   ///
   /// @return the identity of the cluster, for the new server

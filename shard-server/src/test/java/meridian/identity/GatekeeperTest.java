@@ -143,6 +143,24 @@ class GatekeeperTest {
     assertEquals(Optional.of(Reason.SUPERSEDED), world.restart(old).dismissed());
   }
 
+  /// The old disk could otherwise go on voting, and the new one return later without its promises.
+  @Test
+  void aDiskIsConfirmedOnlyOnceTheOthersHaveRecordedIt() {
+    List<Run> all = world.found();
+    world.stop(all.get(2));
+    Run empty = world.startEmpty(3);
+    for (int round = 0; round < 2; round++) {
+      for (Run other : all.subList(0, 2)) {
+        assertFalse(empty.identity().isConfirmed());
+        if (round > 0) {
+          other.gate().heard(empty.id(), empty.gate().greeting());
+        }
+        empty.gate().heard(other.id(), other.gate().greeting());
+      }
+    }
+    assertTrue(empty.identity().isConfirmed());
+  }
+
   @Test
   void aSecondDiskWaitsForEveryFounder() {
     World five = new World(5, 1);

@@ -67,6 +67,7 @@ final class PeerAcceptor {
         NodeAdmission.Request wanted = frame.join().get();
         handshake
             .complaintAboutJoining(number, wanted.region(), stream.certificate())
+            .or(() -> peers.ask(gate -> gate.complaintAboutJoining(frame.hello().get().greeting())))
             .ifPresentOrElse(this::refuse, () -> admit(wanted, number));
       } else if (isForAnother(frame.hello().get())) {
         redirect(frame.hello().get());
