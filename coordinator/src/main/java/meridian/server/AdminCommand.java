@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
       ReplicaCommands.Cancel.class,
       ReplicaCommands.Retire.class,
       ShardCommands.Split.class,
+      ShardCommands.CancelSplit.class,
       ShardCommands.Merge.class,
       ShardCommands.Policies.class,
       ShardCommands.Settings.class,

@@ -40,6 +40,7 @@ final class MapOperations {
   static final String AUTOMATION = "/map/automation";
   static final String EVENTS = "/map/events";
   static final String SPLIT = "/map/split";
+  static final String CANCEL_SPLIT = "/map/cancel-split";
   static final String MERGE = "/map/merge";
   static final String POLICY = "/map/policy";
   static final String SETTINGS = "/map/settings";
@@ -47,6 +48,9 @@ final class MapOperations {
 
   /// With this, an operation only tells what it would do.
   static final String DRY = "dry";
+
+  /// Said in place of a plan.
+  static final String NOTHING = "there is nothing to do";
 
   private static final int EVENTS_MAX = 100;
 
@@ -83,6 +87,7 @@ final class MapOperations {
                       .merge(
                           MapFile.shard(text(asked, "shard")),
                           MapFile.shard(text(asked, "other"))));
+      case CANCEL_SPLIT -> announced(node.map().admin().cancelSplit(asked.contains(DRY)));
       case POLICY -> policy(asked);
       case SETTINGS -> settings(asked);
       case REBUILD -> rebuild(asked);
@@ -97,6 +102,7 @@ final class MapOperations {
     JsonObject json =
         MapFile.write(map)
             .put("cessions", map.cuts().cessions().count())
+            .put("withdrawals", new JsonArray(map.cuts().withdrawals()))
             .put("isMerging", map.cuts().merging().isPresent());
     for (JsonObject one : MapCommands.rows(json, "nodes")) {
       one.put("up", node.map().isUp(MapFile.node(one.getString("node"))));
@@ -146,12 +152,16 @@ final class MapOperations {
     return node.map().cut("an operator wants it", change);
   }
 
-  /// Tells which cession is planned, and how many there will have been once it is made.
   private String cut(MultiMap asked, Watched.Change<ClusterMap, Refused> change) throws Refused {
-    Cessions cessions = change(asked, change).cuts().cessions();
+    return announced(change(asked, change));
+  }
+
+  /// Tells which cession is planned, and how many there will have been once it is made.
+  private static String announced(ClusterMap map) {
+    Cessions cessions = map.cuts().cessions();
     return JsonObject.of(
             "planned",
-            cessions.plan().map(Contents::cession).orElse("there is nothing to do"),
+            cessions.plan().map(Contents::cession).orElse(NOTHING),
             "cessions",
             cessions.count() + (cessions.plan().isPresent() ? 1 : 0))
         .encode();

@@ -1,5 +1,6 @@
 package meridian.server;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -71,14 +72,30 @@ final class ShardCommands {
     int cut(String pathAndQuery) throws IOException, InterruptedException {
       JsonObject said = new JsonObject(send(pathAndQuery));
       String planned = said.getString("planned");
-      boolean isDone =
-          await(
-              planned,
-              map ->
-                  map.getInteger("cessions") >= said.getInteger("cessions")
-                      && !map.getBoolean("isMerging"));
+      boolean isDone = awaitCession(said);
+      if (isDone && isWithdrawn(said) && !planned.equals(MapOperations.NOTHING)) {
+        throw new IOException(
+            planned
+                + ": withdrawn, because an operator cancelled it or the copy stalled."
+                + " `meridian admin events` shows which; check the disks before you try again");
+      }
       say(isDone ? planned + ": done" : planned);
       return ExitCode.OK;
+    }
+
+    /// Waits for the end of the cession that a server has announced.
+    boolean awaitCession(JsonObject said) throws IOException, InterruptedException {
+      return await(
+          said.getString("planned"),
+          map ->
+              map.getInteger("cessions") >= said.getInteger("cessions")
+                  && !map.getBoolean("isMerging"));
+    }
+
+    boolean isWithdrawn(JsonObject said) throws IOException, InterruptedException {
+      return map()
+          .getJsonArray("withdrawals", new JsonArray())
+          .contains(said.getInteger("cessions"));
     }
 
     static String encoded(String text) {
@@ -108,6 +125,30 @@ final class ShardCommands {
           "%s?shard=%s&at=%s"
               .formatted(
                   MapOperations.SPLIT, MapFile.shard(shard), MapJson.hex(KeyText.parse(key))));
+    }
+  }
+
+  @Command(
+      name = "cancel-split",
+      description = {
+        "Withdraws the split that is under way: the shard keeps its keys, and the copy is erased.",
+        "It fails if the keys have passed already.",
+        "",
+        "  meridian admin cancel-split --at localhost:8101"
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  static final class CancelSplit extends Wish {
+    @Override
+    int run() throws IOException, InterruptedException {
+      JsonObject said = new JsonObject(send(MapOperations.CANCEL_SPLIT + "?"));
+      String planned = said.getString("planned");
+      boolean hasEnded = awaitCession(said);
+      if (hasEnded && !isWithdrawn(said)) {
+        throw new IOException(planned + ": done before it could be cancelled");
+      }
+      say(planned + (hasEnded ? ": cancelled" : ": to be cancelled"));
+      return ExitCode.OK;
     }
   }
 
