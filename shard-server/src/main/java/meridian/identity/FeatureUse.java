@@ -67,11 +67,16 @@ final class FeatureUse {
 
   /// The features in use that a node does not know.
   List<String> lacking(Greeting theirs) {
-    return inUse.stream().map(Feature::label).filter(label -> !theirs.known().contains(label)).sorted().toList();
+    return inUse.stream()
+        .map(Feature::label)
+        .filter(label -> !theirs.known().contains(label))
+        .sorted()
+        .toList();
   }
 
   static String outdated(String node, List<String> lacking) {
-    return "%s runs a release that does not know %s, which this cluster uses: upgrade it".formatted(node, lacking);
+    return "%s runs a release that does not know %s, which this cluster uses: upgrade it"
+        .formatted(node, lacking);
   }
 
   /// A server of this cluster was admitted.

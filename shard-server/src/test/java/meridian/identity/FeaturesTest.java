@@ -109,9 +109,13 @@ class FeaturesTest {
 
   @Test
   void aServerThatWouldBeRefusedDoesNotJoin() {
-    assertEquals(Optional.empty(), world.start(1, Volume.released()).gate().complaintAboutJoining(released(true)));
-    String why = world.found().getFirst().gate().complaintAboutJoining(released(true)).orElseThrow();
-    assertTrue(why.startsWith("the new server runs a release that does not know [identities]"), why);
+    assertEquals(
+        Optional.empty(),
+        world.start(1, Volume.released()).gate().complaintAboutJoining(released(true)));
+    String why =
+        world.found().getFirst().gate().complaintAboutJoining(released(true)).orElseThrow();
+    assertTrue(
+        why.startsWith("the new server runs a release that does not know [identities]"), why);
   }
 
   /// It cannot say which cluster its users are from.
