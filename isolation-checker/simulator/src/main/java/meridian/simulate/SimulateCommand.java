@@ -51,7 +51,8 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--workload",
       paramLabel = "NAME",
       defaultValue = Simulation.Options.ALL,
-      description = "list-append, bank, registers, scans, all (these four, the default), or sql.")
+      description =
+          "list-append, bank, registers, scans, churn, all (these five, the default), or sql.")
   private String workload = Simulation.Options.ALL;
 
   @Option(

@@ -184,7 +184,7 @@ public final class Simulation {
   }
 
   private static List<Workload> all() {
-    return List.of(new ListAppend(), new Bank(), Registers.overall(), new Scans());
+    return List.of(new ListAppend(), new Bank(), Registers.overall(), new Scans(), new Churn());
   }
 
   /// Those that were asked for; in some runs nothing but one register in each shard.
