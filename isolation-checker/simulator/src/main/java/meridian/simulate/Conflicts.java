@@ -72,7 +72,7 @@ final class Conflicts {
       return;
     }
     Cessions.Made made = map.cessions().last().orElseThrow();
-    if (made.from().equals(id)) {
+    if (made.from().equals(id) && !made.isWithdrawal()) {
       shard
           .prepared
           .values()

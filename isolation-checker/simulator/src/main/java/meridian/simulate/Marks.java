@@ -85,6 +85,10 @@ final class Marks implements Observer {
       case Command.Configure _ -> Optional.of(Mark.CONFIGURATION_PROPOSED);
       case Command.Barrier b when b.ballot().configuration() > 0 && entry.slot() > 1 ->
           Optional.of(Mark.CONFIGURATION_BEGUN);
+      case Command.Remap(ShardMap map)
+          when map.cessions().plan().isEmpty()
+              && map.cessions().last().orElseThrow().isWithdrawal() ->
+          Optional.of(Mark.CESSION_WITHDRAWN);
       case Command.Remap(ShardMap map) ->
           Optional.of(
               map.cessions().plan().isPresent() ? Mark.CESSION_PLANNED : Mark.CESSION_PROPOSED);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.log.Configuration;
 import meridian.model.Cessions;
+import meridian.model.Cessions.Withdrawal;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -35,6 +36,9 @@ final class ShardChanges {
   /// How many looks out of a hundred plan a cession, if none is under way.
   private final int eagerness;
 
+  /// How many looks out of a hundred ask to withdraw the plan that is under way.
+  private final int cancelPercent;
+
   ShardChanges(World world, Plan plan, ChosenLog chosen, Directory directory) {
     this.world = world;
     this.plan = plan;
@@ -42,6 +46,7 @@ final class ShardChanges {
     this.directory = directory;
     this.chance = world.chance("changes of shards");
     this.eagerness = plan.isSwarm() ? chance.pick(List.of(15, 100)) : 15;
+    this.cancelPercent = chance.split("withdrawals").pick(List.of(0, 0, 20));
   }
 
   void begin() {
@@ -62,9 +67,15 @@ final class ShardChanges {
         .forEach(this::note);
     ShardMap map = directory.map();
     if (isPlanning && map.cessions().plan().isEmpty() && chance.percent(eagerness)) {
-      next(map).ifPresent(next -> announce(map.planning(next)));
+      next(map).ifPresent(next -> announce(with(map.planning(next), Withdrawal.IF_STALLED)));
+    } else if (isPlanning && map.cessions().plan().isPresent() && chance.percent(cancelPercent)) {
+      announce(with(map, Withdrawal.REQUESTED));
     }
     world.after(LOOK_MICROS, this::look);
+  }
+
+  private static ShardMap with(ShardMap map, Withdrawal terms) {
+    return ShardMap.of(map.epoch(), map.all(), map.cessions().with(terms));
   }
 
   private void announce(ShardMap planned) {
@@ -80,7 +91,12 @@ final class ShardChanges {
     ShardId id = replica.shard().id();
     Cessions applied = replica.ledger().ownership().cessions();
     Optional<Cessions.Plan> planned = map.cessions().plan();
-    if (applied.count() > map.cessions().count() && planned.orElseThrow().heir().equals(id)) {
+    boolean hasEnded = applied.count() > map.cessions().count();
+    if (hasEnded && applied.last().orElseThrow().isWithdrawal()) {
+      ShardMap without = map.withdrawn();
+      directory.change(without.all(), without.cessions());
+      world.tally().count("fault: withdrawn split", 1);
+    } else if (hasEnded && planned.orElseThrow().heir().equals(id)) {
       ShardMap made = map.ceded(applied.last().orElseThrow().cutoff());
       directory.change(made.all(), made.cessions());
       world.tally().count(planned.get().founders().isEmpty() ? "fault: merge" : "fault: split", 1);
