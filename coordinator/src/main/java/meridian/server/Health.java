@@ -271,7 +271,12 @@ final class Health {
     Optional<String> disk = node.disk().map(DiskStatus::trouble).filter(why -> !why.isEmpty());
     return isStill && disk.isEmpty()
         ? Optional.of("it stands still, as when its disk does not answer")
-        : disk;
+        : disk.or(
+            () ->
+                node.server()
+                    .features()
+                    .obstacle()
+                    .map(why -> "its disk is not confirmed: " + why));
   }
 
   /// How a node is.
@@ -280,7 +285,8 @@ final class Health {
     SortedMap<NodeId, PeerStatus> peers = node.server().peers();
     JsonArray shards = new JsonArray();
     boolean isStill = node.viewAgeMicros() > STILL_MICROS_MAX;
-    boolean fit = !isStill && (node.config().node().isPresent() || reachesMajorities(node, peers));
+    // A server without replicas may be one that its peers refuse.
+    boolean fit = !isStill && (!view.replicas().isEmpty() || reachesMajorities(node, peers));
     for (NodeView.Replica replica : view.replicas()) {
       JsonObject shard = describe(replica, peers);
       fit &= shard.getBoolean("leaderReached") && replica.lag() <= LAG_MAX;
