@@ -1,0 +1,70 @@
+package meridian.frameworks;
+
+import org.hibernate.boot.model.TypeContributions;
+import org.hibernate.dialect.DatabaseVersion;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.H2Dialect;
+import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
+import org.hibernate.engine.jdbc.dialect.spi.DialectResolver;
+import org.hibernate.metamodel.mapping.EntityMappingType;
+import org.hibernate.metamodel.spi.RuntimeModelCreationContext;
+import org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy;
+import org.hibernate.query.sqm.mutation.spi.SqmMultiTableMutationStrategy;
+import org.hibernate.service.ServiceRegistry;
+import org.hibernate.type.SqlTypes;
+import org.hibernate.type.descriptor.jdbc.SmallIntJdbcType;
+import org.hibernate.type.descriptor.jdbc.VarcharJdbcType;
+import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
+import org.jspecify.annotations.Nullable;
+
+/// H2's dialect without the types and temporary tables that Meridian lacks.
+public final class HibernateDialect extends H2Dialect {
+  /// Of the H2 that parses the statements; the connection reports Meridian's.
+  private static final DatabaseVersion VERSION = DatabaseVersion.make(2, 5, 252);
+
+  public HibernateDialect() {
+    super(VERSION);
+  }
+
+  /// Chooses this dialect by the name of the product.
+  public static final class Resolver implements DialectResolver {
+    private static final long serialVersionUID = 1;
+
+    public Resolver() {}
+
+    @Override
+    public @Nullable Dialect resolveDialect(DialectResolutionInfo info) {
+      return "Meridian".equals(info.getDatabaseName()) ? new HibernateDialect() : null;
+    }
+  }
+
+  /// The names that the metadata reports, so that schema validation finds what it created.
+  @Override
+  protected String columnType(int sqlTypeCode) {
+    return switch (sqlTypeCode) {
+      case SqlTypes.TINYINT -> "smallint";
+      case SqlTypes.BLOB -> "binary varying";
+      case SqlTypes.CLOB, SqlTypes.NCLOB -> "character varying";
+      default -> super.columnType(sqlTypeCode);
+    };
+  }
+
+  @Override
+  public void contributeTypes(TypeContributions types, ServiceRegistry services) {
+    super.contributeTypes(types, services);
+    JdbcTypeRegistry registry = types.getTypeConfiguration().getJdbcTypeRegistry();
+    registry.addDescriptor(SqlTypes.ENUM, VarcharJdbcType.INSTANCE);
+    registry.addDescriptor(SqlTypes.ORDINAL_ENUM, SmallIntJdbcType.INSTANCE);
+  }
+
+  @Override
+  public boolean supportsStandardArrays() {
+    return false;
+  }
+
+  @Override
+  public SqmMultiTableMutationStrategy getFallbackSqmMutationStrategy(
+      EntityMappingType entity, RuntimeModelCreationContext context) {
+    return new InlineMutationStrategy(this);
+  }
+}

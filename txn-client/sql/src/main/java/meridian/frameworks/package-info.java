@@ -1,0 +1,3 @@
+/// Adapters by which Hibernate, Flyway and Liquibase recognize Meridian. Each library finds its own
+/// as a service; none of them is needed to use the driver.
+package meridian.frameworks;

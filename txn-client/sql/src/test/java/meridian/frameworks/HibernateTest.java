@@ -1,0 +1,131 @@
+package meridian.frameworks;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
+import jakarta.persistence.Enumerated;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import jakarta.persistence.Lob;
+import jakarta.persistence.LockModeType;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OptimisticLockException;
+import jakarta.persistence.PersistenceException;
+import jakarta.persistence.Version;
+import java.math.BigDecimal;
+import java.sql.SQLException;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import meridian.sql.Local;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.cfg.Configuration;
+import org.hibernate.exception.ConstraintViolationException;
+import org.hibernate.type.SqlTypes;
+import org.junit.jupiter.api.Test;
+
+class HibernateTest extends Served {
+  @Entity(name = "Author")
+  static class Author {
+    @Id
+    @GeneratedValue(strategy = GenerationType.IDENTITY)
+    Long id;
+
+    @Column(unique = true)
+    String name;
+  }
+
+  @Entity(name = "Book")
+  static class Book {
+    @Id @GeneratedValue Long id;
+    @Version int version;
+    @ManyToOne Author author;
+    BigDecimal price;
+    Instant published;
+    DayOfWeek ordinal;
+
+    @Enumerated(EnumType.STRING)
+    DayOfWeek named;
+
+    @Lob byte[] cover;
+    @Lob String text;
+
+    @JdbcTypeCode(SqlTypes.JSON)
+    Map<String, String> tags;
+  }
+
+  private SessionFactory start(String schemaAction) {
+    return new Configuration()
+        .addAnnotatedClass(Author.class)
+        .addAnnotatedClass(Book.class)
+        .setProperty("jakarta.persistence.jdbc.url", url)
+        .setProperty("hibernate.hbm2ddl.auto", schemaAction)
+        .setProperty("hibernate.hbm2ddl.halt_on_error", "true")
+        .buildSessionFactory();
+  }
+
+  @Test
+  void createsValidatesAndUsesASchemaWithoutANamedDialect() throws SQLException {
+    var book = new Book();
+    book.author = new Author();
+    book.author.name = "Ada";
+    book.price = new BigDecimal("9.50");
+    book.published = Instant.parse("2024-01-02T03:04:05Z");
+    book.ordinal = DayOfWeek.TUESDAY;
+    book.named = DayOfWeek.FRIDAY;
+    book.cover = new byte[] {0, -1};
+    book.text = "a\\b";
+    book.tags = Map.of("a", "b");
+    try (SessionFactory factory = start("create")) {
+      factory.inTransaction(session -> List.of(book.author, book).forEach(session::persist));
+    }
+    assertEquals("1 FRIDAY b", Local.rows(c, "select ordinal, named, tags ->> 'a' from book"));
+    start("update").close();
+
+    try (SessionFactory factory = start("validate")) {
+      Book read =
+          factory.fromTransaction(
+              session ->
+                  session
+                      .createQuery(
+                          "from Book b join fetch b.author where b.named = FRIDAY and b.price / 2 > 4.7",
+                          Book.class)
+                      .setMaxResults(5)
+                      .getSingleResult());
+      assertEquals(
+          List.of("Ada", book.published, book.ordinal, book.text, book.tags),
+          List.of(read.author.name, read.published, read.ordinal, read.text, read.tags));
+      assertArrayEquals(book.cover, read.cover);
+
+      var twin = new Author();
+      twin.name = "Ada";
+      assertThrows(
+          ConstraintViolationException.class, () -> factory.inTransaction(s -> s.persist(twin)));
+      losesNoUpdate(factory, read);
+    }
+  }
+
+  private static void losesNoUpdate(SessionFactory factory, Book stale) {
+    try (Session loser = factory.openSession()) {
+      loser.beginTransaction();
+      loser.find(Book.class, stale.id).text = "lost";
+      factory.inTransaction(
+          s -> s.find(Book.class, stale.id, LockModeType.PESSIMISTIC_WRITE).text = "won");
+      Throwable error = assertThrows(PersistenceException.class, loser.getTransaction()::commit);
+      while (!(error instanceof SQLException)) {
+        error = error.getCause();
+      }
+      assertEquals("40001", ((SQLException) error).getSQLState());
+    }
+    assertThrows(OptimisticLockException.class, () -> factory.inTransaction(s -> s.merge(stale)));
+    assertEquals("won", factory.fromTransaction(s -> s.find(Book.class, stale.id).text));
+  }
+}
