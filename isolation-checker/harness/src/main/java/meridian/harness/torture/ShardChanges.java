@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import meridian.client.Database;
@@ -22,6 +23,7 @@ import meridian.client.RangeScan;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.txn.Entry;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
@@ -45,6 +47,11 @@ final class ShardChanges implements AutoCloseable {
   private List<Shard> shards = new ArrayList<>();
 
   private int cessions;
+
+  /// How many shards have lost all their keys, and are not dissolved yet.
+  private int keyless;
+
+  private long mergeFromNanos = System.nanoTime();
 
   /// @param splits the first key of each initial shard but the first
   ShardChanges(Servers servers, String endpoints, List<Key> splits) {
@@ -79,10 +86,13 @@ final class ShardChanges implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// @return nothing if there are too few shards
+  /// A merged shard stays for ten minutes, and each change of servers has to move it. So the next
+  /// merge waits one second for each such shard, which keeps them to about thirty.
+  ///
+  /// @return nothing if there are too few shards, or it is too early
   Optional<String> merge(Random random, Consumer<String> step)
       throws IOException, InterruptedException {
-    if (shards.size() <= SHARDS_MIN) {
+    if (shards.size() <= SHARDS_MIN || System.nanoTime() - mergeFromNanos < 0) {
       return Optional.empty();
     }
     int at = random.nextInt(shards.size() - 1);
@@ -90,6 +100,7 @@ final class ShardChanges implements AutoCloseable {
     ShardId right = shards.get(at + 1).id;
     operator.insist(step, "merge", left.toString(), right.toString());
     learn(step, shards.size() - 1);
+    mergeFromNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(keyless);
     return Optional.of("%s and %s were merged".formatted(left, right));
   }
 
@@ -102,14 +113,10 @@ final class ShardChanges implements AutoCloseable {
       JsonNode map = operator.awaitMap(isNewer);
       cessions = map.path("cessions").asInt();
       try {
-        shards =
-            WireReader.readAll(
-                    Base64.getUrlDecoder().decode(map.at("/cuts/shards").asText()),
-                    ModelCodec::shardMap)
-                .shards()
-                .stream()
-                .map(shard -> new Shard(shard.id(), shard.range()))
-                .toList();
+        byte[] encoded = Base64.getUrlDecoder().decode(map.at("/cuts/shards").asText());
+        ShardMap all = WireReader.readAll(encoded, ModelCodec::shardMap);
+        shards = all.shards().stream().map(shard -> new Shard(shard.id(), shard.range())).toList();
+        keyless = all.keyless().size();
       } catch (BadMessage unreadable) {
         throw new IOException("the shards of the map cannot be read", unreadable);
       }
