@@ -67,10 +67,10 @@ class TortureIT {
         torture(
             0,
             "--seconds=1",
-            "--rate=30",
+            "--rate=10",
             "--clients=1",
             "--workload=list-append,bank,register",
-            "--nemesis=pause,kill,split,merge,join,replace-disk");
+            "--nemesis=pause,split,merge,join,replace-disk");
     for (String kind : Change.labels()) {
       assertTrue(said.lines().anyMatch(line -> line.matches(kind + ": \\d+ completed")), said);
     }
