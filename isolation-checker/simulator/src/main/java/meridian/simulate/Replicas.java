@@ -56,11 +56,6 @@ final class Replicas implements Observer {
 
   private final SortedMap<NodeId, SortedMap<ShardId, Audit>> audits = new TreeMap<>();
 
-  /// Compares replicas with each other only.
-  Replicas(World world) {
-    this(world, new Versions());
-  }
-
   Replicas(World world, Versions versions) {
     this.world = world;
     this.versions = versions;
