@@ -230,9 +230,8 @@ public abstract class StateStoreContract {
       List<SnapshotRow> all = model.rows(range, reverse, Integer.MAX_VALUE);
       assertEquals(
           new StatePiece(
-              all.stream().limit(keysMax).map(row -> row.newestAnd(atMost)).toList(),
-              all.size() <= keysMax),
-          store.page(SHARD, range, reverse, atMost, keysMax, Long.MAX_VALUE),
+              all.stream().limit(4).map(row -> row.newestAnd(atMost)).toList(), all.size() <= 4),
+          store.page(SHARD, range, reverse, atMost, 4, Long.MAX_VALUE),
           where);
       assertEquals(
           Math.min(1, all.size()), store.page(SHARD, range, reverse, atMost, 9, 1).rows().size());

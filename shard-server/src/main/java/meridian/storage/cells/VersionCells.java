@@ -164,8 +164,14 @@ final class VersionCells {
         reverse ? below(cells, shard, range.end()) : from(cells, shard, range.start());
     while (rows.size() < keysMax && key.filter(range::contains).isPresent()) {
       Key found = key.get();
-      rows.add(new SnapshotRow(found, all(cells, shard, found)));
-      key = reverse ? below(cells, shard, key) : from(cells, shard, found.next());
+      if (reverse) {
+        rows.add(new SnapshotRow(found, all(cells, shard, found)));
+        key = below(cells, shard, key);
+      } else {
+        List<Version> versions = new ArrayList<>(1);
+        key = passed(cells, shard, found, versions, Long.MAX_VALUE);
+        rows.add(new SnapshotRow(found, versions));
+      }
     }
     return rows;
   }
