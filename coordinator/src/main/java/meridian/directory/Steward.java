@@ -107,11 +107,12 @@ public final class Steward {
         .findFirst();
   }
 
-  /// The first replica of a node that somebody else can take.
+  /// The first replica of a node that another node can take. Shards without keys come last.
   private static Optional<Step> relieved(
       ClusterMap map, Planner planner, NodeId node, Cause cause, String why) {
     return map.shards().values().stream()
         .filter(shard -> shard.members().contains(node))
+        .sorted(Comparator.comparing(shard -> shard.shard().range().isEmpty()))
         .flatMap(shard -> planner.relieve(shard, node).stream())
         .map(order -> new Step(order, cause, node + " " + why))
         .findFirst();

@@ -124,4 +124,17 @@ class StewardTest {
                     State.DRAINING));
     assertEquals(0, settle(draining, 0).replicasOf(n(2)));
   }
+
+  @Test
+  void shardsWithKeysAreRepairedBeforeThoseThatMergesHaveLeftBehind() {
+    List<Integer> members = List.of(1, 2, 3);
+    ClusterMap full = map(List.of("a", "b", "c", "c"), List.of(List.of(1, 2, 4), members, members));
+    SortedMap<ShardId, Shard> shards = new TreeMap<>(full.shards());
+    shards.compute(new ShardId(1), (id, shard) -> new Shard(shard.shard().with(KeyRange.NONE), 0));
+    ClusterMap map =
+        new ClusterMap(0, full.nodes(), shards).with(new Automation(Duration.ofMinutes(10), false));
+    down.add(n(3));
+    assertEquals(Optional.empty(), next(map, 0));
+    assertEquals(new ShardId(2), next(map, 10).orElseThrow().order().shard());
+  }
 }
