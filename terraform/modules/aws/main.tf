@@ -361,7 +361,11 @@ resource "aws_instance" "node" {
     }
   }
 
-  depends_on = [aws_s3_object.release, aws_s3_object.java, aws_s3_object.certificate, aws_s3_object.revocations, aws_iam_role_policy.node]
+  depends_on = [
+    aws_s3_object.release, aws_s3_object.java, aws_s3_object.certificate, aws_s3_object.revocations, aws_iam_role_policy.node,
+    # If the agent cannot reach Systems Manager when the machine boots, it waits up to 30 minutes before it retries.
+    aws_vpc_endpoint.access, aws_iam_role_policy.access,
+  ]
 }
 
 # Terraform attaches no disk until every machine exists. Machines wait for theirs without a time limit.

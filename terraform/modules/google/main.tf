@@ -132,6 +132,9 @@ resource "google_storage_bucket_object" "revocations" {
   name    = "ca.crl"
   bucket  = google_storage_bucket.release.name
   content = local.revocations
+  # The content is unknown during a plan that adds a certificate. Without this hash the provider then fails the apply
+  # with "inconsistent final plan", after it has deleted a machine that is being replaced.
+  source_md5hash = md5(local.revocations)
 }
 
 resource "google_storage_bucket_iam_member" "node" {

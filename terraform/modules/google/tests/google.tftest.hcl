@@ -76,3 +76,25 @@ run "without_the_machine_type_nothing_is_created" {
 
   expect_failures = [google_compute_instance.node]
 }
+
+run "certificates" {
+  module {
+    source = "../../tests/certificates"
+  }
+}
+
+run "with_tls" {
+  command = plan
+
+  variables {
+    topology     = merge(run.topology, { tls = true })
+    release      = "main.tf"
+    java         = "main.tf"
+    certificates = run.certificates.folder
+  }
+
+  assert {
+    condition     = google_storage_bucket_object.revocations[0].source_md5hash == md5("revoked\n\n")
+    error_message = "The provider needs a hash of content that may be unknown during a plan."
+  }
+}
