@@ -167,7 +167,7 @@ public final class Authority {
   ///
   /// @param name of a certificate in the folder, which includes those that it has superseded; or
   ///   the path of a file with certificates
-  /// @return those that this authority has signed
+  /// @return those that this authority has signed, or the one that it is replacing
   /// @throws IllegalArgumentException if there are none
   public List<X509Certificate> revoke(String name) throws IOException {
     Path current = file(folder, name, CERT);
@@ -183,14 +183,31 @@ public final class Authority {
       throw new IllegalArgumentException(
           name + " is an authority: replace it with `meridian cert rotate`");
     }
-    named.removeIf(each -> !Chains.isSignedBy(each, certificate()));
-    if (named.isEmpty()) {
+    List<X509Certificate> revoked = new ArrayList<>();
+    for (Made signer : signers()) {
+      List<X509Certificate> signed =
+          named.stream().filter(each -> Chains.isSignedBy(each, signer.certificate())).toList();
+      if (!signed.isEmpty()) {
+        revocations().add(signed, signer);
+        revoked.addAll(signed);
+      }
+    }
+    if (revoked.isEmpty()) {
       throw new IllegalArgumentException(
           "%s was not signed by %s: if an earlier authority has signed it, `meridian cert rotate finish` invalidates it"
               .formatted(name, name()));
     }
-    revocations().add(named, own);
-    return named;
+    return revoked;
+  }
+
+  /// This authority and, during a rotation, the one that it is replacing.
+  private List<Made> signers() {
+    Path previousKey = Rotation.previousKeyFile(folder);
+    if (Files.notExists(previousKey)) {
+      return List.of(own);
+    }
+    Own previous = Own.read(trustFile(folder), previousKey);
+    return List.of(own, new Made(previous.key(), previous.chain().getFirst()));
   }
 
   /// A renewal does not invalidate the certificates before it, so they are kept for [#revoke].

@@ -17,6 +17,8 @@ import meridian.tls.Pem;
 /// files. A process that has completed a step can talk to one that has only completed the step
 /// before. A step can be repeated after an interruption, and refuses to run out of order.
 public final class Rotation {
+  private static final String NEXT = "ca-next";
+
   private final Path folder;
 
   /// Holds the new authority from the first step to the last.
@@ -24,7 +26,13 @@ public final class Rotation {
 
   public Rotation(Path folder) {
     this.folder = folder;
-    this.next = folder.resolve("ca-next");
+    this.next = folder.resolve(NEXT);
+  }
+
+  /// The old authority's key from the second step to the last. Its certificates are still trusted
+  /// then, and only this key can sign a list that revokes them.
+  static Path previousKeyFile(Path folder) {
+    return folder.resolve(NEXT).resolve("previous.key");
   }
 
   /// Creates the new authority and adds it to `ca.crt`. The old one still signs.
@@ -50,7 +58,11 @@ public final class Rotation {
   public Authority renew(Consumer<String> renewed) throws IOException {
     Authority successor = successor();
     successor.refuseIfExpired();
-    PemFiles.writeKey(Authority.keyFile(folder), successor.key());
+    Authority current = Authority.open(folder);
+    if (!current.certificate().equals(successor.certificate())) {
+      PemFiles.writeKey(previousKeyFile(folder), current.key());
+      PemFiles.writeKey(Authority.keyFile(folder), successor.key());
+    }
     Authority signer = Authority.open(folder);
     for (String name : notRenewed(signer)) {
       signer.renew(name);
@@ -76,6 +88,8 @@ public final class Rotation {
     List<X509Certificate> trusted = trusted();
     trusted.removeIf(each -> Identity.of(each).equals(ours));
     trusted.addFirst(signer.certificate());
+    Files.deleteIfExists(
+        previousKeyFile(folder)); // first: it is unreadable without its certificate
     PemFiles.writeCertificates(Authority.trustFile(folder), trusted);
     Files.delete(Authority.trustFile(next));
     Files.delete(Authority.keyFile(next));

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import meridian.cert.Authority.Validity;
 import meridian.tls.Own;
@@ -141,6 +142,25 @@ class AuthorityTest {
     rotation.finish();
     assertEquals(List.of(next), Pem.certificates(folder.resolve("ca.crt")));
     assertTrue(Files.notExists(folder.resolve("ca-next")));
+  }
+
+  @Test
+  void aRevocationDuringARotationCoversTheCertificatesOfBothAuthorities() throws Exception {
+    Authority old = Authority.create(folder, "shop", DAY);
+    old.signClient("ana", DAY);
+    X509Certificate stolen = certificate("ana");
+    Rotation rotation = new Rotation(folder);
+    rotation.begin(DAY);
+    rotation.renew(name -> {});
+    Authority signer = rotation.renew(name -> {}); // a repetition keeps the old key
+    X509Certificate renewed = certificate("ana");
+
+    assertEquals(Set.of(stolen, renewed), Set.copyOf(signer.revoke("ana")));
+    assertTrue(signer.isRevoked(stolen) && signer.isRevoked(renewed));
+
+    rotation.finish();
+    assertTrue(Files.notExists(folder.resolve("ca-next")));
+    assertEquals(List.of(renewed), Authority.open(folder).revoke("ana"));
   }
 
   private static void refused(String why, Executable attempt) {
