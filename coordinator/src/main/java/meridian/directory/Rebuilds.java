@@ -167,8 +167,7 @@ public final class Rebuilds {
 
   private static ClusterMap withShards(ClusterMap map, ClusterMap earlier) {
     ShardMap known = earlier.shardMap();
-    ClusterMap all =
-        stage(earlier) > stage(map) ? awaitingShards(map.with(known).with(earlier.cuts())) : map;
+    ClusterMap all = stage(earlier) > stage(map) ? withLater(map, known).with(earlier.cuts()) : map;
     for (Map.Entry<ShardId, Shard> each : earlier.shards().entrySet()) {
       Shard shard = each.getValue();
       all =
@@ -186,7 +185,17 @@ public final class Rebuilds {
   /// a withdrawal the ceding shard's.
   public static ClusterMap merged(ClusterMap map, ShardMap logged) {
     long known = stage(map) + (map.cuts().cessions().plan().isPresent() ? 1 : 0);
-    return logged.cessions().stage() > known ? awaitingShards(map.with(logged)) : map;
+    return logged.cessions().stage() > known ? withLater(map, logged) : map;
+  }
+
+  /// The map with later cessions. A shard that it has dissolved meanwhile stays dissolved: no
+  /// replica is left to report.
+  private static ClusterMap withLater(ClusterMap map, ShardMap later) {
+    ClusterMap all = map.with(later);
+    for (ShardMap.Shard shard : later.keyless()) {
+      all = map.shardMap().isDissolved(shard.id()) ? all.dissolved(shard.id()) : all;
+    }
+    return awaitingShards(all);
   }
 
   private static long stage(ClusterMap map) {

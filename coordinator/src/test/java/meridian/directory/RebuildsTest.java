@@ -91,6 +91,22 @@ class RebuildsTest {
     assertEquals(withdrawn, underWay.inherited(S2, withdrawn.cessions()).shardMap());
   }
 
+  /// Its replicas are erased, so it would be awaited for ever.
+  @Test
+  void aShardThatWasDissolvedSinceTheRebuildDoesNotComeBack() throws Refused {
+    ClusterMap first = Maps.ofServers(4);
+    ShardMap merging = new Cutter(first, new Planner(first, node -> true)).merge(S1, S2).shardMap();
+    ClusterMap spent = first.with(merging.ceded(Timestamp.ofMicros(1_000_000)));
+    ClusterMap lost = planned(spent);
+    ClusterMap dissolved =
+        Rebuilds.begun(spent, configuration(1_000, 3), n(3)::equals).dissolved(S1);
+    for (ClusterMap merged :
+        List.of(Rebuilds.merged(dissolved, lost), Rebuilds.merged(dissolved, lost.shardMap()))) {
+      assertEquals(lost.cuts().cessions(), merged.cuts().cessions());
+      assertEquals(List.of("n3", "n4", "s2", "s3"), Rebuilds.awaited(merged));
+    }
+  }
+
   @Test
   void aSecondRebuildWithFewerSurvivorsHasAHigherNumber() throws Refused {
     ClusterMap map = Maps.ofServers(5).with(S1, configuration(1, 1, 2, 3, 4, 5));

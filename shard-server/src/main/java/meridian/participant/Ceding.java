@@ -100,6 +100,11 @@ final class Ceding {
       progressMicros = OptionalLong.of(now.monotonicMicros());
     }
     Cessions told = group.map().cessions();
+    // A rebuild may have lost the cession (rule N9). A withdrawal would dissolve a live heir.
+    if (told.stage() > logged.stage()
+        && !group.map().isDissolved(logged.plan().orElseThrow().heir())) {
+      return false;
+    }
     Cessions newest = told.stage() == logged.stage() ? told : logged;
     return switch (newest.plan().orElseThrow().withdrawal()) {
       case NEVER -> false;

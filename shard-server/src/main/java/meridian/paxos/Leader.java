@@ -58,6 +58,9 @@ public final class Leader {
     /// replica, and will want the log from the slot of that state on.
     boolean needsSnapshot;
 
+    /// Whether damage took its tentative votes. It then promises nothing in this ballot (rule M2).
+    boolean lacksVotes;
+
     /// On its disk, by its word.
     Room room = Room.ENOUGH;
 
@@ -382,6 +385,17 @@ public final class Leader {
   boolean hasQuorum(Now now) {
     long since = now.monotonicMicros() - 2 * timing.suspectMicros();
     return isMajorityWith(f -> f.heardMicros >= since);
+  }
+
+  /// A follower has asked for a new ballot.
+  void lacksVotes(NodeId follower) {
+    Optional.ofNullable(followers.get(follower)).ifPresent(progress -> progress.lacksVotes = true);
+  }
+
+  /// Whether a majority is up that could promise another ballot.
+  boolean canBeSucceeded(Now now) {
+    long since = now.monotonicMicros() - 2 * timing.suspectMicros();
+    return isMajorityWith(f -> f.heardMicros >= since && !f.lacksVotes);
   }
 
   /// Whether this leader and the members of which something holds are a majority. Each tick asks.

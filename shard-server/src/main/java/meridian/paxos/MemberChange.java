@@ -105,6 +105,9 @@ final class MemberChange {
       toldMicros = now.monotonicMicros();
       tell(leader, newest, now, out);
     }
+    if (!leader.canBeSucceeded(now)) {
+      return; // A change ends this ballot, and no other could begin (rule N10).
+    }
     if (leader.ballot().configuration() < newest.number()) {
       begin(leader, newest, now, out);
     } else if (wanted().isPresent()) {

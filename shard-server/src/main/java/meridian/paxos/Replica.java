@@ -403,8 +403,11 @@ public final class Replica {
 
   /// Leads on in a new ballot if it can be had without the one who wants it.
   private void onBallotWanted(PaxosMessage.BallotWanted m, NodeId from, Now now, Effects out) {
+    if (!leads(m.ballot(), from)) {
+      return;
+    }
+    leader.orElseThrow().lacksVotes(from);
     if (mayPropose()
-        && leader.orElseThrow().ballot().equals(m.ballot())
         && leader.orElseThrow().barrierChosen()
         && leader.orElseThrow().hasQuorumWithout(from, now)) {
       renew(Optional.empty(), now, out);

@@ -3,6 +3,7 @@ package meridian.participant;
 import static meridian.participant.LeaderBench.ELSEWHERE;
 import static meridian.participant.LeaderBench.LAYOUT;
 import static meridian.participant.LeaderBench.PEER;
+import static meridian.participant.LeaderBench.SELF;
 import static meridian.participant.LeaderBench.SHARD;
 import static meridian.participant.LeaderBench.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import meridian.commit.ParticipantMessage;
+import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -18,6 +20,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
+import meridian.paxos.PaxosMessage;
 import org.junit.jupiter.api.Test;
 
 /// A shard gives up a planned split (rule H10).
@@ -84,6 +87,35 @@ class WithdrawalTest {
     bench.chooseAll();
     assertTrue(logged().isDissolved(HEIR));
     bench.prepared(bench.txn(), List.of(), put("i", "1"));
+  }
+
+  /// The shard was rebuilt from a replica that has the plan and lacks the cession (rule N9). A
+  /// starting server goes by its logs until it has read its map.
+  @Test
+  void aRebuiltShardDoesNotWithdrawACessionThatItHasLost() {
+    ShardMap planned = plan(2, Cessions.Withdrawal.IF_STALLED);
+    ShardMap made = planned.ceded(bench.clock());
+    Configuration heirs = Configuration.founding(List.of(PEER, SELF));
+    bench.learn(planned);
+    bench.from(PEER, new PaxosMessage.Members(HEIR, KEYS, 1, heirs, PaxosMessage.Wish.KEEP));
+    pass(10);
+    bench.learn(ShardMap.of(3, made.all(), made.cessions()));
+    pass(300);
+
+    bench.restart();
+    bench.tick();
+    bench.from(PEER, new PaxosMessage.AskStanding(HEIR, 1));
+    assertEquals(1, bench.take(PaxosMessage.Standing.class).size(), "the heir is erased");
+  }
+
+  @Test
+  void aRebuiltShardRepeatsAWithdrawalThatItHasLost() {
+    ShardMap planned = plan(2, Cessions.Withdrawal.IF_STALLED);
+    bench.learn(planned);
+    pass(10);
+    bench.learn(planned.withdrawn());
+    pass(300);
+    assertTrue(logged().isDissolved(HEIR));
   }
 
   @Test

@@ -231,6 +231,26 @@ class MemberChangeTest {
     assertFalse(group.get(C).hasReplica());
   }
 
+  /// N10: B accepts entries, but promises nothing before a new ballot has begun without it (M2).
+  @Test
+  void aChangeWaitsWhileNoMajorityCouldElectTheNextLeader() {
+    group.get(C).crash();
+    run(20, to(C).negate());
+    group.get(B).isElector = true;
+    group.get(B).start(true);
+    run(5, to(C).negate());
+    order(A, B, D);
+    run(60, to(C).negate());
+    assertTrue(group.get(A).leads);
+
+    group.lose(to(C));
+    group.get(C).restart();
+    run(20);
+    order(A, B, D);
+    run(60);
+    assertEquals(1, group.get(D).acceptor().logBallot().configuration());
+  }
+
   /// N10: what is in flight to D is always more than a few entries.
   @Test
   void aBusyGroupTakesInADistantMember() {
