@@ -55,7 +55,8 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
     return new Membership(cluster)
         .complaintAboutNode(
             read.own().get().chain().getFirst(), region, node.orElse(NodeId.NONE).number())
-        .map(what -> "the certificate " + what)
-        .or(() -> read.complaintAboutOwn().map(what -> "the certificate " + what));
+        .or(read::complaintAboutOwn)
+        .or(read::complaintAboutOwnAsServer)
+        .map(what -> "the certificate " + what);
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -102,6 +103,27 @@ class TlsConfigTest {
         "tls: {ca: other/ca.crt, cert: certs/node1.crt, key: certs/node1.key}\n",
         "O=shop, which is not trusted here");
     refused("health-tls: true\n", "TLS wants certificates");
+  }
+
+  @Test
+  void aNodesCertificateMustAlsoBeValidForAServer() throws Exception {
+    String issue =
+        """
+        openssl version | grep '^OpenSSL [3-9]' || exit 77
+        openssl req -x509 -nodes -newkey ed25519 -subj /CN=half -keyout half.key -out half.crt \\
+          -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE \\
+          -addext subjectAltName=URI:meridian:shop/node/oregon/1 -addext extendedKeyUsage=clientAuth
+        """;
+    int exit =
+        new ProcessBuilder("sh", "-ec", issue)
+            .directory(folder.resolve("certs").toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start()
+            .waitFor();
+    assumeTrue(exit != 77, "needs OpenSSL 3");
+    assertEquals(0, exit);
+    refused("tls: certs/half\n", "does not permit use for TLS server authentication");
   }
 
   @Test

@@ -145,6 +145,11 @@ public final class Credentials {
     return own.flatMap(shown -> trust.complaintAbout(shown.chain(), false));
   }
 
+  /// Why they would refuse it from a server, if they would. Host names are not compared.
+  public Optional<String> complaintAboutOwnAsServer() {
+    return own.flatMap(shown -> trust.complaintAbout(shown.chain(), true));
+  }
+
   /// When the certificate that is shown ends, or the first of those between it and its authority.
   public Optional<Instant> ownEnds() {
     return own.map(shown -> firstEnd(shown.chain()));

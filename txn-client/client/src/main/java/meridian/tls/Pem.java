@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -173,18 +174,30 @@ public final class Pem {
     }
     byte[] der = block.decoded();
     try {
-      return switch (block.label()) {
-        case "RSA PRIVATE KEY" ->
-            KeyFactory.getInstance("RSA").generatePrivate(PrivateKeyParser.getRSAKeySpec(der));
-        case "EC PRIVATE KEY" ->
-            KeyFactory.getInstance("EC").generatePrivate(PrivateKeyParser.getECKeySpec(der));
-        default -> pkcs8(der); // cfssl labels it "Ed25519 PRIVATE KEY"
-      };
+      PrivateKey key =
+          switch (block.label()) {
+            case "RSA PRIVATE KEY" ->
+                KeyFactory.getInstance("RSA").generatePrivate(PrivateKeyParser.getRSAKeySpec(der));
+            case "EC PRIVATE KEY" ->
+                KeyFactory.getInstance("EC").generatePrivate(PrivateKeyParser.getECKeySpec(der));
+            default -> pkcs8(der); // cfssl labels it "Ed25519 PRIVATE KEY"
+          };
+      checkCurve(key);
+      return key;
     } catch (GeneralSecurityException | RuntimeException unreadable) { // Vert.x's are unchecked
       throw new IllegalArgumentException(
-          "the %s block in %s is damaged or of an unsupported kind: use an RSA, ECDSA or EdDSA key in PKCS #8"
+          "the %s block in %s is damaged or of an unsupported kind: use an RSA, ECDSA or EdDSA key in PKCS #8, and for ECDSA the curve P-256, P-384 or P-521"
               .formatted(block.label(), file),
           unreadable);
+    }
+  }
+
+  /// The JDK reads keys on curves with which it cannot sign, such as secp256k1.
+  private static void checkCurve(PrivateKey key) throws GeneralSecurityException {
+    if (key.getAlgorithm().equals("EC")) {
+      Signature trial = Signature.getInstance("SHA256withECDSA");
+      trial.initSign(key);
+      trial.sign();
     }
   }
 

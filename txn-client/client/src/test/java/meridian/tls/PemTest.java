@@ -120,6 +120,16 @@ class PemTest {
     refused("cat ca.key", "is not the key of the certificate");
   }
 
+  @Test
+  void aCurveThatTlsCannotUseIsNamedAsTheReason() throws Exception {
+    leaf("k1", "ec -pkeyopt ec_paramgen_curve:secp256k1");
+    var error =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> Own.read(folder.resolve("k1.crt"), folder.resolve("k1.key")));
+    assertTrue(error.getMessage().contains("P-256, P-384 or P-521"), error.getMessage());
+  }
+
   private static void refused(String writesKey, String reason) throws Exception {
     run(writesKey + " >bad.key");
     var error =
