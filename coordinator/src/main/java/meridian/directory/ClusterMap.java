@@ -158,7 +158,9 @@ public record ClusterMap(
         && cuts.cessions().plan().isPresent()) {
       Key cut = cuts.cessions().plan().get().keys().start();
       ClusterMap without = with(shardMap().withdrawn());
-      return without.with(without.cuts().with(cut, false).merging(Optional.empty()));
+      // A merge through a new shard begins at a cut that stays, with its mark.
+      Cuts rest = cuts.merging().isPresent() ? without.cuts() : without.cuts().with(cut, false);
+      return without.with(rest.merging(Optional.empty()));
     }
     boolean isNews =
         applied.count() > cuts.cessions().count()

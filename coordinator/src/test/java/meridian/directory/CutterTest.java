@@ -1,6 +1,7 @@
 package meridian.directory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -311,5 +312,16 @@ class CutterTest {
 
   private boolean isUp(NodeId node) {
     return !down.contains(node);
+  }
+
+  @Test
+  void aCutWhoseMergeIsWithdrawnMayBeMergedAgainByItself() throws Refused {
+    split(S1, "t");
+    split(S1, "g");
+    map = map.with(map.cuts().with(Key.utf8("t"), true));
+    map = Cutter.withdrawable(cutter().merge(S2, S3));
+    map = map.inherited(S2, map.shardMap().withdrawn().cessions());
+    assertFalse(map.cuts().isChanging());
+    assertTrue(map.cuts().automatic().contains(Key.utf8("t")));
   }
 }

@@ -134,7 +134,7 @@ final class MemberChange {
   private void copy(Leader leader, Configuration newest, List<NodeId> next, Now now, Effects out) {
     sendLogTo(next, leader, out);
     List<NodeId> ready = ready(next, leader, now);
-    // A member that stays may be down: the group is no worse off for it afterwards (rule N10).
+    // A member that stays may be down: otherwise two dead members block each other (rule N10).
     boolean isReady =
         ready.size() >= Configuration.majority(next)
             && next.stream().allMatch(node -> newest.isMember(node) || ready.contains(node));

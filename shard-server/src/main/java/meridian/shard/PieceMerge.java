@@ -63,7 +63,7 @@ final class PieceMerge {
     }
     for (SnapshotRow row : own.rows()) {
       List<Version> sent = taken.getOrDefault(row.key(), List.of());
-      newestCollected(before(end, row), sent, piece.sentAtSlot())
+      newestCollected(before(end, row), sent, slotShown(piece))
           .filter(collected -> collected.value().isPresent())
           .ifPresent(value -> taken.put(row.key(), with(deletionOf(value, horizonSlot), sent)));
     }
@@ -71,6 +71,13 @@ final class PieceMerge {
     taken.values().removeIf(List::isEmpty);
     taken.forEach((key, versions) -> rows.add(new SnapshotRow(key, versions)));
     return new Merged(rows, ownEnd.map(Cursor.class::cast).or(piece::next));
+  }
+
+  /// A slot up to which the rows lack only what was collected. An earlier release sends no horizon,
+  /// and may name a later flush than the one that it has read. Then only the slot of the tables is
+  /// certain, and the log after it brings every later deletion.
+  private static long slotShown(SnapshotChunk piece) {
+    return piece.horizon().equals(Timestamp.ZERO) ? piece.slot() : piece.sentAtSlot();
   }
 
   private static boolean isBefore(Optional<Cursor.Keys> end, Key key, Timestamp ts) {

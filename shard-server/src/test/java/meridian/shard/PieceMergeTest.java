@@ -27,6 +27,7 @@ class PieceMergeTest {
   private static final Key K = Key.utf8("k");
   private static final Cursor.Keys START = new Cursor.Keys(Key.EMPTY);
   private static final Cursor END = Cursor.Outcomes.ALL;
+  private static final long TABLES_SLOT = 95;
   private static final long SENT_AT_SLOT = 100;
 
   private final StateStore state = new MemoryDisk(new StoredRecords()).openState();
@@ -79,6 +80,13 @@ class PieceMergeTest {
     assertEquals(List.of(), merged(below(50), END, value(10)));
   }
 
+  /// An abandoned transfer has brought it, and an earlier release has read the flush before it.
+  @Test
+  void aValueThatAnEarlierReleaseMayNotHaveFlushedYetIsNotDeleted() {
+    store(value(TABLES_SLOT + 1), value(10));
+    assertEquals(List.of(value(10)), merged(START, END, value(10)));
+  }
+
   private void store(Version... versions) {
     var row = new SnapshotRow(K, List.of(versions));
     state.flush(new StateFlush(SHARD, List.of(row), List.of(), List.of(), Tables.empty()));
@@ -89,7 +97,14 @@ class PieceMergeTest {
         sent.length == 0 ? List.of() : List.of(new SnapshotRow(K, List.of(sent)));
     var piece =
         new SnapshotChunk(
-            SHARD, new Ballot(1, A), 1, from, SENT_AT_SLOT, rows, List.of(), Optional.of(next));
+            SHARD,
+            new Ballot(1, A),
+            TABLES_SLOT,
+            from,
+            SENT_AT_SLOT,
+            rows,
+            List.of(),
+            Optional.of(next));
     return new PieceMerge(SHARD, state, 1 << 20)
         .merge(piece, from, 0).rows().stream().flatMap(row -> row.versions().stream()).toList();
   }
