@@ -170,9 +170,7 @@ public final class Gatekeeper {
       return;
     }
     if (isForeign(peer, theirs.identity())) {
-      if (seat.founders().contains(peer)) {
-        foreign.add(peer);
-      }
+      noteForeign(peer);
     } else {
       foreign.remove(peer);
       keep(memory.with(learned(peer, theirs.identity())));
@@ -183,6 +181,21 @@ public final class Gatekeeper {
     } catch (StoreUnusable diskFailed) {
       peers.remove(peer);
       throw diskFailed;
+    }
+  }
+
+  /// A server has answered at the address of another, and no stream follows. In this cluster its
+  /// number may be retired, so that it is never dialled; it may still show that the cluster is gone.
+  public void overheard(NodeId peer, Greeting theirs) {
+    if (isForeign(peer, theirs.identity())) {
+      noteForeign(peer);
+      dismissal = dismissal.or(this::dismissalOfMember);
+    }
+  }
+
+  private void noteForeign(NodeId peer) {
+    if (seat.founders().contains(peer)) {
+      foreign.add(peer);
     }
   }
 

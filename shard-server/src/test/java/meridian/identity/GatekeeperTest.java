@@ -243,6 +243,21 @@ class GatekeeperTest {
   }
 
   @Test
+  void aCoordinatorNoticesANewClusterWhoseFoundersItKnowsAsRetired() {
+    List<Run> lost = world.found();
+    Run coordinator = world.startCoordinator();
+    world.meet(lost.getFirst(), coordinator);
+    lost.forEach(own -> coordinator.gate().overheard(own.id(), own.gate().greeting()));
+    assertEquals(Optional.empty(), coordinator.dismissed());
+    coordinator.gate().retired(List.of(lost.get(1).id(), lost.get(2).id()));
+    world.stop(lost.toArray(Run[]::new));
+    for (Run fresh : world.found().subList(1, 3)) {
+      coordinator.gate().overheard(fresh.id(), fresh.gate().greeting());
+    }
+    assertEquals(Optional.of(Reason.OTHER_CLUSTER), coordinator.dismissed());
+  }
+
+  @Test
   void aReleasedClusterGetsItsIdentityWhenTheUpgradeIsFinished() {
     List<Run> all = releasedCluster();
     Run coordinator = world.startCoordinator();

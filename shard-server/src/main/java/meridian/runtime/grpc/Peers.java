@@ -215,6 +215,7 @@ final class Peers {
     if (them.node().isServer()
         && !diallers.containsKey(them.node())
         && handshake.complaintAbout(them, shown).isEmpty()) {
+      tell(gatekeeper -> gatekeeper.overheard(them.node(), them.greeting()));
       dial(new Cluster.Member(them.node(), them.region(), at.host(), at.port()));
     }
   }
