@@ -185,7 +185,8 @@ public final class Gatekeeper {
   }
 
   /// A server has answered at the address of another, and no stream follows. In this cluster its
-  /// number may be retired, so that it is never dialled; it may still show that the cluster is gone.
+  /// number may be retired, so that it is never dialled; it may still show that the cluster is
+  /// gone.
   public void overheard(NodeId peer, Greeting theirs) {
     if (isForeign(peer, theirs.identity())) {
       noteForeign(peer);

@@ -326,6 +326,22 @@ class ProgramVoteTest {
     assertEquals(Optional.of(returned("3")), ((Decision.Commit) told.getFirst()).end());
   }
 
+  /// Q6: the shard has no record under the program's id yet, which does not mean that it had one.
+  @Test
+  void aProgramInABatchIsNotCalledForgottenHoweverOldItIs() {
+    TxnId program = bench.txn();
+    bench.prepare(batch(bench.txn(), BOTH, program(program, BOTH)));
+    bench.chooseAll();
+    while (bench.ledger().watermark().isBefore(program.begin())) {
+      bench.skip(10_000_000);
+      bench.tick();
+      bench.chooseAll();
+    }
+    bench.sent.clear();
+    bench.ask(new ParticipantMessage.QueryOrFence(SHARD, program, BOTH, Participant.COORDINATOR));
+    assertEquals(List.of(), bench.take(CoordinatorMessage.Status.class));
+  }
+
   // ---- Q9
 
   /// Q9: it reads the end of the log, and is logged with what it has read.

@@ -195,6 +195,7 @@ class MemberChangeTest {
   @Test
   void aChangeEndsWhileAMemberThatStaysIsDown() {
     group.get(C).crash();
+    run(10, to(C).negate());
     order(A, D, C);
     run(60, to(C).negate());
     assertEquals(List.of(A, D, C), group.get(A).replica().membership().newest().members());

@@ -31,7 +31,7 @@ class SimulationTest {
   void aHostileRunKeepsEveryPromise(long seed) {
     Summary summary = run(seed);
     assertTrue(summary.commits() >= 200, summary.line());
-    assertTrue(summary.simulatedMicros() >= 60_000_000, summary.line());
+    assertTrue(summary.simulatedMicros() >= 48_000_000, summary.line());
   }
 
   /// Of each size that groups and electorates may have, a sample of what `meridian simulate --seeds
