@@ -305,9 +305,12 @@ public final class ShardNode implements Node {
     // Heartbeats and closed timestamps must not be much later than they should.
     long roundMicrosMax =
         Math.min(tuning.timing().heartbeatMicros() / 2, layout.closing().closeMicros());
+    // With a clock bound, limits lie ahead of the time. A time that followed them would drive them
+    // on in turn, ever further from the clocks (rule K3).
+    long leadMillis = Math.max(0, -layout.closing().closedLagMillis());
     for (ShardReplica replica : attention.takeDueForTick(replicas.values(), roundMicrosMax, now)) {
       replica.tick(now, out);
-      clusterClock.logged(replica.ledger().tsLimit());
+      clusterClock.logged(replica.ledger().tsLimit().minusMillis(leadMillis));
     }
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
     // A log may tell of a withdrawal while the directory has no space to record it (rule H10).
