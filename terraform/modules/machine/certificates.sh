@@ -14,3 +14,8 @@ for file in *; do
   install -o meridian -m 600 "$file" "$certs/.$file"
   mv "$certs/.$file" "$certs/$file"
 done
+
+# Unusable certificates are a configuration error (78), after which systemd does not restart the server.
+if systemctl is-failed --quiet meridian && [ "$(systemctl show --property ExecMainStatus --value meridian)" = 78 ]; then
+  systemctl start --no-block meridian
+fi

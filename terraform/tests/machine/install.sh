@@ -69,6 +69,21 @@ for unit in meridian meridian-disk.timer meridian-certificates.timer; do
   grep -x "systemctl enable --now $unit" "$CALLS"
 done
 
+# A fetch starts a server that has failed on its configuration, and leaves any other as it is.
+fetch_starts_server() { # the unit's state, the server's exit code
+  mock mocks/systemctl <<SH
+case \$1 in
+  is-failed) [ $1 = failed ] ;;
+  show) echo $2 ;;
+esac
+SH
+  : >"$CALLS"
+  PATH=$PWD/mocks:$PATH "$etc/certificates.sh" || exit 1
+  grep -x 'systemctl start --no-block meridian' "$CALLS"
+}
+fetch_starts_server failed 78
+if fetch_starts_server failed 73 || fetch_starts_server inactive 78 || fetch_starts_server active 0; then exit 1; fi
+
 # systemd repeats a failed attempt without limit, also after a reboot, until that file exists.
 for line in Restart=on-failure StartLimitIntervalSec=0 WantedBy=multi-user.target 'ConditionPathExists=!/etc/meridian/installed'; do
   grep -xF "$line" "$module/meridian-install.service"
