@@ -183,8 +183,10 @@ public final class Authority {
       throw new IllegalArgumentException(
           name + " is an authority: replace it with `meridian cert rotate`");
     }
+    List<Made> signers = signers();
+    refuseToMissAny(name, named, signers);
     List<X509Certificate> revoked = new ArrayList<>();
-    for (Made signer : signers()) {
+    for (Made signer : signers) {
       List<X509Certificate> signed =
           named.stream().filter(each -> Chains.isSignedBy(each, signer.certificate())).toList();
       if (!signed.isEmpty()) {
@@ -198,6 +200,19 @@ public final class Authority {
               .formatted(name, name()));
     }
     return revoked;
+  }
+
+  /// A certificate of a trusted authority whose key is elsewhere would stay valid unnoticed.
+  private void refuseToMissAny(String name, List<X509Certificate> named, List<Made> signers) {
+    List<X509Certificate> keyless = new ArrayList<>(Pem.certificates(trustFile(folder)));
+    keyless.removeAll(signers.stream().map(Made::certificate).toList());
+    for (X509Certificate authority : keyless) {
+      if (named.stream().anyMatch(each -> Chains.isSignedBy(each, authority) && !isRevoked(each))) {
+        throw new IllegalArgumentException(
+            "%s has a certificate from %s, which ca.crt still trusts and whose key is not in %s: nothing is revoked; remove that authority from ca.crt here and on every node, and revoke again"
+                .formatted(name, authority.getSubjectX500Principal().getName(), folder));
+      }
+    }
   }
 
   /// This authority and, during a rotation, the one that it is replacing.

@@ -3,7 +3,9 @@ package meridian.cert;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
@@ -33,8 +35,20 @@ record Revocations(Path file) {
     return Pem.revocationLists(file).stream().anyMatch(list -> list.isRevoked(certificate));
   }
 
-  /// Signs a new list, which adds certificates to the authority's last one.
+  /// Signs a new list, which adds certificates to the authority's last one. Concurrent commands
+  /// take turns, or one would overwrite the other's entries.
   void add(List<X509Certificate> certificates, Made authority) throws IOException {
+    Path lock = file.resolveSibling("." + file.getFileName() + ".lock");
+    synchronized (Revocations.class) { // a file lock only excludes other processes
+      try (var channel =
+          FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        channel.lock(); // until the channel is closed
+        rewrite(certificates, authority);
+      }
+    }
+  }
+
+  private void rewrite(List<X509Certificate> certificates, Made authority) throws IOException {
     Instant now = Instant.now();
     SortedMap<BigInteger, Instant> revoked = new TreeMap<>();
     certificates.forEach(each -> revoked.put(each.getSerialNumber(), now));

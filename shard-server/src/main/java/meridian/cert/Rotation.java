@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.cert.Authority.Validity;
 import meridian.tls.Chains;
 import meridian.tls.Identity;
@@ -92,7 +93,11 @@ public final class Rotation {
         previousKeyFile(folder)); // first: it is unreadable without its certificate
     PemFiles.writeCertificates(Authority.trustFile(folder), trusted);
     Files.delete(Authority.trustFile(next));
-    Files.delete(Authority.keyFile(next));
+    try (Stream<Path> rest = Files.list(next)) { // the key, and files of an interrupted step
+      for (Path file : rest.toList()) {
+        Files.delete(file);
+      }
+    }
     Files.delete(next);
     return signer;
   }

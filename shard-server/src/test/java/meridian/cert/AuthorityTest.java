@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import meridian.cert.Authority.Validity;
 import meridian.tls.Own;
@@ -161,6 +163,48 @@ class AuthorityTest {
     rotation.finish();
     assertTrue(Files.notExists(folder.resolve("ca-next")));
     assertEquals(List.of(renewed), Authority.open(folder).revoke("ana"));
+  }
+
+  @Test
+  void aRevocationIsRefusedIfItWouldMissACertificateThatIsStillTrusted() throws Exception {
+    Authority.create(folder, "shop", DAY).signClient("ana", DAY);
+    Rotation rotation = new Rotation(folder);
+    rotation.begin(DAY);
+    Authority signer = rotation.renew(name -> {});
+    Files.delete(Rotation.previousKeyFile(folder)); // as if the keys were swapped by hand
+
+    refused("ca.crt still trusts", () -> signer.revoke("ana"));
+    assertTrue(Files.notExists(folder.resolve("ca.crl")));
+    assertEquals(List.of(certificate("ana")), rotation.finish().revoke("ana"));
+  }
+
+  @Test
+  void concurrentRevocationsAreAllKept() throws Exception {
+    Authority authority = Authority.create(folder, "shop", DAY);
+    List<String> names = List.of("a", "b", "c", "d", "e", "f");
+    List<Callable<Object>> revocations = new ArrayList<>();
+    for (String name : names) {
+      authority.signClient(name, DAY);
+      revocations.add(() -> authority.revoke(name));
+    }
+    try (var threads = Executors.newFixedThreadPool(names.size())) {
+      for (var revocation : threads.invokeAll(revocations)) {
+        revocation.get();
+      }
+    }
+    assertEquals(
+        names, names.stream().filter(name -> authority.isRevoked(certificate(name))).toList());
+  }
+
+  @Test
+  void aRotationRemovesWhatAnInterruptedStepHasLeft() throws Exception {
+    Authority.create(folder, "shop", DAY);
+    Rotation rotation = new Rotation(folder);
+    rotation.begin(DAY);
+    Files.copy(folder.resolve("ca.key"), folder.resolve("ca-next/.new-interrupted"));
+    rotation.renew(name -> {});
+    rotation.finish();
+    assertTrue(Files.notExists(folder.resolve("ca-next")));
   }
 
   private static void refused(String why, Executable attempt) {
