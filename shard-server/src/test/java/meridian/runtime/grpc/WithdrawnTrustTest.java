@@ -1,5 +1,6 @@
 package meridian.runtime.grpc;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
 import meridian.cert.Rotation;
@@ -73,6 +75,38 @@ class WithdrawnTrustTest {
     connect(DAY);
     authority.revoke("b");
     bothConnectionsEnd("is revoked");
+  }
+
+  @Test
+  void unusableFilesCanAddRevocationsButNotRemoveThem() throws Exception {
+    for (String name : List.of("ana", "bob")) {
+      authority.signClient(name, DAY);
+    }
+    var ana = Certificates.open(TlsFiles.parse("ana", folder));
+    String key = Files.readString(folder.resolve("ana.key"));
+    Files.writeString(folder.resolve("ana.key"), "not a key");
+    authority.revoke("bob");
+    lookUntil(ana, () -> ana.current().revokedCount() == 1);
+
+    Files.writeString(folder.resolve("ana.key"), key);
+    Files.move(folder.resolve("ana.crt"), folder.resolve("aside"));
+    Files.writeString(folder.resolve("ana.crt"), "not a certificate");
+    Files.delete(folder.resolve("ca.crl"));
+    lookUntil(ana, () -> ana.warning().orElse("").contains("ana.crt has no certificate"));
+    assertEquals(1, ana.current().revokedCount());
+
+    Files.move(
+        folder.resolve("aside"), folder.resolve("ana.crt"), StandardCopyOption.REPLACE_EXISTING);
+    lookUntil(ana, () -> ana.current().revokedCount() == 0);
+    said.await("ca.crl is missing or has lost 1 of its entries");
+  }
+
+  private static void lookUntil(Certificates certificates, BooleanSupplier condition) {
+    Nodes.await(
+        () -> {
+          certificates.look();
+          return condition.getAsBoolean();
+        });
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,6 +25,9 @@ public final class Certificates {
   private final Function<Credentials, Optional<String>> complaint;
   private volatile Credentials current;
 
+  /// The files that are in use, or nothing if only their revocation list is.
+  private List<Buffer> accepted;
+
   /// What the last look has found, and when it was.
   private List<Buffer> seen;
 
@@ -41,6 +45,7 @@ public final class Certificates {
     this.files = files;
     this.complaint = complaint;
     this.seen = Credentials.contents(files);
+    this.accepted = seen;
     this.current = checked(new Credentials(files, seen, connections), complaint);
   }
 
@@ -125,9 +130,8 @@ public final class Certificates {
       List<Buffer> found = Credentials.contents(files);
       boolean isSettled = found.equals(seen);
       seen = found;
-      if (isSettled && !found.equals(current.contents())) {
-        current = checked(new Credentials(files, found, connections), complaint);
-        LOG.log(Level.INFO, "new certificates are in use: {0}", current);
+      if (isSettled && !found.equals(accepted)) {
+        accept(found);
       }
       if (isSettled) {
         trouble = "";
@@ -140,5 +144,46 @@ public final class Certificates {
       }
     }
     remind();
+  }
+
+  private void accept(List<Buffer> found) {
+    Credentials read;
+    try {
+      read = checked(new Credentials(files, found, connections), complaint);
+    } catch (IllegalArgumentException unusable) {
+      addRevocations(found.getLast());
+      throw unusable;
+    }
+    long lost = current.verifier().revokedCountBeyond(read.verifier());
+    if (lost > 0) {
+      LOG.log(
+          Level.WARNING,
+          "{0} is missing or has lost {1} of its entries: those certificates are no longer revoked",
+          TlsFiles.revocationsOf(files.ca().orElseThrow()),
+          lost);
+    }
+    current = read;
+    accepted = found;
+    LOG.log(Level.INFO, "new certificates are in use: {0}", current);
+  }
+
+  /// A revocation must not wait for the other files to be usable: the list may even revoke this
+  /// process's own certificate. A list that lacks earlier entries may be another cluster's.
+  private void addRevocations(Buffer list) {
+    if (list.equals(current.contents().getLast())) {
+      return;
+    }
+    List<Buffer> contents = new ArrayList<>(current.contents());
+    contents.set(contents.size() - 1, list);
+    try {
+      var read = new Credentials(files, contents, connections);
+      if (current.verifier().revokedCountBeyond(read.verifier()) == 0) {
+        current = read;
+        accepted = List.of();
+        LOG.log(Level.INFO, "the new revocation list is in use");
+      }
+    } catch (IllegalArgumentException alsoUnusable) {
+      // The caller reports why the files are unusable.
+    }
   }
 }

@@ -1,5 +1,6 @@
 package meridian.tls;
 
+import java.math.BigInteger;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -24,6 +25,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a certificate is to be trusted, and says in words why not. Beyond the JDK's
@@ -127,10 +129,26 @@ final class Trust extends X509ExtendedTrustManager {
   }
 
   int revokedCount() {
+    return (int) revoked().count();
+  }
+
+  /// How many of the certificates that are revoked here are not revoked in `other`.
+  long revokedCountBeyond(Trust other) {
+    Set<Revoked> theirs = other.revoked().collect(Collectors.toSet());
+    return revoked().distinct().filter(each -> !theirs.contains(each)).count();
+  }
+
+  private record Revoked(X500Principal issuer, BigInteger serial) {}
+
+  private Stream<Revoked> revoked() {
     return revocations.stream()
-        .flatMap(list -> Stream.ofNullable(list.getRevokedCertificates()))
-        .mapToInt(Set::size)
-        .sum();
+        .flatMap(
+            list ->
+                Stream.ofNullable(list.getRevokedCertificates())
+                    .flatMap(Set::stream)
+                    .map(
+                        each ->
+                            new Revoked(list.getIssuerX500Principal(), each.getSerialNumber())));
   }
 
   /// What expires first on the path from a certificate to a trusted authority.
