@@ -12,7 +12,7 @@ locals {
   # Disks and certificates belong to a server. A machine keeps its name when another server takes its place.
   nodes    = { for name, node in var.topology.nodes : name => node if node.active }
   machines = { for name, node in local.nodes : coalesce(node.machine, name) => merge(node, { server = name }) }
-  inside   = concat([for region in local.regions : region.cidr], var.clients)
+  inside   = distinct(concat([for region in local.regions : region.cidr], var.clients)) # EC2 refuses a range twice in a rule
 
   subnets = merge([
     for region, r in local.regions : { for zone, cidr in r.zones : "${region}/${zone}" => { region = region, zone = zone, cidr = cidr } }

@@ -26,7 +26,7 @@ run "planned" {
     topology = run.topology
     release  = "main.tf"
     java     = "main.tf"
-    clients  = ["10.9.0.0/16"]
+    clients  = ["10.9.0.0/16", "10.1.0.0/16"] # the second is also a region's
   }
 
   assert {
@@ -44,7 +44,7 @@ run "planned" {
   assert {
     condition = alltrue([
       for group in aws_security_group.node : toset([for rule in group.ingress : rule.from_port]) == toset([7101, 8101])
-      && alltrue([for rule in group.ingress : toset(rule.cidr_blocks) == toset(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.9.0.0/16"])])
+      && alltrue([for rule in group.ingress : sort(rule.cidr_blocks) == tolist(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.9.0.0/16"])])
     ])
     error_message = "Peers and clients get in, and nobody else."
   }
