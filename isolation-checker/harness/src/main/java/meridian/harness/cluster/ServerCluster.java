@@ -30,7 +30,8 @@ public final class ServerCluster implements AutoCloseable {
   private static final int REPLICAS_USUAL = 3;
 
   /// The first key of each shard but the first, by default.
-  public static final List<Key> LETTERS = List.of(Key.utf8("g"), Key.utf8("n"), Key.utf8("t"));
+  public static final List<Key> DEFAULT_SPLITS =
+      List.of(Key.utf8("g"), Key.utf8("n"), Key.utf8("t"));
 
   private static final String LISTENS = "listens on";
 
@@ -60,20 +61,20 @@ public final class ServerCluster implements AutoCloseable {
   /// @throws IOException if one of them does not come to listen
   public static ServerCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.NOTHING, false, LETTERS);
+    return start(folder, nodes, Extra.NOTHING, false, DEFAULT_SPLITS);
   }
 
   /// The same, with the ways between them leading through this process, so that it can cut them.
   /// Needs all addresses of 127.0.0.0/16, which Linux has.
   public static ServerCluster startWithLinks(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.NOTHING, true, LETTERS);
+    return start(folder, nodes, Extra.NOTHING, true, DEFAULT_SPLITS);
   }
 
   /// The same, and a coordinator of its own.
   public static ServerCluster startWithCoordinator(Path folder, int nodes)
       throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.COORDINATOR, false, LETTERS);
+    return start(folder, nodes, Extra.COORDINATOR, false, DEFAULT_SPLITS);
   }
 
   /// Starts servers, with or without links.
@@ -82,7 +83,7 @@ public final class ServerCluster implements AutoCloseable {
   public static ServerCluster start(
       Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.NOTHING, withLinks, splits.orElse(LETTERS));
+    return start(folder, nodes, Extra.NOTHING, withLinks, splits.orElse(DEFAULT_SPLITS));
   }
 
   /// The same, with a spare slot, `nodes + 1`, for a server that joins.

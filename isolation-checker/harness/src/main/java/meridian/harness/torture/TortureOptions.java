@@ -287,7 +287,7 @@ final class TortureOptions {
             folder,
             processes.orElse(NODES_USUAL),
             nemeses.contains(Nemesis.PARTITION.label()),
-            splits.orElse(ServerCluster.LETTERS),
+            splits.orElse(ServerCluster.DEFAULT_SPLITS),
             changes());
   }
 
