@@ -169,6 +169,7 @@ public final class Coordinator implements Node {
         mapped.clocks().ifPresent(clocks -> goBy(clocks.rule(), now, out));
       }
       case Input.Measured measured -> router.measured(measured.node(), measured.roundTripMicros());
+      case Input.Receiving receiving -> {}
       case Input.RoomLeft left -> {}
     }
   }

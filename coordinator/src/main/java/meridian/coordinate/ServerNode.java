@@ -61,6 +61,7 @@ public final class ServerNode implements Node {
         coordinator.step(input, now, out);
         shards.stepAt(input, now, out);
       }
+      case Input.Receiving receiving -> shards.stepAt(input, now, out);
       case Input.RoomLeft left -> shards.stepAt(input, now, out);
     }
   }

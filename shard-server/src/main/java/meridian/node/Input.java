@@ -56,6 +56,10 @@ public sealed interface Input {
   /// measures that every now and then.
   record Measured(NodeId node, long roundTripMicros) implements Input {}
 
+  /// Part of a large message from a node has arrived. That node is up, and its later messages are
+  /// queued behind this one. The driver repeats this input while the transfer makes progress.
+  record Receiving(NodeId from) implements Input {}
+
   /// How much room the disk has; said again and again while that is not enough.
   record RoomLeft(Room room) implements Input {}
 }

@@ -37,6 +37,9 @@ final class Candidate {
   /// The attempt is given up at this time of the monotonic clock, unless something comes of it.
   private long dueMicros;
 
+  /// A later time, while the awaited answer may be a large message in transit (rule P10).
+  private long extendedMicros = Long.MIN_VALUE;
+
   private Phase phase = Phase.CANVASSING;
 
   private final TreeSet<NodeId> granted = new TreeSet<>();
@@ -76,8 +79,13 @@ final class Candidate {
     dueMicros = micros;
   }
 
+  /// Waits until a time without an answer, but no longer than `microsMax` beyond the due time.
+  void extendUntil(long micros, long microsMax) {
+    extendedMicros = Math.min(micros, dueMicros + microsMax);
+  }
+
   boolean isDue(Now now) {
-    return now.monotonicMicros() >= dueMicros;
+    return now.monotonicMicros() >= Math.max(dueMicros, extendedMicros);
   }
 
   void wants(Electorate electorate) {

@@ -180,6 +180,13 @@ final class Election {
     return succession.takes(m, from, running.get(), out) ? running : Optional.empty();
   }
 
+  /// The log that is being fetched from a node may be a large message (rule P10).
+  void excuse(NodeId node, Now now) {
+    running
+        .filter(attempt -> attempt.source().filter(node::equals).isPresent())
+        .ifPresent(attempt -> attempt.extendUntil(dueMicros(now), timing.transferMicrosMax()));
+  }
+
   /// The state has come further by itself: asks for what is still lacking.
   void fetchOn(Effects out) {
     running

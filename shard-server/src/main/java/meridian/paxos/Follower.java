@@ -110,9 +110,20 @@ final class Follower {
     if (damaged && isAsLongAs(m) && lacksVotes()) {
       out.send(from, new PaxosMessage.BallotWanted(shard, m.ballot()));
     }
+    reportDamage(from, out);
+  }
+
+  /// Tells the leader, without a vote, that this replica still follows it (rule P10).
+  void showPresence(Effects out) {
+    Ballot ballot = acceptor.promised();
+    out.send(ballot.leader(), new PaxosMessage.Accepted(shard, ballot, 0, 0, room));
+    reportDamage(ballot.leader(), out);
+  }
+
+  /// Also while it catches up: the leader must not count on its promise (rule N10).
+  private void reportDamage(NodeId leader, Effects out) {
     if (damaged && !isLogWhole()) {
-      // Also while it catches up: the leader must not count on its promise (rule N10).
-      out.send(from, new PaxosMessage.AskStanding(shard, life));
+      out.send(leader, new PaxosMessage.AskStanding(shard, life));
     }
   }
 

@@ -52,6 +52,9 @@ public final class Leader {
 
     long probe;
 
+    /// When a large message last excused its silence (rule P10).
+    long excusedMicros = Long.MIN_VALUE;
+
     final Lag lag = new Lag();
 
     /// Whether it last asked for entries that are cut. It then gets the state, perhaps from another
@@ -401,7 +404,14 @@ public final class Leader {
   /// stands down, so that its heartbeats do not keep others from electing one who can be heard.
   boolean hasQuorum(Now now) {
     long since = now.monotonicMicros() - 2 * timing.suspectMicros();
-    return isMajorityWith(f -> f.heardMicros >= since);
+    return isMajorityWith(f -> Math.max(f.heardMicros, f.excusedMicros) >= since);
+  }
+
+  /// A follower's answers may be queued behind a large message (rule P10).
+  void excuse(NodeId node, Now now) {
+    Optional.ofNullable(followers.get(node))
+        .filter(f -> now.monotonicMicros() - f.heardMicros <= timing.transferMicrosMax())
+        .ifPresent(f -> f.excusedMicros = now.monotonicMicros());
   }
 
   /// A follower shows that its log is damaged or lost (rule N10).

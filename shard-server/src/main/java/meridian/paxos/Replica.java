@@ -277,6 +277,15 @@ public final class Replica {
     }
   }
 
+  /// A large message from another server is arriving, and delays all its others (rule P10).
+  public void receiving(NodeId from, Now now, Effects out) {
+    leader.ifPresent(leading -> leading.excuse(from, now));
+    election.excuse(from, now);
+    if (newcomer.isEmpty() && from.equals(ballot().leader()) && suspicion.excuse(now)) {
+      follower.showPresence(out);
+    }
+  }
+
   /// Some time has passed.
   public void tick(Now now, Effects out) {
     if (newcomer.isPresent()) {

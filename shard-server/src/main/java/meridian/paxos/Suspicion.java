@@ -15,6 +15,9 @@ final class Suspicion {
   /// When a leader was last heard of.
   private long heardMicros;
 
+  /// The same, not counting parts of large messages.
+  private long spokeMicros;
+
   /// Since when this replica has been waiting for one, and how long it does.
   private long sinceMicros;
 
@@ -40,7 +43,8 @@ final class Suspicion {
 
   /// Another replica is trying to lead, or this one has stopped.
   void startOver(Now now) {
-    heardMicros = now.monotonicMicros();
+    spokeMicros = now.monotonicMicros();
+    heardMicros = spokeMicros;
     sinceMicros = heardMicros;
     patienceMicros = drawPatience();
   }
@@ -63,6 +67,23 @@ final class Suspicion {
   }
 
   void heard(Now now) {
+    spokeMicros = now.monotonicMicros();
+    waitAgain(now);
+  }
+
+  /// The leader's heartbeats may be queued behind a large message (rule P10).
+  ///
+  /// @return whether a heartbeat is overdue, and its delay is excused
+  boolean excuse(Now now) {
+    long silenceMicros = now.monotonicMicros() - spokeMicros;
+    if (silenceMicros < timing.heartbeatMicros() || silenceMicros > timing.transferMicrosMax()) {
+      return false;
+    }
+    waitAgain(now);
+    return true;
+  }
+
+  private void waitAgain(Now now) {
     heardMicros = now.monotonicMicros();
     sinceMicros = heardMicros;
     yieldingMicros = heardMicros;

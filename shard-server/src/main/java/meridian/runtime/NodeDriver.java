@@ -195,6 +195,11 @@ public final class NodeDriver {
     arrive(new Input.Measured(node, roundTripMicros), 0);
   }
 
+  /// Tells the node that a large message from another is arriving.
+  public void receiving(NodeId from) {
+    arrive(new Input.Receiving(from), 0);
+  }
+
   /// Tells the node where the shards are now.
   public void mapped(Input.Mapped map) {
     arrive(map, 0);

@@ -302,6 +302,10 @@ public final class ShardNode implements Node {
         followMap(now, out);
       }
       case Input.Measured measured -> layout.measured(measured.node(), measured.roundTripMicros());
+      case Input.Receiving receiving ->
+          replicas.values().stream()
+              .filter(ShardReplica::canFollow)
+              .forEach(replica -> replica.replica().receiving(receiving.from(), now, out));
       case Input.RoomLeft left ->
           replicas
               .values()

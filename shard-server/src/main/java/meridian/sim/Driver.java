@@ -311,6 +311,8 @@ final class Driver {
           trace.event(nowMicros, "mapped", id, mapped.map().epoch(), mapped::toString);
       case Input.Measured measured ->
           trace.event(nowMicros, "measured", id, measured.roundTripMicros(), measured::toString);
+      case Input.Receiving receiving ->
+          trace.event(nowMicros, "receiving", id, receiving.from().number(), receiving::toString);
       case Input.RoomLeft left ->
           trace.event(nowMicros, "disk", id, left.room().name().hashCode(), left::toString);
     }

@@ -164,6 +164,13 @@ final class HandGroup {
       }
     }
 
+    /// Part of a large message arrives from a node.
+    void receiving(NodeId from) {
+      Effects out = new Effects();
+      replica().receiving(from, now(), out);
+      emit(out);
+    }
+
     /// Opens and closes its replica as it is told, as `ShardNode` does.
     private void hasHeard(PaxosMessage.Members m) {
       if (replica.isPresent() && replica().hasToLeave(m)) {

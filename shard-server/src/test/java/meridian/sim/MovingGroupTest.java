@@ -86,6 +86,7 @@ class MovingGroupTest {
         case Input.Tick tick -> replica.ifPresent(here -> tick(here, now, out));
         case Input.Mapped mapped -> {}
         case Input.Measured measured -> {}
+        case Input.Receiving receiving -> {}
         case Input.Flushed flushed -> {}
         case Input.RoomLeft room -> {}
       }

@@ -81,6 +81,7 @@ final class Toy implements Node {
       case Input.RoomLeft left -> rooms.add(left.room());
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> {}
+      case Input.Receiving receiving -> {}
       case Input.Flushed flushed -> throw new IllegalStateException("nothing was flushed");
     }
   }

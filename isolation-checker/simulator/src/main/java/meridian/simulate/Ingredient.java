@@ -31,6 +31,8 @@ enum Ingredient {
   LOST_ORDERS(35),
   /// Links hold messages back and then deliver them all, and copies arrive seconds late.
   LATE_MESSAGES(50),
+  /// Large messages occupy a server's links for seconds, while its peers see them make progress.
+  BUSY_LINKS(25),
   /// A client's stream breaks after a commit has left, so that two coordinators get it.
   BROKEN_STREAMS(50),
   /// Clients have short timeouts, stop waiting, and ask for outcomes by token.

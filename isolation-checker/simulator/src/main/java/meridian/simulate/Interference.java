@@ -22,6 +22,7 @@ import meridian.txn.ClientMessage;
 final class Interference implements SimNetwork.Tampering {
   private static final long MILLIS = 1_000;
   private static final long SECONDS = 1_000_000;
+  private static final long PROGRESS_MICROS = 200 * MILLIS;
   private static final List<Long> ON_TIME = List.of(0L);
 
   /// What some machines send to others arrives no earlier than at a time.
@@ -86,6 +87,9 @@ final class Interference implements SimNetwork.Tampering {
           isOutbound ? plan.everyone() : one,
           100 * MILLIS + chance.skewed(8 * SECONDS));
     }
+    if (plan.has(Ingredient.BUSY_LINKS) && chance.percent(30)) {
+      occupyLinks(chance.pick(plan.servers()), 100 * MILLIS + chance.skewed(5 * SECONDS));
+    }
     if (plan.has(Ingredient.STALE_MAPS) && chance.percent(60)) {
       world.tally().count("fault: stale map");
       staleUntilMicros.put(
@@ -107,6 +111,18 @@ final class Interference implements SimNetwork.Tampering {
     world.tally().count("fault: held messages");
     holds.removeIf(hold -> hold.untilMicros() <= world.nowMicros());
     holds.add(new Hold(from, to, world.nowMicros() + micros));
+  }
+
+  /// Delays what a server sends to other servers, as a large message on a slow link does.
+  private void occupyLinks(NodeId from, long micros) {
+    world.tally().count("fault: busy link");
+    List<NodeId> to =
+        plan.servers().stream().filter(other -> !other.equals(from) && chance.percent(75)).toList();
+    hold(List.of(from), to, micros);
+    for (long after = PROGRESS_MICROS; after < micros; after += PROGRESS_MICROS) {
+      world.after(
+          after, () -> to.forEach(other -> world.machine(other).arrive(new Input.Receiving(from))));
+    }
   }
 
   /// Whether new maps are kept from a node.

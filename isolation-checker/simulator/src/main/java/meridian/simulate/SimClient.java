@@ -149,6 +149,7 @@ final class SimClient implements Node {
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> {}
+      case Input.Receiving receiving -> {}
       case Input.RoomLeft left -> {}
     }
     sql.proceed();

@@ -158,8 +158,10 @@ final class FrameStream {
   }
 
   /// The other side has proved to be a node.
-  void isOfNode() {
-    PortGuard.isOfNode(connection);
+  ///
+  /// @param onProgress runs repeatedly while a large frame arrives slowly
+  void isOfNode(Runnable onProgress) {
+    PortGuard.isOfNode(connection, onProgress);
   }
 
   /// What the other side has shown of itself over TLS.

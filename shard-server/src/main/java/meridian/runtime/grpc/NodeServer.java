@@ -187,6 +187,7 @@ public final class NodeServer {
             meters,
             this::deliverFromNode,
             this::measured,
+            this::receiving,
             setup.certificates,
             setup.claims,
             fatal);
@@ -414,6 +415,10 @@ public final class NodeServer {
 
   private void measured(NodeId node, long roundTripMicros) {
     driver.measured(node, roundTripMicros);
+  }
+
+  private void receiving(NodeId from) {
+    driver.receiving(from);
   }
 
   private void deliverFromClient(NodeId from, Stamp sent, Message message, int sizeBytes) {

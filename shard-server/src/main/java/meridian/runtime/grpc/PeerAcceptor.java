@@ -105,7 +105,7 @@ final class PeerAcceptor {
       if (refusal.isPresent()) {
         refuse(refusal.get());
       } else {
-        stream.isOfNode();
+        stream.isOfNode(() -> link.ifPresent(peers::receiving));
         link = Optional.of(peers.openedAccepted(ours, them, stream));
         peers.review();
       }

@@ -62,6 +62,7 @@ final class Peers {
   private final Meters meters;
   private final Delivery delivery;
   private final ObjLongConsumer<NodeId> measured;
+  private final Consumer<NodeId> receiving;
   private final Optional<Certificates> certificates;
   private final Handshake handshake;
   private final Rejections rejections;
@@ -82,6 +83,7 @@ final class Peers {
   private boolean isStopping;
 
   /// @param measured told how long a node took to answer, in microseconds
+  /// @param receiving told repeatedly while a large frame from a node arrives
   Peers(
       PeerFrame.Hello us,
       Features features,
@@ -90,6 +92,7 @@ final class Peers {
       Meters meters,
       Delivery delivery,
       ObjLongConsumer<NodeId> measured,
+      Consumer<NodeId> receiving,
       Optional<Certificates> certificates,
       NodeClaims claims,
       NodeDriver.Fatal fatal) {
@@ -100,6 +103,7 @@ final class Peers {
     this.meters = meters;
     this.delivery = delivery;
     this.measured = measured;
+    this.receiving = receiving;
     this.certificates = certificates;
     this.handshake = new Handshake(us, certificates, claims);
     this.rejections = new Rejections(us.node(), features.greeting().isNew());
@@ -394,6 +398,14 @@ final class Peers {
         : Optional.of(
             new Greeting(
                 before.known(), Greeting.split(frame.inUse()), before.isNew(), before.identity()));
+  }
+
+  /// Part of a large frame has arrived.
+  void receiving(PeerLink link) {
+    link.heard();
+    if (link.isAdmitted()) {
+      receiving.accept(link.peer());
+    }
   }
 
   void received(PeerLink link, PeerFrame frame, int sizeBytes) {

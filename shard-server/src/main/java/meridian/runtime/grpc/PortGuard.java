@@ -51,6 +51,10 @@ public final class PortGuard {
   /// With more of an unfinished message, a connection may have to wait for its turn.
   private static final int LARGE_BYTES = 64 * 1024;
 
+  /// How often the progress of a node's large message is reported. One that arrives within this
+  /// time delays no heartbeat noticeably.
+  private static final long PROGRESS_NANOS = 50_000_000;
+
   /// So many pings fit into the idle time.
   private static final int LOOKS = 4;
 
@@ -107,9 +111,11 @@ public final class PortGuard {
   }
 
   /// A node has introduced itself on a connection. Its heartbeats must not wait for a turn.
-  static void isOfNode(HttpConnection connection) {
+  ///
+  /// @param onProgress runs repeatedly while a large message arrives slowly
+  static void isOfNode(HttpConnection connection, Runnable onProgress) {
     Optional.ofNullable(channel(connection).attr(CALLER).get())
-        .ifPresent(caller -> caller.isNode = true);
+        .ifPresent(caller -> caller.onNodeProgress = Optional.of(onProgress));
   }
 
   static Channel channel(HttpConnection connection) {
@@ -176,8 +182,13 @@ public final class PortGuard {
     private long heardNanos;
     private int looksIdle;
     private boolean hasSpoken;
-    private boolean isNode;
     private boolean isGone;
+
+    /// Set if the caller is a node.
+    private Optional<Runnable> onNodeProgress = Optional.empty();
+
+    /// When the unfinished message became large, or its progress was last reported.
+    private long progressNanos;
 
     Caller(HttpConnection connection) {
       this.connection = connection;
@@ -259,8 +270,13 @@ public final class PortGuard {
         hold(data.readableBytes());
         int processed = super.onDataRead(context, stream, data, padding, isLast);
         makeRoom();
-        if (heldBytes > LARGE_BYTES && !isNode) {
+        if (heldBytes <= LARGE_BYTES) {
+          progressNanos = heardNanos;
+        } else if (onNodeProgress.isEmpty()) {
           turns.arrives(host, channel);
+        } else if (heardNanos - progressNanos >= PROGRESS_NANOS) {
+          progressNanos = heardNanos;
+          onNodeProgress.get().run();
         }
         return processed;
       }

@@ -36,6 +36,9 @@ final class Probe implements Node {
   /// How long an answer took that came last.
   volatile Optional<Input.Measured> lastMeasured = Optional.empty();
 
+  /// The sender of a large message, once for each report of its progress.
+  final BlockingQueue<NodeId> progress = new LinkedBlockingQueue<>();
+
   /// What the next tick throws.
   volatile Optional<RuntimeException> broken = Optional.empty();
 
@@ -84,6 +87,7 @@ final class Probe implements Node {
       }
       case Input.Mapped mapped -> {}
       case Input.Measured measured -> lastMeasured = Optional.of(measured);
+      case Input.Receiving receiving -> progress.add(receiving.from());
       case Input.Flushed flushed -> {}
       case Input.RoomLeft left -> {}
     }

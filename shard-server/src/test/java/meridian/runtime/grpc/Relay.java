@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /// Stands between a node and whoever talks to it, and can stand still as a frozen host does: its
@@ -16,6 +17,8 @@ final class Relay implements AutoCloseable {
   private final ServerSocket front;
   private final int port;
   private final ReentrantReadWriteLock moving = new ReentrantReadWriteLock();
+
+  private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
 
   /// @param port where it passes things on to
   Relay(int port) throws IOException {
@@ -34,6 +37,11 @@ final class Relay implements AutoCloseable {
   /// To be undone by the same thread.
   void freeze() {
     moving.writeLock().lock();
+  }
+
+  /// Limits the rate of each direction from now on.
+  void throttle(int newBytesPerMillisecond) {
+    bytesPerMillisecond = newBytesPerMillisecond;
   }
 
   void goOn() {
@@ -59,7 +67,7 @@ final class Relay implements AutoCloseable {
     byte[] buffer = new byte[BUFFER_BYTES];
     try (from;
         to) {
-      for (int size = 0; size >= 0; size = from.getInputStream().read(buffer)) {
+      for (int size = 0; size >= 0; size = read(from, buffer)) {
         moving.readLock().lock();
         try {
           to.getOutputStream().write(buffer, 0, size);
@@ -70,6 +78,14 @@ final class Relay implements AutoCloseable {
     } catch (IOException closed) {
       // The other one is closed too.
     }
+  }
+
+  private int read(Socket from, byte[] buffer) throws IOException {
+    int rate = bytesPerMillisecond;
+    if (rate < buffer.length) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    return from.getInputStream().read(buffer, 0, Math.min(rate, buffer.length));
   }
 
   @Override

@@ -164,6 +164,29 @@ class StandingStillTest {
   }
 
   @Test
+  void aNodeSeesTheProgressOfALargeMessageOnASlowLink() throws Exception {
+    var a = nodes.start(A, probeA);
+    var b = nodes.start(B, probeB);
+    try (var relay = new Relay(b.port())) {
+      var there = new Cluster.Member(B, new RegionId("x"), Nodes.HOST, relay.port());
+      a.join(new Cluster(List.of(there))).await(10, TimeUnit.SECONDS);
+      Nodes.await(() -> a.peers().get(B).connected());
+      probeA.say(B, new MapRequest(new ShardId(3), 7));
+      probeB.hear();
+      assertTrue(probeB.progress.isEmpty());
+
+      relay.throttle(500);
+      Message large = row(8);
+      probeA.say(B, large);
+      Nodes.await(() -> probeB.progress.size() > 1);
+      assertEquals(A, probeB.progress.element());
+      assertTrue(probeB.heardNothing());
+      relay.throttle(Integer.MAX_VALUE);
+      probeB.hears(A, large);
+    }
+  }
+
+  @Test
   void aFrozenNodeCostsABoundedAmountAndIsHeardAgainWhenItGoesOn() throws Exception {
     var a = nodes.start(A, probeA);
     var b = nodes.start(B, probeB);
