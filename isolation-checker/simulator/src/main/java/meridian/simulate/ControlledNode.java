@@ -133,7 +133,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             site.id(),
             site.region(),
             hlc,
-            new Router(plan.layout(), Map.of()),
+            new Router(plan.layout(), site.id().isServer() ? Map.of(site.id(), 0L) : Map.of()),
             Patience.DEFAULT,
             ControlPlan.rule(site.load(firstMap())),
             this::isInUse,

@@ -67,6 +67,10 @@ final class SimClient implements Node {
 
   private static final long TIMEOUT_MICROS_MIN = 1_000_000;
   private static final long TIMEOUT_MICROS_MAX = 8_000_000;
+
+  /// The last reads scan all that a run has written, and a page may hold a single row.
+  private static final long LAST_READS_MICROS = 60_000_000;
+
   private static final long AGE_MICROS_MAX = 5_000_000;
 
   private static final long SHORT_TIMEOUT_MICROS_MAX = 600_000;
@@ -245,6 +249,15 @@ final class SimClient implements Node {
     }
   }
 
+  private long drawTimeoutMicros(boolean isImpatient) {
+    if (setting.stage().act() == Stage.Act.FINISH) {
+      return LAST_READS_MICROS;
+    }
+    return isImpatient
+        ? chance.between(1, SHORT_TIMEOUT_MICROS_MAX)
+        : chance.between(TIMEOUT_MICROS_MIN, TIMEOUT_MICROS_MAX);
+  }
+
   private void begin(Script script, boolean isErrand) {
     busy = true;
     if (script instanceof Workload.Sql statements) {
@@ -254,11 +267,7 @@ final class SimClient implements Node {
     sentIds = new TreeSet<>();
     setting.outcomes().takesEffectOnce(sentIds);
     boolean isImpatient = setting.isImpatient() && !isErrand && chance.percent(30);
-    TxnOptions plain =
-        TxnOptions.within(
-            isImpatient
-                ? chance.between(1, SHORT_TIMEOUT_MICROS_MAX)
-                : chance.between(TIMEOUT_MICROS_MIN, TIMEOUT_MICROS_MAX));
+    TxnOptions plain = TxnOptions.within(drawTimeoutMicros(isImpatient));
     interruptMicros =
         setting.isImpatient() && !isErrand && chance.percent(10)
             ? nowMicros + chance.between(1, SHORT_TIMEOUT_MICROS_MAX)

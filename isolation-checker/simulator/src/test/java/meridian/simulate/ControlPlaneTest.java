@@ -360,8 +360,9 @@ class ControlPlaneTest {
           var first = operator.ask(n(5), server -> server.admin().rebuild(S1)).orElseThrow();
           assertEquals(nodes(4, 5), first.shard().members());
           assertEquals(Optional.empty(), operator.ask(n(4), server -> server.admin().rebuild(S1)));
-          cluster.site(n(4)).setWithheld(Optional.empty());
           cluster.remove(n(5));
+          operator.pause(SECONDS);
+          cluster.site(n(4)).setWithheld(Optional.empty());
           var second = operator.ask(n(4), server -> server.admin().rebuild(S1)).orElseThrow();
           assertEquals(first.shard().configuration() + 1_000, second.shard().configuration());
           rebuild(operator, S2);
