@@ -55,7 +55,7 @@ final class AnswerSize {
     return asked.stream().mapToLong(range -> bytesOf(range.keys())).sum();
   }
 
-  private static long bytesOf(KeyRange keys) {
+  static long bytesOf(KeyRange keys) {
     long endBytes = keys.isPoint() ? 0 : keys.end().map(Key::size).orElse(0);
     return RANGE_BYTES + keys.start().size() + endBytes;
   }

@@ -142,7 +142,7 @@ final class Commits implements TwoPhaseCommit.Owner {
             this,
             new Outcome.Token(m.txn(), participants, division.anchor()),
             division.parts(ts, deadline, self),
-            LargeCommits.sendMicros(m),
+            large.send(m),
             due + patience.finishMicros());
     Awaited awaited = new Awaited(txn);
     awaited.waiters.add(new Waiter(client, m.id(), due));
@@ -206,6 +206,7 @@ final class Commits implements TwoPhaseCommit.Owner {
     if (decision instanceof Decision.Commit) {
       committed = committed.plus(txn.isProvenFast());
     }
+    large.arrived(txn.id());
     contention.decided(decision, now);
     txn.votes.forEach((shard, vote) -> admission.voted(shard, vote, now));
     answer(txn, outcome(decision), now, out);
@@ -281,7 +282,7 @@ final class Commits implements TwoPhaseCommit.Owner {
     finished
         .find(m.txn())
         .flatMap(Finished::decision)
-        .or(() -> collector.decision(m.txn()))
+        .or(() -> collector.decision(m.txn(), from))
         .ifPresent(d -> out.send(from, new ParticipantMessage.Decided(m.shard(), m.txn(), d)));
   }
 

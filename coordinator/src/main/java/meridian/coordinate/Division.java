@@ -49,7 +49,7 @@ record Division(
     return new Division(commit, Optional.empty(), reads, writes);
   }
 
-  private static List<ClientMessage.ShardRead> validated(ClientMessage.Commit commit) {
+  static List<ClientMessage.ShardRead> validated(ClientMessage.Commit commit) {
     return commit.isolation().validatesReads() ? commit.reads() : List.of();
   }
 

@@ -49,6 +49,9 @@ final class Fetches {
     long beganMicros;
     long nextMicros;
 
+    /// Among all questions, when it was last sent; 0 once no reply is in transit.
+    long position;
+
     /// Followers asked which ballot they have promised, and what they said; none where the leader
     /// is to find out by itself.
     final TreeSet<NodeId> witnesses = new TreeSet<>();
@@ -77,6 +80,7 @@ final class Fetches {
   private final Activity activity;
   private final CommitWait commitWait;
   private final Lateness lateness;
+  private final LargeReplies largeReplies = new LargeReplies();
   private final NavigableMap<Long, Asked> asked = new TreeMap<>();
 
   /// The number of the last question. They begin anywhere, so that a late answer to a former life
@@ -115,6 +119,9 @@ final class Fetches {
   }
 
   void on(ClientMessage.Read asked, NodeId client, Now now, Effects out) {
+    if (largeReplies.isRepeated(asked, client)) {
+      return;
+    }
     ClientMessage.Read m = asked.mode() == Reading.Mode.NOW ? dated(asked, now) : asked;
     Optional<String> complaint = complaint(m).or(() -> complaintAboutTime(m, now));
     if (complaint.isPresent()) {
@@ -252,6 +259,7 @@ final class Fetches {
     ask.nextMicros = now.monotonicMicros() + lateness.micros();
     ask.to = target(ask, now);
     ask.tries++;
+    ask.position = largeReplies.nextPosition();
     Fetch.Question q = ask.question;
     callWitnesses(id, ask, out);
     if (ask.fetch.request.mode() != Reading.Mode.NEAREST) {
@@ -332,10 +340,14 @@ final class Fetches {
 
   void on(CoordinatorMessage.ReadReply m, NodeId from, Now now, Effects out) {
     router.answered(from);
+    largeReplies.arrived(m, from, lateness.micros(), now);
     if (m.shard().equals(ShardId.DIRECTORY)) {
       router.foundDirectory(from);
     }
     Asked ask = asked.get(m.id());
+    if (ask != null && ask.to.equals(from)) {
+      largeReplies.answered(from, ask.position);
+    }
     if (ask != null && m.strong() && m.ballot().isAbove(Ballot.ZERO)) {
       ask.unconfirmed = Optional.of(m);
       confirm(ask, now, out);
@@ -400,6 +412,7 @@ final class Fetches {
   private void askLater(Asked ask, long firstMicros, Now now) {
     long waitMicros = firstMicros << Math.min(ask.refusals, DOUBLINGS_MAX);
     ask.refusals++;
+    ask.position = 0;
     ask.nextMicros = Math.min(ask.nextMicros, now.monotonicMicros() + waitMicros);
   }
 
@@ -442,6 +455,7 @@ final class Fetches {
     }
     tickedMicros = now.monotonicMicros();
     lockPoints.tick(now).forEach(fetch -> goOn(fetch, now, out));
+    largeReplies.tick(now);
     for (long id : List.copyOf(asked.keySet())) {
       Asked ask = asked.get(id);
       if (ask == null) {
@@ -449,7 +463,8 @@ final class Fetches {
       }
       if (now.monotonicMicros() >= ask.fetch.dueMicros) {
         giveUp(ask.fetch, now, out);
-      } else if (now.monotonicMicros() >= ask.nextMicros) {
+      } else if (!largeReplies.delays(ask.fetch, ask.to, ask.position)
+          && now.monotonicMicros() >= ask.nextMicros) {
         if (!ask.isSnapshot()) {
           router.slow(ask.to, now.monotonicMicros() + SLOW_MICROS);
         }

@@ -17,8 +17,14 @@ import meridian.txn.ClientMessage;
 /// Has large transactions take turns. A shard holds little more undecided than the largest of them,
 /// and sends away whoever comes too early, with all that he has sent.
 final class LargeCommits {
-  /// Whatever writes less does not wait.
+  /// A smaller transaction does not wait.
   private static final long LARGE_BYTES = 1024 * 1024;
+
+  /// Transactions from this size on occupy a link like a large one, if there are enough of them.
+  private static final long MEDIUM_BYTES = 64 * 1024;
+
+  /// The longest queue on a link that a transaction allows for.
+  private static final long QUEUE_BYTES_MAX = 2L * Limits.TXN_BYTES_MAX;
 
   /// Most that all under way write together; the first may write anything.
   private static final long UNDER_WAY_BYTES_MAX = Limits.TXN_BYTES_MAX;
@@ -32,14 +38,44 @@ final class LargeCommits {
   private final TreeMap<TxnId, Long> underWay = new TreeMap<>();
   private final SequencedMap<TxnId, Waiting> waiting = new LinkedHashMap<>();
 
+  /// The sizes of the medium and large transactions that are undecided, and their sum.
+  private final TreeMap<TxnId, Long> inTransit = new TreeMap<>();
+
+  private long inTransitBytes;
+
+  /// The size of the writes, and of the keys that the shards validate.
   private static long bytes(ClientMessage.Commit commit) {
-    return commit.writes().stream().mapToLong(Write::sizeBytes).sum();
+    return commit.writes().stream().mapToLong(Write::sizeBytes).sum()
+        + Division.validated(commit).stream()
+            .map(read -> read.observed().range())
+            .mapToLong(AnswerSize::bytesOf)
+            .sum();
   }
 
-  /// How long a commit may take on a slow line, and through a log; 0 for all that are not large.
-  static long sendMicros(ClientMessage.Commit commit) {
+  /// Counts a commit as sent.
+  ///
+  /// @return how long it may take on a slow link, behind the undecided ones (rule R4); 0 if it is
+  ///   small, or if all of them together are not large
+  long send(ClientMessage.Commit commit) {
     long bytes = bytes(commit);
-    return isLarge(bytes) ? bytes / Settings.SLOW_LINK_BYTES_PER_MICRO : 0;
+    if (bytes < MEDIUM_BYTES) {
+      return 0;
+    }
+    inTransit.put(commit.txn(), bytes);
+    inTransitBytes += bytes;
+    return transitMicros(inTransitBytes);
+  }
+
+  /// How long so many bytes may occupy a slow link; 0 if that is too short to matter.
+  static long transitMicros(long bytes) {
+    return isLarge(bytes)
+        ? Math.min(bytes, QUEUE_BYTES_MAX) / Settings.SLOW_LINK_BYTES_PER_MICRO
+        : 0;
+  }
+
+  /// A transaction's parts are not sent any more.
+  void arrived(TxnId txn) {
+    inTransitBytes -= Optional.ofNullable(inTransit.remove(txn)).orElse(0L);
   }
 
   private static boolean isLarge(long bytes) {
@@ -107,6 +143,7 @@ final class LargeCommits {
   /// Nothing more is done about a transaction here.
   void over(TxnId txn) {
     underWay.remove(txn);
+    arrived(txn);
   }
 
   private boolean fits(long bytes) {

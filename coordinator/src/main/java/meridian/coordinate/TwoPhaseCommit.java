@@ -59,6 +59,9 @@ final class TwoPhaseCommit {
 
   final TreeSet<ShardId> acknowledged = new TreeSet<>();
 
+  /// The replicas to which a decision with large inputs was sent.
+  final TreeSet<NodeId> sentLargeDecision = new TreeSet<>();
+
   /// Participants whose electorate was asked beside the leader.
   final TreeSet<ShardId> askedFast = new TreeSet<>();
 
@@ -282,6 +285,14 @@ final class TwoPhaseCommit {
 
   Optional<Decision> decision() {
     return decision;
+  }
+
+  /// How long the decision may take to be acknowledged on slow links; 0 unless the inputs of its
+  /// programs are large. They go to each leader, on to its followers, and back (rule R4).
+  long decisionMicros() {
+    long bytes =
+        decision.orElseThrow() instanceof Decision.Commit commit ? commit.inputs().sizeBytes() : 0;
+    return LargeCommits.transitMicros(bytes * (participants().size() + 2));
   }
 
   /// The first decision stays, since a client may have heard it (rule N12).

@@ -50,9 +50,11 @@ final class VoteCollector {
     return running.isEmpty();
   }
 
-  /// How a transaction ended, if that is known and not everyone has heard it.
-  Optional<Decision> decision(TxnId txn) {
-    return Optional.ofNullable(running.get(txn)).flatMap(TwoPhaseCommit::decision);
+  /// How a transaction ended, if that is known and not in transit to a replica that asks.
+  Optional<Decision> decision(TxnId txn, NodeId asker) {
+    return Optional.ofNullable(running.get(txn))
+        .filter(known -> !known.sentLargeDecision.contains(asker))
+        .flatMap(TwoPhaseCommit::decision);
   }
 
   /// Takes a transaction on. Somebody else may have been after the same one: a client asked how it
@@ -186,7 +188,7 @@ final class VoteCollector {
     if (!txn.parts.isEmpty()) {
       lateness.took(now.monotonicMicros() - txn.beganMicros);
     }
-    txn.nextMicros = now.monotonicMicros() + lateness.micros();
+    txn.nextMicros = now.monotonicMicros() + lateness.micros() + txn.decisionMicros();
     txn.endMicros = now.monotonicMicros() + patience.finishMicros();
     tellDecision(txn, false, out);
     // After that, as the owner may want the same keys for another transaction.
@@ -203,6 +205,9 @@ final class VoteCollector {
         Collection<NodeId> to = everyone ? router.replicas(shard) : List.of(router.leader(shard));
         to.forEach(
             node -> out.send(node, new ParticipantMessage.Decided(shard, txn.id(), decision)));
+        if (txn.decisionMicros() > 0) {
+          txn.sentLargeDecision.addAll(to);
+        }
       }
     }
   }
@@ -256,13 +261,19 @@ final class VoteCollector {
   }
 
   /// A participant takes a transaction for an orphan. While a large part may be in transit, it is
-  /// told to wait: its question would reach the other shard first, at every attempt (rule R4).
+  /// told to wait: its question would reach the other shard first, at every attempt (rule R4). The
+  /// same holds while a large decision may be in transit to it.
   void on(CoordinatorMessage.WhatBecameOf m, NodeId from, Now now, Effects out) {
     Optional.ofNullable(running.get(m.txn()))
-        .filter(txn -> txn.decision().isEmpty() && !txn.resolving)
-        .filter(txn -> now.monotonicMicros() < txn.beganMicros + txn.sendMicros)
+        .filter(txn -> isPartInTransit(txn, now) || txn.sentLargeDecision.contains(from))
         .map(txn -> txn.parts.get(m.shard()))
         .ifPresent(part -> out.send(from, new ParticipantMessage.PrepareTxn(part.bare())));
+  }
+
+  private static boolean isPartInTransit(TwoPhaseCommit txn, Now now) {
+    return txn.decision().isEmpty()
+        && !txn.resolving
+        && now.monotonicMicros() < txn.beganMicros + txn.sendMicros;
   }
 
   /// Has what is missing asked for again within some time; not so soon where that is dear.
@@ -300,6 +311,7 @@ final class VoteCollector {
     txn.sends++;
     txn.nextMicros = now.monotonicMicros() + lateness.micros();
     if (txn.decision().isPresent()) {
+      txn.nextMicros += txn.decisionMicros();
       tellDecision(txn, true, out);
     } else if (txn.insists) {
       txn.nextMicros += txn.sendMicros;
