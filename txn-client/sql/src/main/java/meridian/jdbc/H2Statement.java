@@ -102,7 +102,7 @@ final class H2Statement implements AutoCloseable {
     boolean wantsKeys = !request.keys().equals(Statement.NO_GENERATED_KEYS);
     return new Outcome(
         Optional.empty(),
-        h2.getLargeUpdateCount(),
+        current.createsTable() ? session.rowsAdded() : h2.getLargeUpdateCount(),
         wantsKeys ? Optional.of(h2.getGeneratedKeys()) : Optional.empty());
   }
 

@@ -5,15 +5,29 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.util.List;
+import org.h2.message.DbException;
 import org.jspecify.annotations.Nullable;
 
 /// Objects of JDBC's types, some of whose methods are ours.
 final class Proxies {
   private Proxies() {}
 
+  /// Callers of JDBC expect only SQLException, so an unchecked exception becomes one.
   static <T> T of(Class<T> type, InvocationHandler handler) {
     ClassLoader loader = Proxies.class.getClassLoader();
-    return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, handler));
+    InvocationHandler checked =
+        (self, method, arguments) -> {
+          try {
+            return handler.invoke(self, method, arguments);
+          } catch (RuntimeException failed) {
+            if (!List.of(method.getExceptionTypes()).contains(SQLException.class)) {
+              throw failed;
+            }
+            throw DbException.toSQLException(failed);
+          }
+        };
+    return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, checked));
   }
 
   /// Has another object do what was asked for.

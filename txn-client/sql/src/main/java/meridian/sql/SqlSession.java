@@ -156,6 +156,11 @@ public final class SqlSession implements AutoCloseable {
     return current;
   }
 
+  /// How many rows the last execution has inserted.
+  public long rowsAdded() {
+    return engine.rowsAdded();
+  }
+
   /// Ends what H2 is computing. For any thread.
   public void cancel() {
     engine.cancel();

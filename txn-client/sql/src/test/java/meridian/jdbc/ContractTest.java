@@ -172,6 +172,38 @@ class ContractTest extends Cases {
     }
   }
 
+  @Test
+  void aFrameWithoutAnOffsetTimesOut() throws SQLException {
+    c.setNetworkTimeout(Runnable::run, 500);
+    for (String call :
+        List.of(
+            "sum(x) over (order by x range unbounded preceding exclude current row)",
+            "sum(x) over (range between unbounded preceding and unbounded following exclude current row)",
+            "last_value(x) over (order by x / 1000000)")) {
+      timesOut("select " + call + " from system_range(1, 200000)");
+    }
+  }
+
+  @Test
+  void anUncheckedExceptionBecomesAnSqlException() {
+    Statement broken =
+        Proxies.of(
+            Statement.class,
+            (self, method, arguments) -> {
+              throw new IllegalStateException("a defect");
+            });
+    assertEquals("HY000", assertThrows(SQLException.class, broken::cancel).getSQLState());
+  }
+
+  @Test
+  void twoReferencesToAStreamedQueryReadIndependently() throws SQLException {
+    try (Statement s = c.createStatement()) {
+      s.setFetchSize(2);
+      String sql = "with w as (select x from system_range(1, 3)) select a.x + b.x from w a, w b";
+      assertEquals(9, Local.rows(s.executeQuery(sql)).size());
+    }
+  }
+
   private void timesOut(String sql) {
     assertTimeoutPreemptively(
         Duration.ofSeconds(30),

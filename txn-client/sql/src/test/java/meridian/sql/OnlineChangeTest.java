@@ -356,6 +356,15 @@ class OnlineChangeTest {
   }
 
   @Test
+  void theConversionAndItsWritersGiveABooleanTheSameText() throws SQLException {
+    each(c, "alter table t add column ok boolean default true");
+    AtomicBoolean wrote = atReport(1, () -> each(other, "update t set ok = false where id = 1"));
+    each(c, "alter table t alter column ok type text");
+    assertTrue(wrote.get());
+    assertEquals("false;true", rows(other, "select distinct ok from t order by 1"));
+  }
+
+  @Test
   void twoConversionsOfAColumnLeaveNoGuard() throws SQLException {
     atReport(2, () -> each(other, "alter table t alter column u type numeric(8, 1)"));
     each(c, "alter table t alter column u type numeric(9, 2)");

@@ -89,7 +89,11 @@ final class RandomStatements {
     }
     if (what < 32) {
       Column c = pick(t.columns());
-      String value = pick(3) == 0 ? value(c) : pick(t.columns()).name();
+      Column source = pick(t.columns());
+      // Meridian writes these as PostgreSQL does, and H2 as `TRUE` and `5.0`.
+      boolean differs =
+          c.type().contains("char") && source.type().matches("boolean|real|double precision");
+      String value = pick(3) == 0 || differs ? value(c) : source.name();
       return "update " + t.name() + " set " + c.name() + "=" + value + where(t);
     }
     if (what < 37) {

@@ -281,7 +281,13 @@ final class Calls {
     var texts = new ArrayList<Term>();
     for (Term one : arguments) {
       boolean isFloat = columns.readsFloat(one.nodes()) && !columns.definesTable();
-      texts.add(isFloat ? Casts.text(one.nodes()) : one);
+      boolean isBoolean = one.type() == SqlType.BOOLEAN || one.is("TRUE") || one.is("FALSE");
+      if (isBoolean && !columns.definesTable()) {
+        texts.add(
+            Term.of(Node.sql("LEFT(#, 1)", Casts.text(one.nodes()).nodes()), SqlType.UNKNOWN));
+      } else {
+        texts.add(isFloat ? Casts.text(one.nodes()) : one);
+      }
     }
     return Node.sql(
         name.is("CONCAT") && texts.size() == 1 ? "#(#, '')" : "#(#)", name, joined(texts));

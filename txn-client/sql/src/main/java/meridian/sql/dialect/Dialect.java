@@ -114,11 +114,13 @@ public final class Dialect {
     statement = Node.everywhere(statement, level -> SetOperations.unpadded(level, types));
     statement = Node.everywhere(statement, Frames::cancellable);
     statement = Node.everywhere(statement, Orderings::rewritten);
+    statement = Node.everywhere(statement, LetterCase::distinguished);
     statement =
         Node.everywhere(
             statement,
             level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types));
     statement = Node.everywhere(statement, level -> JsonKeys.compared(level, types));
+    statement = Node.everywhere(statement, Patterns::withoutComparisons);
     return Pushdown.fenced(Node.everywhere(statement, Series::withVisibleBounds));
   }
 

@@ -113,7 +113,7 @@ final class Groupings {
   }
 
   /// The tokens of an expression without qualifiers, parentheses and the numbers of parameters.
-  private static List<String> shape(List<Node> value) {
+  static List<String> shape(List<Node> value) {
     var tokens = new ArrayList<String>();
     for (int i = 0; i < value.size(); i++) {
       Node node = value.get(i);

@@ -111,7 +111,10 @@ final class Operators extends Arithmetic {
     return !columns.definesTable()
         && !operand.first().is("MERIDIAN_TEXT")
         && !Node.any(operand.nodes(), node -> node.is("ARRAY") || node.is("ARRAY_AGG"))
-        && (operand.type() == SqlType.BOOLEAN || columns.readsFloat(operand.nodes()));
+        && (operand.type() == SqlType.BOOLEAN
+            || operand.is("TRUE")
+            || operand.is("FALSE")
+            || columns.readsFloat(operand.nodes()));
   }
 
   private static boolean isJson(Term operand, Term other) {

@@ -5,20 +5,69 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// ORDER BY that H2 would apply to the wrong values.
+/// ORDER BY and DISTINCT ON that H2 would apply to the wrong values.
 final class Orderings {
   private static final Set<String> AFTER_KEY =
       Set.of("", ",", "ASC", "DESC", "NULLS", "LIMIT", "OFFSET", "FETCH", "FOR");
+
+  private static final Set<String> PREDICATES = Set.of("IN", "ANY", "SOME", "ALL");
 
   private Orderings() {}
 
   static List<Node> rewritten(List<Node> written) throws SQLException {
     var level = new ArrayList<>(written);
+    for (int i = 1; i < level.size(); i++) {
+      if (level.get(i - 1).isAny(PREDICATES)
+          && !Node.at(level, i - 2).isAny(Set.of("UNION", "SELECT"))
+          && Subqueries.isQuery(level.get(i))) {
+        level.set(i, level.get(i).with(unordered(level.get(i).children())));
+      }
+    }
     List<Select> selects = Select.allOf(written);
     if (!selects.isEmpty()) {
       orderByAliases(level, selects.getFirst());
     }
+    for (Select select : selects) {
+      if (Node.startsWith(level, select.start() + 1, "DISTINCT", "ON", "(")) {
+        Node keys = level.get(select.start() + 3);
+        level.set(select.start() + 3, keys.with(distinctKeys(keys.children(), select.items())));
+      }
+    }
     return level;
+  }
+
+  /// H2 adds DISTINCT to the subquery of IN, and then refuses its ORDER BY in a view.
+  private static List<Node> unordered(List<Node> query) {
+    int order = Node.find(query, 0, "ORDER", "BY");
+    boolean selectsRows =
+        Node.find(query, 0, "DISTINCT", "ON") < order
+            || query.stream().anyMatch(node -> node.isAny(Pushdown.LIMITS) || node.is("TOP"));
+    return selectsRows ? query : query.subList(0, order);
+  }
+
+  /// H2 would take a position for a constant, and mistake an alias as in ORDER BY.
+  private static List<Node> distinctKeys(List<Node> list, List<List<Node>> items)
+      throws SQLException {
+    var keys = new ArrayList<Node>();
+    for (List<Node> written : Node.split(list, ",")) {
+      List<Node> key = written;
+      Node first = Node.at(key, 0).isName() ? sortKey(key.getFirst(), items) : Node.at(key, 0);
+      if (key.size() == 1 && first.kind() == Node.Kind.NUMBER) {
+        int position = first.text().matches("\\d{1,5}") ? Integer.parseInt(first.text()) : 0;
+        if (position < 1
+            || position > items.size()
+            || items.subList(0, position).stream()
+                .anyMatch(item -> Node.at(item, item.size() - 1).is("*"))) {
+          throw Node.unsupported("this position in DISTINCT ON", "name the column");
+        }
+        key = Groupings.valueOf(items.get(position - 1));
+        if (key.size() == 1 && key.getFirst().isName()) {
+          key = Node.sql("NULLIF(#, NULL)", key); // it may be another column's alias
+        }
+      }
+      keys.addAll(Node.sql(keys.isEmpty() ? "#" : ", #", key));
+    }
+    return keys;
   }
 
   /// In `SELECT a AS b, c AS a ... ORDER BY a`, H2 would sort by the first column.

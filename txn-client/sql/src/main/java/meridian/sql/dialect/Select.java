@@ -12,7 +12,7 @@ import java.util.Set;
 record Select(List<Node> level, int start, int from, int afterFrom, int end) {
   private static final Set<String> ENDS = Set.of("UNION", "EXCEPT", "INTERSECT", "RETURNING");
 
-  private static final Set<String> AFTER_SORT_KEY =
+  static final Set<String> AFTER_SORT_KEY =
       Set.of("ASC", "DESC", "NULLS", "LIMIT", "OFFSET", "FETCH", "FOR");
 
   static List<Select> allOf(List<Node> level) {

@@ -59,6 +59,10 @@ final class Subqueries {
                 ? Node.sql("# # #", level.subList(i, row + 1), operator, subquery)
                 : exact(level.get(row), operator, subquery));
         i = query;
+      } else if (isRowEquality(level, i) && !isCondition && Node.find(level, 0, "SET") > i) {
+        // H2 would merge the operands of OR into an IN, which is NULL if any field is.
+        out.addAll(Node.sql("(#)", fieldByField(node, node.with(List.of(level.get(i + 2))))));
+        i += 2;
       } else if (node.kind() == Node.Kind.GROUP) {
         boolean isWhole = isCondition && endsCondition(Node.at(level, i + 1));
         out.add(node.with(withExactRows(node.children(), isWhole)));
@@ -67,6 +71,17 @@ final class Subqueries {
       }
     }
     return out;
+  }
+
+  private static boolean isRowEquality(List<Node> level, int at) {
+    Node row = level.get(at);
+    return row.is("(")
+        && Node.startsWith(level, at + 1, "=", "(")
+        && !Terms.isFunction(Node.at(level, at - 1))
+        && !Node.at(level, at - 1).is("ROW")
+        && !Node.any(List.of(row, level.get(at + 2)), Subqueries::isQuery)
+        && Node.split(row.children(), ",").size() > 1
+        && isList(row.with(List.of(level.get(at + 2))), row.children());
   }
 
   private static boolean endsCondition(Node next) {

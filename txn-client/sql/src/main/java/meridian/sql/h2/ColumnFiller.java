@@ -53,7 +53,7 @@ public final class ColumnFiller {
         Row row = table.format().decode(entry.value());
         row.setValue(
             target.getColumnId(),
-            row.getValue(source.getColumnId())
+            TextInput.assigned(row.getValue(source.getColumnId()), target)
                 .convertForAssignTo(target.getType(), table.session(), source.getName()));
         Value converted = table.format().encode(row);
         tx.put(entry.key(), converted);

@@ -53,6 +53,7 @@ public final class Engine implements AutoCloseable {
   private Optional<KvSchema> schema = Optional.empty();
   private final Sequences sequences = new Sequences();
 
+  private final Corrections corrections = new Corrections(this);
   private final Steps steps = new Steps();
   private final ExistingRows existingRows = new ExistingRows();
   private Catalog catalog = Catalog.EMPTY;
@@ -60,6 +61,7 @@ public final class Engine implements AutoCloseable {
 
   private Optional<Run> run = Optional.empty();
   private long executionId;
+  private long rowsAdded;
   private final List<Runnable> afterRun = new ArrayList<>();
   private Writes writes = Writes.DIRECT;
   private final BeforeImages beforeImages = new BeforeImages();
@@ -110,12 +112,14 @@ public final class Engine implements AutoCloseable {
   }
 
   public Engine() throws SQLException {
+    h2.database().setEventListener(corrections);
     install(Catalog.EMPTY);
   }
 
   /// Begins anew, without definitions, after H2 has closed its database.
   public void restart() throws SQLException {
     h2 = H2.start();
+    h2.database().setEventListener(corrections);
     schema = Optional.empty();
     install(Catalog.EMPTY);
   }
@@ -264,10 +268,20 @@ public final class Engine implements AutoCloseable {
   public void willExecute(Plan plan, IntFunction<Value> parameters) {
     // H2 reuses the result of a subquery or a view until this changes.
     executionId = h2.database().getNextModificationDataId();
+    rowsAdded = 0;
     writes = plan.writes();
     writes.begin(parameters);
     beforeImages.begin(plan.spoken().readsAfterWriting());
     hasReadCatalog |= plan.readsCatalog();
+  }
+
+  /// How many rows this execution has inserted. H2 does not count those of CREATE TABLE AS.
+  public long rowsAdded() {
+    return rowsAdded;
+  }
+
+  void countRow() {
+    rowsAdded++;
   }
 
   /// Whether this run has relied on definitions that no stamp of a table covers.
@@ -351,6 +365,10 @@ public final class Engine implements AutoCloseable {
     run = next;
     writes = Writes.DIRECT;
     beforeImages.begin(false);
+  }
+
+  Corrections corrections() {
+    return corrections;
   }
 
   BeforeImages beforeImages() {

@@ -50,7 +50,7 @@ public final class FrameOffset extends Value {
 
   @Override
   public int compareTypeSafe(Value other, CompareMode mode, CastDataProvider provider) {
-    return Integer.compare(rows, other.getInt());
+    return Integer.compare(rows, other.getInt()); // which checks for a cancellation
   }
 
   @Override

@@ -4,11 +4,13 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.Optional;
 import java.util.Set;
 import org.h2.engine.Constants;
 import org.h2.engine.Mode;
 import org.h2.value.DataType;
 import org.h2.value.Value;
+import org.jspecify.annotations.Nullable;
 
 /// What depends on the release of H2, which an application's build may replace with another.
 final class H2Release {
@@ -37,6 +39,24 @@ final class H2Release {
       return field;
     } catch (NoSuchFieldException changed) {
       throw new LinkageError("H2 " + Constants.VERSION + " is not " + REQUIRED, changed);
+    }
+  }
+
+  /// The value of such a field, unless it is null.
+  @SuppressWarnings("unchecked") // the caller knows the declared type
+  static <T> Optional<T> read(Field field, Object owner) {
+    try {
+      return Optional.ofNullable((T) field.get(owner));
+    } catch (IllegalAccessException impossible) {
+      throw new LinkageError("the field has been made accessible", impossible);
+    }
+  }
+
+  static void write(Field field, Object owner, @Nullable Object value) {
+    try {
+      field.set(owner, value);
+    } catch (IllegalAccessException impossible) {
+      throw new LinkageError("the field has been made accessible", impossible);
     }
   }
 

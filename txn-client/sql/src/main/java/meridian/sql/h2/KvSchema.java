@@ -212,8 +212,7 @@ final class KvSchema extends Schema {
     Value value =
         given == null
             ? ValueNull.INSTANCE
-            : given
-                .getValue(engine.session())
+            : TextInput.assigned(given.getValue(engine.session()), column)
                 .convertForAssignTo(column.getType(), engine.session(), column.getName());
     if (value.equals(ValueNull.INSTANCE) && !column.isNullable()) {
       throw DbException.get(ErrorCode.NULL_NOT_ALLOWED, column.getName());

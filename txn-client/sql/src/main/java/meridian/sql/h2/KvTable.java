@@ -165,6 +165,10 @@ final class KvTable extends TableBase {
     engine.afterRun(release);
   }
 
+  Corrections corrections() {
+    return engine.corrections();
+  }
+
   double lookUps(int filter) {
     return engine.lookUps(filter);
   }
@@ -172,6 +176,7 @@ final class KvTable extends TableBase {
   /// Called for every table that a statement uses, before it is read.
   @Override
   public boolean lock(SessionLocal session, int lockType) {
+    engine.corrections().check();
     boolean isMadeKnown = engine.run().isEmpty(); // then nobody relies on it
     if (!isMadeKnown && !isHidden && !isNew()) {
       run().use(Keys.stamp(layout.number()), stamp);
@@ -184,6 +189,7 @@ final class KvTable extends TableBase {
   @Override
   public void addRow(SessionLocal session, Row row) {
     engine.writes().add(this, row);
+    engine.countRow();
   }
 
   @Override
@@ -212,12 +218,14 @@ final class KvTable extends TableBase {
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
     TextInput.convert(getColumns(), row);
     super.convertInsertRow(session, row, overridingSystem);
+    TextInput.convertGuards(getColumns(), row, session);
   }
 
   @Override
   public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
     TextInput.convert(getColumns(), row);
     super.convertUpdateRow(session, row, fromTrigger);
+    TextInput.convertGuards(getColumns(), row, session);
   }
 
   @Override

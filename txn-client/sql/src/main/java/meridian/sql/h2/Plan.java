@@ -125,6 +125,11 @@ public record Plan(
     return kind == Kind.QUERY && sql.strip().toUpperCase(Locale.ROOT).startsWith("EXPLAIN");
   }
 
+  /// Whether it is a CREATE TABLE.
+  public boolean createsTable() {
+    return kind == Kind.DEFINITION && h2Sql().matches("(?is)CREATE\\s+TABLE\\b.*");
+  }
+
   /// Whether it drops tables or views, and the views that read them.
   boolean dropsWithViews() {
     return kind == Kind.DEFINITION && h2Sql().matches("(?is)DROP\\s+(TABLE|VIEW)\\b.*\\sCASCADE");

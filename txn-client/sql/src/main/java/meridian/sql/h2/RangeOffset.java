@@ -45,11 +45,7 @@ final class RangeOffset extends Operation0 {
         && bound.isParameterized()
         && !bound.isVariable()
         && !(bound.getValue() instanceof RangeOffset)) {
-      try {
-        VALUE.set(bound, new RangeOffset(bound.getValue()));
-      } catch (IllegalAccessException impossible) {
-        throw new LinkageError("the field has been made accessible", impossible);
-      }
+      H2Release.write(VALUE, bound, new RangeOffset(bound.getValue()));
     }
   }
 

@@ -8,6 +8,7 @@ import org.h2.api.ErrorCode;
 import org.h2.message.DbException;
 import org.h2.value.DataType;
 import org.h2.value.Value;
+import org.h2.value.ValueVarchar;
 import org.jspecify.annotations.Nullable;
 
 /// SQL functions on positions in texts. They count code points; H2's own count UTF-16 code units,
@@ -108,6 +109,15 @@ public final class TextFunctions {
       }
     }
     return text;
+  }
+
+  /// A truth value or a float as a text; any other value as it is.
+  static Value asText(Value value) {
+    return switch (value.getValueType()) {
+      case Value.BOOLEAN, Value.DECFLOAT, Value.REAL, Value.DOUBLE ->
+          ValueVarchar.get(written(value));
+      default -> value;
+    };
   }
 
   private static @Nullable String written(Value value) {

@@ -2,7 +2,10 @@ package meridian.sql.h2;
 
 import java.sql.SQLException;
 import java.util.regex.Pattern;
+import meridian.sql.catalog.Guards;
 import meridian.sql.dialect.Literals;
+import org.h2.engine.SessionLocal;
+import org.h2.expression.ExpressionColumn;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
@@ -13,7 +16,8 @@ import org.h2.value.ValueVarbinary;
 import org.h2.value.ValueVarchar;
 
 /// Reads a text that is assigned to a binary, JSON or date column. H2 would store the characters of
-/// `\x00ff`, make a JSON string of `{"a": 1}`, and place `04-03-21` in the year 4.
+/// `\x00ff`, make a JSON string of `{"a": 1}`, and place `04-03-21` in the year 4. It would also
+/// write `TRUE` and `5.0` into a text column.
 final class TextInput {
   private static final Pattern SLASHES = Pattern.compile("^(\\d{4})/(\\d\\d?)/");
 
@@ -22,6 +26,10 @@ final class TextInput {
   static void convert(Column[] columns, Row row) {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
+      if (value != null) {
+        value = assigned(value, columns[i]);
+        row.setValue(i, value);
+      }
       if (value != null && DataType.isCharacterStringType(value.getValueType())) {
         switch (columns[i].getType().getValueType()) {
           case Value.BINARY, Value.VARBINARY -> row.setValue(i, bytes(value.getString()));
@@ -32,6 +40,25 @@ final class TextInput {
               row.setValue(i, withoutExcessBlanks(value, columns[i].getType().getPrecision()));
           default -> {}
         }
+      }
+    }
+  }
+
+  static Value assigned(Value value, Column column) {
+    return DataType.isCharacterStringType(column.getType().getValueType())
+        ? TextFunctions.asText(value)
+        : value;
+  }
+
+  /// Corrects the text that H2 has generated for a column whose type is being changed.
+  static void convertGuards(Column[] columns, Row row, SessionLocal session) {
+    for (Column guard : columns) {
+      if (guard.isGenerated()
+          && Guards.isGuard(guard.getName())
+          && guard.getDefaultExpression() instanceof ExpressionColumn source) {
+        Value value = assigned(row.getValue(source.getColumn().getColumnId()), guard);
+        row.setValue(
+            guard.getColumnId(), value.convertForAssignTo(guard.getType(), session, guard));
       }
     }
   }

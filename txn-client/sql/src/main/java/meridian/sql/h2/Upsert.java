@@ -127,6 +127,7 @@ final class Upsert extends Writes {
     H2Text text = update.orElseThrow();
     IntFunction<Value> values = n -> n < 0 ? proposed.getValue(-1 - n) : parameters.apply(n);
     DataChangeStatement statement = prepare(TypedParameters.sql(text, values));
+    target.corrections().apply(statement);
     for (Parameter parameter : statement.getParameters()) {
       parameter.setValue(values.apply(text.parameters().get(parameter.getIndex())));
     }

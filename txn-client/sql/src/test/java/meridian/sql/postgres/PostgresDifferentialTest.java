@@ -17,6 +17,7 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.Local;
 import meridian.sql.postgres.Statements.Difference;
 import meridian.sql.postgres.Statements.Sql;
@@ -32,10 +35,19 @@ import org.junit.jupiter.api.Test;
 /// The same random statements on Meridian and on a real PostgreSQL. Each gives the same result, or
 /// both refuse it, or Meridian refuses it with 0A000, or they differ as DIFFERENCES.md says.
 ///
-/// `-Dpostgres.first=SEED -Dpostgres.seeds=COUNT` runs other seeds.
+/// `-Dpostgres.first=SEED -Dpostgres.seeds=COUNT` runs other seeds; with `-Dpostgres.nested=1` all
+/// of them generate nested queries.
 class PostgresDifferentialTest {
   private static final int STATEMENTS = 25;
+
+  /// One seed of so many runs [Structures] instead of [Statements].
+  private static final int NESTED_EVERY = Integer.getInteger("postgres.nested", 5);
+
   private static final MathContext DIGITS_COMPARED = new MathContext(15);
+
+  /// The end of a query of [Structures] that sorts by all its columns.
+  private static final Pattern TOTAL_ORDER =
+      Pattern.compile("order by ([absd] [a-z ]+, ){3}[a-z0-9 ]+$");
 
   private enum Verdict {
     SAME,
@@ -46,7 +58,12 @@ class PostgresDifferentialTest {
   }
 
   /// @param state empty if the statement succeeded
-  record Outcome(String state, String text) {}
+  record Outcome(String state, String text) {
+    static Outcome of(SQLException refused) {
+      return new Outcome(
+          refused.getSQLState(), refused.getMessage().lines().findFirst().orElse(""));
+    }
+  }
 
   private final Map<Verdict, Integer> verdicts = new EnumMap<>(Verdict.class);
   private final Map<String, Integer> refusals = new TreeMap<>();
@@ -62,8 +79,11 @@ class PostgresDifferentialTest {
     try (var server = new Postgres(programs.get());
         Connection theirs = server.connect()) {
       for (long seed = first; seed < first + Long.getLong("postgres.seeds", 200); seed++) {
-        Local.each(theirs, "drop table if exists " + String.join(", ", Statements.TABLES));
-        run(seed, theirs);
+        if (seed % NESTED_EVERY == 0) {
+          runNested(seed, theirs);
+        } else {
+          run(seed, theirs);
+        }
       }
     }
     System.out.println("compared with PostgreSQL: " + verdicts + ", both refuse: " + refusals);
@@ -83,6 +103,7 @@ class PostgresDifferentialTest {
   }
 
   private void run(long seed, Connection theirs) throws SQLException {
+    Local.each(theirs, "drop table if exists " + String.join(", ", Statements.TABLES));
     var random = new Statements(seed);
     try (var local = new Local(1 + random.pick(7));
         Connection ours = local.connect()) {
@@ -106,22 +127,50 @@ class PostgresDifferentialTest {
     }
   }
 
+  /// Statements stay prepared, so that a repeated one reuses its plan. Some stream their rows.
+  private void runNested(long seed, Connection theirs) throws SQLException {
+    String tables = String.join(", ", Structures.TABLES);
+    Local.each(theirs, "drop table if exists " + tables + " cascade");
+    try (var local = new Local(100);
+        Connection ours = local.connect()) {
+      var prepared = new HashMap<String, PreparedStatement>();
+      for (Sql sql : new Structures(seed).statements(STATEMENTS)) {
+        Outcome our;
+        try {
+          if (!prepared.containsKey(sql.text())) {
+            prepared.put(sql.text(), ours.prepareStatement(sql.text()));
+          }
+          prepared.get(sql.text()).setFetchSize(sql.text().length() % 3 == 0 ? 2 : 0);
+          our = outcome(prepared.get(sql.text()), sql);
+        } catch (SQLException refused) {
+          our = Outcome.of(refused);
+        }
+        Verdict verdict = judge(seed, sql, our, theirs);
+        verdicts.merge(verdict, 1, Integer::sum);
+        if (verdict == Verdict.WRONG
+            || (verdict != Verdict.SAME && sql.text().startsWith("create"))) {
+          return;
+        }
+      }
+      assertEquals("", Local.problems(ours, tables), "seed " + seed);
+    }
+  }
+
   private Verdict compare(long seed, Sql sql, Connection ours, Connection theirs)
       throws SQLException {
     if (sql.tolerated().isEmpty() || sql.text().startsWith("select")) {
-      return judge(seed, sql, ours, theirs);
+      return judge(seed, sql, outcome(ours, sql), theirs);
     }
     // A change that only one of them accepts is rolled back, so that the seed can go on.
     Local.each(ours, "begin");
     Local.each(theirs, "begin");
-    Verdict verdict = judge(seed, sql, ours, theirs);
+    Verdict verdict = judge(seed, sql, outcome(ours, sql), theirs);
     Local.each(ours, verdict == Verdict.SAME ? "commit" : "rollback");
     Local.each(theirs, verdict == Verdict.SAME ? "commit" : "rollback");
     return verdict;
   }
 
-  private Verdict judge(long seed, Sql sql, Connection ours, Connection theirs) {
-    Outcome our = outcome(ours, sql);
+  private Verdict judge(long seed, Sql sql, Outcome our, Connection theirs) {
     if (our.state.equals("0A000")) {
       return Verdict.UNSUPPORTED;
     }
@@ -156,24 +205,29 @@ class PostgresDifferentialTest {
 
   static Outcome outcome(Connection c, Sql sql) {
     try (PreparedStatement s = c.prepareStatement(sql.text())) {
-      for (int i = 0; i < sql.parameters().size(); i++) {
-        s.setObject(i + 1, sql.parameters().get(i));
-      }
-      if (!s.execute()) {
-        return new Outcome("", s.getUpdateCount() + " changed");
-      }
-      var lines = new ArrayList<List<String>>();
-      for (ResultSet rows = s.getResultSet(); rows.next(); ) {
-        lines.add(new ArrayList<>());
-        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-          lines.getLast().add(value(rows, i));
-        }
-      }
-      return new Outcome("", lines.stream().map(Object::toString).sorted().toList().toString());
+      return outcome(s, sql);
     } catch (SQLException refused) {
-      return new Outcome(
-          refused.getSQLState(), refused.getMessage().lines().findFirst().orElse(""));
+      return Outcome.of(refused);
     }
+  }
+
+  private static Outcome outcome(PreparedStatement s, Sql sql) throws SQLException {
+    for (int i = 0; i < sql.parameters().size(); i++) {
+      s.setObject(i + 1, sql.parameters().get(i));
+    }
+    if (!s.execute()) {
+      return new Outcome("", s.getUpdateCount() + " changed");
+    }
+    var lines = new ArrayList<List<String>>();
+    for (ResultSet rows = s.getResultSet(); rows.next(); ) {
+      lines.add(new ArrayList<>());
+      for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+        lines.getLast().add(value(rows, i));
+      }
+    }
+    Stream<String> texts = lines.stream().map(Object::toString);
+    boolean isOrdered = TOTAL_ORDER.matcher(sql.text()).find();
+    return new Outcome("", (isOrdered ? texts : texts.sorted()).toList().toString());
   }
 
   /// A value without what the drivers show differently: the type and the scale of a number.

@@ -1,0 +1,109 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Keeps apart the expressions of a query that differ only in the letter case of a literal. H2
+/// matches the keys of GROUP BY, ORDER BY and DISTINCT ON with other expressions like names.
+final class LetterCase {
+  /// The expressions of one SELECT, and those of them that are keys.
+  private final List<List<String>> all = new ArrayList<>();
+
+  private final List<List<String>> keys = new ArrayList<>();
+
+  /// The position of an expression.
+  private record Place(int start, List<Node> value, boolean needsName) {}
+
+  private LetterCase() {}
+
+  static List<Node> distinguished(List<Node> written) throws SQLException {
+    var level = new ArrayList<>(written);
+    for (Select select : Select.allOf(written).reversed()) {
+      new LetterCase().distinguish(select, level);
+    }
+    return level;
+  }
+
+  private void distinguish(Select select, List<Node> level) throws SQLException {
+    var places = new ArrayList<Place>();
+    List<List<Node>> items = select.items();
+    int start = select.from() + 1 - items.stream().mapToInt(item -> item.size() + 1).sum();
+    int on = Node.startsWith(level, select.start() + 1, "DISTINCT", "ON", "(") ? start - 1 : -1;
+    for (List<Node> item : items) {
+      List<Node> value = Groupings.valueOf(item);
+      places.add(new Place(start, value, value.size() == item.size()));
+      start += item.size() + 1;
+    }
+    for (String clause : List.of("GROUP", "ORDER")) {
+      start = Node.find(level.subList(0, select.end()), select.afterFrom(), clause, "BY") + 2;
+      List<Node> list =
+          Node.from(select.level().subList(0, select.end()), start).stream()
+              .takeWhile(node -> !node.isAny(Joins.AFTER_FROM))
+              .toList();
+      for (List<Node> key : Node.split(list, ",")) {
+        List<Node> value =
+            key.stream().takeWhile(one -> !one.isAny(Select.AFTER_SORT_KEY)).toList();
+        places.add(new Place(start, value, false));
+        keys.add(Groupings.shape(clause.equals("GROUP") ? selected(value, items) : value));
+        start += key.size() + 1;
+      }
+    }
+    List<List<Node>> distinct = on < 0 ? List.of() : Node.split(level.get(on).children(), ",");
+    distinct.forEach(key -> keys.add(Groupings.shape(key)));
+    places.forEach(place -> all.add(Groupings.shape(place.value)));
+    all.addAll(keys);
+    for (Place place : places.reversed()) {
+      List<Node> marked = marked(place.value);
+      if (!marked.equals(place.value)) {
+        level.subList(place.start, place.start + place.value.size()).clear();
+        level.addAll(place.start, place.needsName ? named(marked, place.value) : marked);
+      }
+    }
+    var list = new ArrayList<Node>();
+    for (List<Node> key : distinct) {
+      list.addAll(Node.sql(list.isEmpty() ? "#" : ", #", marked(key)));
+    }
+    if (on >= 0) {
+      level.set(on, level.get(on).with(list));
+    }
+  }
+
+  /// The selected expression that a key names by its position or its alias; otherwise the key.
+  private static List<Node> selected(List<Node> key, List<List<Node>> items) {
+    for (int i = 0; i < items.size() && key.size() == 1; i++) {
+      List<Node> item = items.get(i);
+      if (key.getFirst().is(Integer.toString(i + 1))
+          || (key.getFirst().isName()
+              && Node.at(item, item.size() - 1).key().equals(key.getFirst().key()))) {
+        return Groupings.valueOf(item);
+      }
+    }
+    return key;
+  }
+
+  /// The same value, within one more call for each variant that comes before it.
+  private List<Node> marked(List<Node> value) throws SQLException {
+    List<String> shape = Groupings.shape(value);
+    List<Node> marked = value;
+    if (keys.stream().anyMatch(key -> isAlike(key, shape))) {
+      int variant =
+          all.stream().filter(one -> isAlike(one, shape)).distinct().toList().indexOf(shape);
+      for (int i = 0; i < variant; i++) {
+        marked = Node.sql("NULLIF(#, NULL)", marked);
+      }
+    }
+    return marked;
+  }
+
+  private static List<Node> named(List<Node> marked, List<Node> value) throws SQLException {
+    boolean isCall = value.size() == 2 && value.getFirst().isName() && value.getLast().is("(");
+    String name = isCall ? value.getFirst().value().toLowerCase(Locale.ROOT) : "?column?";
+    return Node.sql("# AS #", marked, Node.quoted(name));
+  }
+
+  private static boolean isAlike(List<String> one, List<String> other) {
+    return one.size() == other.size() && one.toString().equalsIgnoreCase(other.toString());
+  }
+}

@@ -1,0 +1,279 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.UnaryOperator;
+import org.h2.api.DatabaseEventListener;
+import org.h2.command.CommandContainer;
+import org.h2.command.Parser;
+import org.h2.command.Prepared;
+import org.h2.command.ddl.CreateTable;
+import org.h2.command.dml.Call;
+import org.h2.command.dml.DataChangeStatement;
+import org.h2.command.query.Query;
+import org.h2.command.query.Select;
+import org.h2.command.query.SelectUnion;
+import org.h2.command.query.TableValueConstructor;
+import org.h2.expression.Expression;
+import org.h2.expression.Parameter;
+import org.h2.expression.analysis.DataAnalysisOperation;
+import org.h2.expression.condition.Comparison;
+import org.h2.index.QueryExpressionIndex;
+import org.h2.index.RecursiveIndex;
+import org.h2.message.DbException;
+import org.h2.table.CTE;
+import org.h2.table.DataChangeDeltaTable;
+import org.h2.table.TableFilter;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
+import org.h2.value.ValueJson;
+import org.h2.value.ValueNull;
+
+/// Corrects H2's plan of a statement before its first execution. H2 may prepare a statement again
+/// for any execution, and reports its start only after that.
+final class Corrections implements DatabaseEventListener {
+  private static final Field PREPARED = H2Release.field(CommandContainer.class, "prepared");
+  private static final Field AS_QUERY = H2Release.field(CreateTable.class, "asQuery");
+  private static final Field CHANGE = H2Release.field(DataChangeDeltaTable.class, "statement");
+  private static final Field QUERY = H2Release.field(QueryExpressionIndex.class, "query");
+  private static final Field PARAMETERS = H2Release.field(CTE.class, "originalParameters");
+  private static final Field DISTINCT = H2Release.field(Query.class, "distinct");
+  private static final Field SORT = H2Release.field(Query.class, "sort");
+  private static final Field OUTPUTS = H2Release.field(Query.class, "expressionArray");
+  private static final Field ROWS = H2Release.field(TableValueConstructor.class, "rows");
+  private static final Field KEYS = H2Release.field(Select.class, "groupIndex");
+  private static final Field HAVING = H2Release.field(Select.class, "havingIndex");
+  private static final List<Field> OPERANDS =
+      List.of(
+          H2Release.field(Comparison.class, "left"), H2Release.field(Comparison.class, "right"));
+
+  private final Engine engine;
+
+  /// The statements that have been corrected, and their parts; they share the plans of views.
+  private final Set<Object> statements = Collections.newSetFromMap(new WeakHashMap<>());
+
+  private final Set<Object> corrected = Collections.newSetFromMap(new WeakHashMap<>());
+
+  /// The first text that this run has seen of each JSON value.
+  private final Map<Value, Value> jsonTexts = new HashMap<>();
+
+  private Optional<RuntimeException> failure = Optional.empty();
+
+  Corrections(Engine engine) {
+    this.engine = engine;
+  }
+
+  @Override
+  public void setProgress(int state, String sql, long done, long all) {
+    if (state == STATE_STATEMENT_START
+        && engine.session().getCurrentCommand() instanceof CommandContainer command) {
+      failure = Optional.empty();
+      try {
+        switch (H2Release.read(PREPARED, command).orElseThrow()) {
+          case Query query -> apply(query);
+          case DataChangeStatement change -> apply(change);
+          case Call call -> apply(call);
+          case CreateTable table ->
+              H2Release.read(AS_QUERY, table).ifPresent(query -> apply(prepared(query)));
+          default -> {}
+        }
+      } catch (RuntimeException failed) {
+        failure = Optional.of(failed);
+      }
+    }
+  }
+
+  /// Ends a statement that could not be corrected. H2 ignores what its listener throws.
+  void check() {
+    if (failure.isPresent()) {
+      RuntimeException failed = failure.get();
+      failure = Optional.empty();
+      throw failed;
+    }
+  }
+
+  void apply(Prepared statement) {
+    if (statements.contains(statement)) {
+      return;
+    }
+    var recursive = new HashSet<String>();
+    var sources = new HashSet<Query>();
+    for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
+      switch (part) {
+        case TableFilter table when table.getIndex() instanceof QueryExpressionIndex index -> {
+          // A streamed query has one position, which two references would share.
+          if (index.getQuery() != null && !sources.add(index.getQuery())) {
+            index.getQuery().setNeverLazy(true);
+          }
+        }
+        case Query query when corrected.add(query) -> correct(query);
+        case Comparison comparison -> compareJsonValues(comparison);
+        case DataAnalysisOperation function when corrected.add(function) ->
+            Peers.makeCancellable(function, engine.session());
+        default -> {}
+      }
+    }
+    statements.add(statement);
+  }
+
+  /// Prepares what H2 would prepare only when it reads the table.
+  ///
+  /// @param recursive the texts of the recursive queries so far
+  private List<?> source(TableFilter table, Set<String> recursive) {
+    if (table.getTable() instanceof DataChangeDeltaTable changed) {
+      return List.of(prepared(H2Release.read(CHANGE, changed).orElseThrow()));
+    }
+    if (!(table.getIndex() instanceof QueryExpressionIndex)) {
+      return List.of();
+    }
+    RoundedLookups.removeFromSubquery(table);
+    var index = (QueryExpressionIndex) table.getIndex();
+    if (index instanceof RecursiveIndex
+        && table.getTable() instanceof CTE with
+        && recursive.add(with.getQuerySQL())
+        && index.getQuery() == null) {
+      var parser = new Parser(engine.session());
+      parser.setRightsChecked(true);
+      parser.setSuppliedParameters(
+          H2Release.<ArrayList<Parameter>>read(PARAMETERS, with).orElse(null));
+      parser.setQueryScope(with.getQueryScope());
+      var query = (Query) parser.prepare(with.getQuerySQL());
+      query.setNeverLazy(true);
+      H2Release.write(QUERY, index, query);
+    }
+    return index.getQuery() == null ? List.of() : List.of(index.getQuery());
+  }
+
+  private static Prepared prepared(Object statement) {
+    ((Prepared) statement).prepare();
+    return (Prepared) statement;
+  }
+
+  private void correct(Query query) {
+    // H2 would take the order of such a subquery for that of its values, and skip an outer sort.
+    if (query.isInPredicateResult()
+        && query.isStandardDistinct()
+        && query.getOffset() == null
+        && query.getFetch() == null) {
+      H2Release.write(SORT, query, null);
+    }
+    boolean isDistinct = query.isStandardDistinct();
+    if (query instanceof SelectUnion union) {
+      isDistinct |= union.getUnionType() != SelectUnion.UnionType.UNION_ALL;
+      if (union.getUnionType() == SelectUnion.UnionType.INTERSECT) {
+        H2Release.write(DISTINCT, union, true); // H2 keeps the duplicates of a limited operand
+      } else if (!isDistinct) {
+        convertOperands(union);
+      }
+    } else if (query instanceof Select select) {
+      OuterColumns.install(select);
+      correctGroups(select);
+    }
+    for (int i = 0; isDistinct && i < query.getColumnCount(); i++) {
+      unifyJson(query, i);
+    }
+  }
+
+  /// A streamed UNION ALL would return the values in the types of its operands.
+  private void convertOperands(SelectUnion union) {
+    for (int i = 0; i < union.getColumnCount(); i++) {
+      TypeInfo type = union.getExpressions().get(i).getType();
+      for (Query operand : List.of(union.getLeft(), union.getRight())) {
+        if (operand.getExpressions().get(i).getType().getValueType() != type.getValueType()) {
+          map(operand, i, type, value -> value.convertTo(type, engine.session()));
+        }
+      }
+    }
+  }
+
+  private void correctGroups(Select select) {
+    int[] keys = H2Release.<int[]>read(KEYS, select).orElse(new int[0]);
+    for (int key : keys) {
+      unifyJson(select, key);
+    }
+    int having = H2Release.<Integer>read(HAVING, select).orElseThrow();
+    if (keys.length == 0 && having >= 0 && select.isWindowQuery()) {
+      // H2 would replace the rejected group by an empty one.
+      map(
+          select,
+          having,
+          TypeInfo.TYPE_BOOLEAN,
+          value -> {
+            if (!value.isTrue()) {
+              throw DbException.fromUser(
+                  "0A000",
+                  "a window function with HAVING but without GROUP BY is not supported: aggregate in a subquery");
+            }
+            return value;
+          });
+    }
+  }
+
+  // --- H2 compares the texts of JSON values, so equal values get the same text ---
+
+  private void unifyJson(Query query, int column) {
+    if (isJson(query.getExpressions().get(column))) {
+      map(query, column, TypeInfo.TYPE_JSON, this::unified);
+    }
+  }
+
+  private void compareJsonValues(Comparison comparison) {
+    if (isJson(comparison.getSubexpression(0))
+        && isJson(comparison.getSubexpression(1))
+        && corrected.add(comparison)) {
+      for (int i = 0; i < OPERANDS.size(); i++) {
+        var key =
+            new MappedValue(comparison.getSubexpression(i), TypeInfo.TYPE_JSON, Corrections::key);
+        H2Release.write(OPERANDS.get(i), comparison, key);
+      }
+    }
+  }
+
+  private static boolean isJson(Expression expression) {
+    return expression.getType().getValueType() == Value.JSON;
+  }
+
+  private static Value key(Value json) {
+    byte[] key = JsonFunctions.key(json);
+    return key == null ? ValueNull.INSTANCE : ValueJson.getInternal(key);
+  }
+
+  private Value unified(Value json) {
+    if (json.equals(ValueNull.INSTANCE)) {
+      return json;
+    }
+    if (jsonTexts.isEmpty()) {
+      engine.afterRun(jsonTexts::clear);
+    }
+    return jsonTexts.computeIfAbsent(key(json), first -> TextInput.json(json));
+  }
+
+  /// Passes the values of a query's column through a function.
+  private static void map(Query query, int column, TypeInfo type, UnaryOperator<Value> function) {
+    switch (query) {
+      case SelectUnion union -> {
+        map(union.getLeft(), column, type, function);
+        map(union.getRight(), column, type, function);
+      }
+      case TableValueConstructor values -> {
+        for (List<Expression> row :
+            H2Release.<List<List<Expression>>>read(ROWS, values).orElseThrow()) {
+          row.set(column, new MappedValue(row.get(column), type, function));
+        }
+      }
+      default -> {
+        var mapped = new MappedValue(query.getExpressions().get(column), type, function);
+        query.getExpressions().set(column, mapped);
+        H2Release.<Expression[]>read(OUTPUTS, query).orElseThrow()[column] = mapped;
+      }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.h2.expression.Parameter;
+import org.h2.expression.ValueExpression;
+import org.h2.table.TableFilter;
+
+/// The queries, table references and expressions within a prepared statement. H2's own visitors
+/// skip parts of it, such as join conditions and windows, so this reads the fields.
+final class PlanTree {
+  /// Fields that lead to an enclosing query, to data, or to expressions that are never prepared.
+  private static final Set<String> SKIPPED =
+      Set.of(
+          "select parentSelect columnResolver outerResolvers commonJoinColumnsFilter fullCondition groupData outerQueryScope command sqlTokens parameters valueSet distinctExpressions"
+              .split(" "));
+
+  /// None for a class that is no part of a plan.
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          var fields = new ArrayList<Field>();
+          for (Class<?> owner = type; isPart(owner); owner = owner.getSuperclass()) {
+            for (Field field : owner.getDeclaredFields()) {
+              if (!Modifier.isStatic(field.getModifiers())
+                  && !field.isSynthetic()
+                  && !field.getType().isPrimitive()
+                  && !SKIPPED.contains(field.getName())) {
+                field.setAccessible(true);
+                fields.add(field);
+              }
+            }
+          }
+          return List.copyOf(fields);
+        }
+      };
+
+  private PlanTree() {}
+
+  private static boolean isPart(Class<?> type) {
+    String name = type.getName();
+    return !type.isEnum()
+        && type != ValueExpression.class
+        && type != Parameter.class
+        && (type == TableFilter.class
+            || type == MappedValue.class
+            || name.startsWith("org.h2.expression.")
+            || name.startsWith("org.h2.command."));
+  }
+
+  /// Every part once, each before the parts within it.
+  ///
+  /// @param source the statements that supply the rows of a table reference
+  static List<Object> parts(Object root, Function<TableFilter, List<?>> source) {
+    Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    var parts = new ArrayList<Object>();
+    var pending = new ArrayDeque<Object>(List.of(root));
+    while (!pending.isEmpty()) {
+      Object next = pending.remove();
+      Collection<?> within = List.of();
+      if (next instanceof Collection<?> several) {
+        within = several;
+      } else if (next instanceof Object[] several) {
+        within = Arrays.asList(several);
+      } else if (!FIELDS.get(next.getClass()).isEmpty() && seen.add(next)) {
+        parts.add(next);
+        var values =
+            new ArrayList<Object>(next instanceof TableFilter f ? source.apply(f) : List.of());
+        FIELDS
+            .get(next.getClass())
+            .forEach(field -> H2Release.read(field, next).ifPresent(values::add));
+        within = values;
+      }
+      for (Object one : within) {
+        if (one != null) {
+          pending.add(one);
+        }
+      }
+    }
+    return parts;
+  }
+}
