@@ -258,6 +258,12 @@ public final class ShardReplica implements StateMachine {
     }
   }
 
+  /// A large message from another server is arriving (rule P10).
+  void receiving(NodeId from, Now now, Effects out) {
+    replica.receiving(from, now, out);
+    transfer.receiving(from, now);
+  }
+
   void on(ParticipantMessage message, Input.Deliver deliver, Now now, Effects out) {
     NodeId from = deliver.from();
     switch (message) {

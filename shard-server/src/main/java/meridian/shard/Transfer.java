@@ -38,6 +38,9 @@ final class Transfer {
 
   private static final long RETRY_MICROS = 1_000_000;
 
+  /// How long a piece may queue behind other large messages: a stream's whole backlog at 2 MB/s.
+  private static final long QUEUE_MICROS_MAX = 25_000_000;
+
   /// How long a near replica is left alone that did not have the snapshot. It may have flushed more
   /// by then.
   private static final long NEAR_MICROS = 5_000_000;
@@ -68,6 +71,9 @@ final class Transfer {
 
     long askedMicros;
 
+    /// When the piece is asked for again.
+    long retryMicros;
+
     Incoming(Tables tables, NodeId source, Ballot ballot) {
       this.tables = tables;
       this.offeredBy = source;
@@ -97,7 +103,7 @@ final class Transfer {
   void onOffer(StateMessage.SnapshotOffer m, NodeId from, long applied, Now now, Effects out) {
     if (incoming.isPresent() && !incoming.get().storing) {
       Incoming running = incoming.get();
-      boolean stuck = now.monotonicMicros() - running.askedMicros > RETRY_MICROS;
+      boolean stuck = now.monotonicMicros() > running.retryMicros;
       if (running.tables.slot() <= applied) {
         incoming = Optional.empty();
       } else if (stuck || !running.offeredBy.equals(from)) {
@@ -115,6 +121,7 @@ final class Transfer {
 
   private void ask(Incoming running, StateMessage.Cursor from, Now now, Effects out) {
     running.askedMicros = now.monotonicMicros();
+    running.retryMicros = running.askedMicros + RETRY_MICROS;
     if (now.monotonicMicros() >= running.nearMicros) {
       running.nearMicros = now.monotonicMicros() + NEAR_MICROS;
       running.source = nearest.get().orElse(running.offeredBy);
@@ -123,6 +130,15 @@ final class Transfer {
         running.source,
         new StateMessage.SnapshotFetch(
             shard, running.ballot, running.tables.slot(), from, PIECES_AHEAD));
+  }
+
+  /// A large message from a node is arriving. It may be the awaited piece, or delay it. A repeated
+  /// request would add more pieces to the same queue (rule P10).
+  void receiving(NodeId from, Now now) {
+    incoming
+        .filter(running -> running.source.equals(from))
+        .filter(running -> now.monotonicMicros() - running.askedMicros < QUEUE_MICROS_MAX)
+        .ifPresent(running -> running.retryMicros = now.monotonicMicros() + RETRY_MICROS);
   }
 
   /// A piece has arrived. The caller brings what is returned to disk, and calls `stored` when it
@@ -208,7 +224,7 @@ final class Transfer {
     }
     if (incoming.get().tables.slot() <= applied) {
       incoming = Optional.empty();
-    } else if (now.monotonicMicros() - incoming.get().askedMicros > RETRY_MICROS) {
+    } else if (now.monotonicMicros() > incoming.get().retryMicros) {
       incoming.get().source = incoming.get().offeredBy;
       ask(incoming.get(), incoming.get().cursor, now, out);
     }

@@ -78,6 +78,31 @@ class TransferTest {
     assertEquals(chunks().stream().distinct().toList(), chunks());
   }
 
+  /// Rule P10: each repeated request would add pieces to the queue of a slow link.
+  @Test
+  void aPieceIsNotAskedForAgainWhileLargeMessagesArriveButNotForEver() {
+    bench.leaveBehind();
+    bench.micros += 200_000;
+    bench.step(A, new Input.Tick());
+    for (int trip = 0; trip < 12 && bench.fetches().isEmpty(); trip++) {
+      bench.deliver(l -> l.from().equals(A) && l.to().equals(C));
+      bench.deliver(l -> l.from().equals(C) && l.to().equals(A));
+    }
+    receiveFor(24);
+    assertEquals(1, bench.fetches().size());
+    receiveFor(3);
+    assertEquals(2, bench.fetches().size());
+  }
+
+  private void receiveFor(int seconds) {
+    for (int i = 0; i < 2 * seconds; i++) {
+      bench.micros += 500_000;
+      bench.machines.get(C).replica().receiving(A, bench.now(), new Effects());
+      bench.step(C, new Input.Tick());
+      bench.deliver(l -> l.from().equals(C) && l.to().equals(A));
+    }
+  }
+
   /// A server of an earlier release has room for one piece.
   @Test
   void piecesComeUnaskedOnlyForWhoeverHasRoom() {
