@@ -1,11 +1,12 @@
 package meridian.control;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.Node;
@@ -16,7 +17,9 @@ import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
+import meridian.directory.Survivors;
 import meridian.directory.Watched;
+import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.AbortReason;
 import meridian.model.KeyRange;
@@ -77,7 +80,7 @@ public final class Admin {
     return known;
   }
 
-  private void await(BooleanSupplier isDone) throws Refused {
+  void await(BooleanSupplier isDone) throws Refused {
     long due = host.monotonicNanos() + WAIT.toNanos();
     while (!isDone.getAsBoolean() && host.monotonicNanos() - due < 0) {
       host.sleep(POLL);
@@ -203,20 +206,27 @@ public final class Admin {
 
   /// What `rebuild` would do. It needs no directory, which may be the shard to rebuild.
   public Rebuild planRebuild(ShardId id) throws Refused {
-    return planRebuild(id, local.map());
+    return planRebuild(id, local.map(), census(id));
   }
 
-  private Rebuild planRebuild(ShardId id, ClusterMap read) throws Refused {
-    ClusterMap map = withOwnReplicas(read);
-    Configuration next = new Planner(map, host::isUp).rebuild(id);
-    if (!id.equals(ShardId.DIRECTORY) && !hasMajority(map.directory())) {
-      throw new Refused("the directory has lost its majority, too: rebuild s0 first");
+  private Map<NodeId, Holding> census(ShardId id) throws Refused {
+    return host.census().take(host, id, List.copyOf(local.map().nodes().keySet()));
+  }
+
+  private Rebuild planRebuild(ShardId id, ClusterMap read, Map<NodeId, Holding> census)
+      throws Refused {
+    ClusterMap map = withOwnRebuilds(read);
+    Survivors survivors = new Planner(map, host::isUp).survivors(id, census);
+    Configuration next = survivors.rebuilt();
+    List<NodeId> lost = new ArrayList<>(survivors.lost());
+    if (!id.equals(ShardId.DIRECTORY)) {
+      if (!hasMajority(map.directory())) {
+        throw new Refused("the directory has lost its majority, too: rebuild s0 first");
+      }
+      lost.addAll(lostWitnesses(id, map.with(id, survivors.newest())));
     }
-    Stream<NodeId> lost =
-        Stream.concat(
-            map.shard(id).orElseThrow().members().stream().filter(any -> !host.isUp(any)),
-            id.equals(ShardId.DIRECTORY) ? Stream.empty() : lostWitnesses(id, map).stream());
-    return new Rebuild(map.with(id, next).shard(id).orElseThrow(), lost.distinct().toList());
+    return new Rebuild(
+        map.with(id, next).shard(id).orElseThrow(), lost.stream().distinct().toList());
   }
 
   /// The servers that are down and may know of a cession that the rebuilt directory has lost. If
@@ -282,54 +292,44 @@ public final class Admin {
     return host.replicas().stream().filter(own -> own.shard().equals(id)).findFirst();
   }
 
-  /// A replica on this server may know of a rebuild or a change that the map does not show yet.
-  private ClusterMap withOwnReplicas(ClusterMap read) {
+  /// A replica on this server may know of a rebuild that the map does not show yet.
+  private ClusterMap withOwnRebuilds(ClusterMap read) {
     ClusterMap map = read;
     for (LocalReplica replica : host.replicas()) {
       if (replica.configuration().before().isEmpty()) {
         map = map.with(replica.shard(), replica.configuration());
-      } else {
-        map = withNextMembers(map, replica);
       }
     }
     return map;
   }
 
-  /// A sole member is a majority of the members in the map, even if it has chosen others and they
-  /// are lost. Together with them it lacks a majority exactly when they do (rule N9). It comes
-  /// first, so that it survives: it has all that was committed before the change.
-  private ClusterMap withNextMembers(ClusterMap map, LocalReplica replica) {
-    List<NodeId> self = host.self().stream().toList();
-    if (map.shard(replica.shard()).filter(shard -> shard.members().equals(self)).isEmpty()) {
-      return map;
-    }
-    Configuration next = replica.configuration();
-    List<NodeId> all = Stream.concat(self.stream(), next.members().stream()).distinct().toList();
-    return map.with(replica.shard(), new Configuration(next.number(), all, List.of()));
-  }
-
   /// Makes the survivors of a shard go on without a majority (rule N9). The directory records that
   /// first, so that two rebuilds cannot give one number to different members.
   public Rebuild rebuild(ShardId id) throws Refused {
-    Rebuild planned = planRebuild(id);
+    if (!id.equals(ShardId.DIRECTORY)) {
+      awaitMergedServers(); // They may know of a cession that the shard has lost (rule N11).
+    } else if (host.self().isEmpty()) {
+      // Survivors take the members only from a server.
+      throw new Refused("a coordinator cannot rebuild s0: give this command --at a server");
+    }
+    Map<NodeId, Holding> census = census(id);
+    Rebuild planned = planRebuild(id, local.map(), census);
     Optional<String> obstacle = obstacleToRebuild(planned.shard());
     if (obstacle.isPresent()) {
       throw new Refused(obstacle.get());
-    }
-    if (!id.equals(ShardId.DIRECTORY)) {
-      awaitMergedServers(); // They may know of a cession that the shard has lost (rule N11).
     }
     host.force(Feature.CONFIGURATIONS);
     ClusterMap.Shard next =
         id.equals(ShardId.DIRECTORY)
             ? planned.shard()
-            : local.change(map -> rebuilt(id, map)).shard(id).orElseThrow();
+            : local.change(map -> rebuilt(id, map, census)).shard(id).orElseThrow();
     host.tellAll(MapSync.announcement(next));
     return new Rebuild(next, planned.lost());
   }
 
-  private ClusterMap rebuilt(ShardId id, ClusterMap map) throws Refused {
-    ClusterMap.Shard next = planRebuild(id, map).shard();
+  private ClusterMap rebuilt(ShardId id, ClusterMap map, Map<NodeId, Holding> census)
+      throws Refused {
+    ClusterMap.Shard next = planRebuild(id, map, census).shard();
     return map.with(id, new Configuration(next.configuration(), next.members(), List.of()));
   }
 }

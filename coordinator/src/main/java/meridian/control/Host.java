@@ -48,6 +48,11 @@ public interface Host {
   /// Sends a message to every server of the map, this one included. It may be lost.
   void tellAll(PaxosMessage message);
 
+  /// The census that overhears this node's messages. By default, no server's answer arrives.
+  default Census census() {
+    return new Census();
+  }
+
   /// Makes the node connect to the servers of a map, and route by it.
   void follow(ClusterMap map);
 

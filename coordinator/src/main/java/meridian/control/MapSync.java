@@ -46,7 +46,9 @@ public final class MapSync {
     mergeLogs(self);
     for (LocalReplica replica : host.replicas()) {
       finishRebuild(self, replica);
+      askIfLeftOut(self, replica);
       if (replica.isSettled()) {
+        announceRebuiltDirectory(replica);
         recordMembers(replica);
         cancelCopyToRetired(replica);
       }
@@ -104,6 +106,31 @@ public final class MapSync {
         .filter(shard -> Rebuilds.generation(shard.configuration()) > generation)
         .filter(shard -> shard.members().contains(self))
         .ifPresent(shard -> host.tellAll(announcement(shard)));
+  }
+
+  /// None of the members that a replica knows may be left to tell it of later ones (rule N16). The
+  /// map alone erases nothing: it records a rebuild before any survivor has accepted that.
+  private void askIfLeftOut(NodeId self, LocalReplica replica) {
+    local
+        .map()
+        .shard(replica.shard())
+        .filter(shard -> shard.configuration() > replica.configuration().number())
+        .filter(shard -> !shard.members().contains(self))
+        .ifPresent(shard -> host.tellAll(new PaxosMessage.AskStanding(replica.shard(), 0)));
+  }
+
+  /// Lost members of the directory that return with a majority read their own map, which shows no
+  /// rebuild (rule N16).
+  private void announceRebuiltDirectory(LocalReplica replica) {
+    if (replica.shard().equals(ShardId.DIRECTORY) && replica.configuration().isAfterRebuild()) {
+      host.tellAll(
+          new PaxosMessage.Members(
+              replica.shard(),
+              replica.range(),
+              0,
+              replica.configuration(),
+              PaxosMessage.Wish.KNOW));
+    }
   }
 
   /// The message that tells a replica of the members that a map has for its shard.

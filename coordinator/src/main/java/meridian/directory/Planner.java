@@ -3,6 +3,7 @@ package meridian.directory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
+import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -204,29 +206,14 @@ public final class Planner {
     }
   }
 
-  /// The configuration in which the members that answer go on without a majority that is lost (rule
-  /// N9). Fewer survivors get a higher number, so that a second rebuild, after one more loss,
-  /// replaces a first one that the map does not show yet.
+  /// The configuration in which the members that are up would go on, by the map alone (rule N9).
   public Configuration rebuild(ShardId id) throws Refused {
-    Shard shard = shard(id);
-    List<NodeId> left = shard.members().stream().filter(isUp).toList();
-    if (left.size() >= shard.shard().majority()) {
-      throw new Refused(
-          ("a majority of %s answers: `meridian admin replace` loses nothing, but needs a leader."
-                  + " If the shard elects none, a log is damaged or a change of members has stalled:"
-                  + " see \"A majority is lost\" in RECOVERY.md")
-              .formatted(id));
-    }
-    if (left.isEmpty()) {
-      throw new Refused(
-          "no replica of %s answers: start one of %s, or restore a backup into a new cluster"
-              .formatted(id, names(shard.members())));
-    }
-    int steps = shard.shard().majority() - left.size();
-    // Of three survivors, two could elect a leader that lacks what the third has applied. The
-    // others erase their replicas (rule N13).
-    List<NodeId> survivors = left.stream().limit(2).toList();
-    return new Configuration(shard.configuration() + steps * Rebuilds.STEP, survivors, List.of());
+    return survivors(id, Map.of()).rebuilt();
+  }
+
+  /// What is left of a shard, by the servers' answers to a census.
+  public Survivors survivors(ShardId id, Map<NodeId, Holding> answers) throws Refused {
+    return new Survivors(shard(id), isUp, answers);
   }
 
   // ---- policies

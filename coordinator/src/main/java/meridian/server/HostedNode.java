@@ -90,7 +90,7 @@ public final class HostedNode {
     this.people = people;
     people.begin(server, overseer);
     this.map = map;
-    map.begin(server, () -> overseer.view().replicas(), this::tellAll);
+    map.begin(server, () -> overseer.view().replicas(), this::tellAll, overseer.census());
     if (config.node().isPresent()) {
       server.admission(new Admissions(vertx, config.cluster(), map));
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.control.Admin;
+import meridian.control.Census;
 import meridian.control.Chore;
 import meridian.control.Enrollment;
 import meridian.control.LocalMap;
@@ -47,8 +48,11 @@ public final class MapKeeper implements AutoCloseable {
   /// @param view its replicas, as they looked lately
   /// @param orders tells all servers what somebody wants of a group
   void begin(
-      NodeServer server, Supplier<List<NodeView.Replica>> view, Consumer<PaxosMessage> orders) {
-    host.begin(server, view, orders);
+      NodeServer server,
+      Supplier<List<NodeView.Replica>> view,
+      Consumer<PaxosMessage> orders,
+      Census census) {
+    host.begin(server, view, orders, census);
     local.begin();
     sync.start();
   }

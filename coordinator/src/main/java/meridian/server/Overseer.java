@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import meridian.control.Census;
 import meridian.control.Traffic;
 import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.ServerNode;
@@ -27,6 +28,7 @@ final class Overseer implements ForwardingNode {
   private final Queue<Effects.Send> wishes = new ConcurrentLinkedQueue<>();
   private final ShardNews news = new ShardNews();
   private final Traffic traffic = new Traffic();
+  private final Census census = new Census();
   private volatile NodeView view;
 
   /// When the view was taken, by the monotonic clock of whoever steps the node.
@@ -69,6 +71,10 @@ final class Overseer implements ForwardingNode {
     return traffic;
   }
 
+  Census census() {
+    return census;
+  }
+
   /// Tells a node what an operator wants. Any thread.
   void wish(NodeId node, Message wanted) {
     wishes.add(new Effects.Send(node, wanted));
@@ -79,6 +85,7 @@ final class Overseer implements ForwardingNode {
     node.step(input, now, out);
     if (input instanceof Input.Deliver deliver) {
       traffic.count(deliver.message());
+      census.overhear(deliver.from(), deliver.message());
     } else if (input instanceof Input.Tick) {
       for (Effects.Send wish = wishes.poll(); wish != null; wish = wishes.poll()) {
         out.send(wish.to(), wish.message());

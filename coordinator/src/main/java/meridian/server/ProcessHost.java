@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.client.Database;
+import meridian.control.Census;
 import meridian.control.Host;
 import meridian.control.LocalReplica;
 import meridian.directory.ClusterMap;
@@ -42,7 +43,10 @@ final class ProcessHost implements Host {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
 
   private record Running(
-      NodeServer server, Supplier<List<NodeView.Replica>> view, Consumer<PaxosMessage> tellAll) {}
+      NodeServer server,
+      Supplier<List<NodeView.Replica>> view,
+      Consumer<PaxosMessage> tellAll,
+      Census census) {}
 
   private final NodeConfig config;
   private final Features features;
@@ -72,8 +76,11 @@ final class ProcessHost implements Host {
 
   /// The node listens.
   void begin(
-      NodeServer server, Supplier<List<NodeView.Replica>> view, Consumer<PaxosMessage> tellAll) {
-    running.complete(new Running(server, view, tellAll));
+      NodeServer server,
+      Supplier<List<NodeView.Replica>> view,
+      Consumer<PaxosMessage> tellAll,
+      Census census) {
+    running.complete(new Running(server, view, tellAll, census));
   }
 
   NodeServer server() {
@@ -158,6 +165,11 @@ final class ProcessHost implements Host {
   @Override
   public void tellAll(PaxosMessage message) {
     running.join().tellAll().accept(message);
+  }
+
+  @Override
+  public Census census() {
+    return running.join().census();
   }
 
   @Override

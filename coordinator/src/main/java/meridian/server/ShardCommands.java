@@ -342,10 +342,7 @@ final class ShardCommands {
       String path = MapOperations.REBUILD + "?shard=" + name;
       JsonObject plan = new JsonObject(admin.call(at).send(path + "&" + MapOperations.DRY));
       checkSurvivors(name, plan);
-      String loss =
-          ("%s (%s) loses the commits that only %s had, and so may show half of a"
-                  + " transaction. Those servers must never start with their disks again")
-              .formatted(name, plan.getString("keys"), plan.getString("lost"));
+      String loss = loss(name, plan);
       if (!isForced && !isDry) {
         throw new IOException(loss + ". To go on all the same, add --force-data-loss");
       }
@@ -366,6 +363,19 @@ final class ShardCommands {
           "%s %s on %s alone: give it more replicas with `meridian admin replicas`"
               .formatted(name, isDone ? "goes on" : "is to go on", plan.getString("left")));
       return ExitCode.OK;
+    }
+
+    private static String loss(String name, JsonObject plan) {
+      String shard = "%s (%s)".formatted(name, plan.getString("keys"));
+      String others =
+          "Only the replicas on %s are kept, and any others are erased"
+              .formatted(plan.getString("left"));
+      return plan.getString("lost").isEmpty()
+          ? "%s loses the commits that only damaged replicas had, and so may show half of a transaction. %s"
+              .formatted(shard, others)
+          : ("%s loses the commits that only %s had, and so may show half of a"
+                  + " transaction. Those servers must never start with their disks again. %s")
+              .formatted(shard, plan.getString("lost"), others);
     }
 
     /// Only a survivor knows the state of its replica, and a rebuild cannot be undone.

@@ -50,7 +50,7 @@ public final class MessageCodec {
     return switch (in.field()) {
       case 3, 5, 6, 8, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49 -> ParticipantCodec.read(in);
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58 -> CoordinatorCodec.read(in);
-      case 24, 25, 26, 29, 30, 34, 35 -> StateCodec.read(in);
+      case 24, 25, 26, 29, 30, 34, 35, 38 -> StateCodec.read(in);
       case 60, 61, 62 -> SequencerCodec.read(in);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);
       default -> PaxosCodec.read(in);

@@ -287,10 +287,11 @@ final class PaxosCodec {
   private static void askStanding(WireWriter out, AskStanding ask) {
     shard(out, 1, ask.shard());
     out.fixed(2, ask.life());
+    out.flag(3, ask.isCensus());
   }
 
   private static AskStanding askStanding(WireReader in) throws BadMessage {
-    return new AskStanding(shard(in, 1), in.fixed(2));
+    return new AskStanding(shard(in, 1), in.fixed(2), in.flag(3));
   }
 
   private static void standing(WireWriter out, Standing standing) {

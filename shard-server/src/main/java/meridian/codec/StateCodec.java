@@ -5,6 +5,7 @@ import static meridian.wire.ModelCodec.unknownCase;
 
 import meridian.ledger.StateMessage;
 import meridian.ledger.StateMessage.Cursor;
+import meridian.ledger.StateMessage.Holding;
 import meridian.ledger.StateMessage.OutcomeFetch;
 import meridian.ledger.StateMessage.OutcomeRepair;
 import meridian.ledger.StateMessage.RepairFetch;
@@ -32,6 +33,7 @@ final class StateCodec {
       case RepairRow row -> out.message(30, row, StateCodec::repairRow);
       case OutcomeFetch fetch -> out.message(34, fetch, StateCodec::outcomeFetch);
       case OutcomeRepair repair -> out.message(35, repair, StateCodec::outcomeRepair);
+      case Holding holding -> out.message(38, holding, StateCodec::holding);
     }
   }
 
@@ -44,8 +46,30 @@ final class StateCodec {
       case 30 -> in.message(30, StateCodec::repairRow);
       case 34 -> in.message(34, StateCodec::outcomeFetch);
       case 35 -> in.message(35, StateCodec::outcomeRepair);
+      case 38 -> in.message(38, StateCodec::holding);
       default -> throw unknownCase(in);
     };
+  }
+
+  private static void holding(WireWriter out, Holding holding) {
+    shard(out, 1, holding.shard());
+    out.fixed(2, holding.census());
+    out.choice(3, holding.condition());
+    out.optional(4, holding.configuration(), RecordCodec::configuration);
+    out.message(5, holding.logBallot(), RecordCodec::ballot);
+    out.number(6, holding.slotLast());
+    out.flag(7, holding.leads());
+  }
+
+  private static Holding holding(WireReader in) throws BadMessage {
+    return new Holding(
+        shard(in, 1),
+        in.fixed(2),
+        in.choice(3, StateMessage.Condition.values()),
+        in.optional(4, RecordCodec::configuration),
+        in.message(5, RecordCodec::ballot),
+        in.natural(6),
+        in.flag(7));
   }
 
   private static void snapshotOffer(WireWriter out, SnapshotOffer offer) {

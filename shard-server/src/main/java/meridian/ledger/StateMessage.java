@@ -31,7 +31,7 @@ import meridian.storage.TxnRecord;
 public sealed interface StateMessage extends Message {
   ShardId shard();
 
-  /// All of this is applied, so that a majority holds it.
+  /// All of this is applied, so that a majority holds it. A `Holding` promises nothing.
   @Override
   default boolean waitsForDisk() {
     return false;
@@ -128,6 +128,35 @@ public sealed interface StateMessage extends Message {
       /// All of them.
       public static final Outcomes ALL = new Outcomes(new TxnId(Timestamp.ZERO, 0, 0, 0));
     }
+  }
+
+  /// What a server has of a shard. It answers a census, which precedes a rebuild (rule N15).
+  ///
+  /// @param census repeats the number of the question
+  /// @param configuration the newest that the server knows, also if its replica has left
+  record Holding(
+      ShardId shard,
+      long census,
+      Condition condition,
+      Optional<Configuration> configuration,
+      Ballot logBallot,
+      long slotLast,
+      boolean leads)
+      implements StateMessage {}
+
+  /// What a replica can contribute to its group.
+  enum Condition {
+    /// The server has no replica.
+    ABSENT,
+
+    /// Its log is damaged or lost, so it cannot vote until a leader has repaired it.
+    DAMAGED,
+
+    /// It votes, but was still receiving the state, and needs another replica's log.
+    IN_PIECES,
+
+    /// It could lead alone.
+    WHOLE
   }
 
   /// A stored version was found corrupt: does a peer have it whole?

@@ -65,7 +65,14 @@ public sealed interface PaxosMessage extends Message {
   ///
   /// @param life drawn at random when the replica started; the answer repeats it, so that none to a
   ///   former life is taken for one to this
-  record AskStanding(ShardId shard, long life) implements PaxosMessage {}
+  /// @param isCensus whether the control plane asks, and wants a `Holding` instead (rule N15). An
+  ///   earlier release ignores this flag, whereas it would refuse a new message
+  record AskStanding(ShardId shard, long life, boolean isCensus) implements PaxosMessage {
+    /// Of a replica.
+    public AskStanding(ShardId shard, long life) {
+      this(shard, life, false);
+    }
+  }
 
   /// What a member has promised, and the ballot whose log it holds.
   ///

@@ -335,6 +335,8 @@ public final class ShardNode implements Node {
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
     switch (deliver.message()) {
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
+      case PaxosMessage.AskStanding m when m.isCensus() ->
+          out.send(deliver.from(), holding(m.shard(), m.life()));
       case PaxosMessage.PreVote m when left.containsKey(m.shard()) ->
           tellSuccessors(m.shard(), m.ballot().configuration(), deliver.from(), out);
       case PaxosMessage.AskStanding m when left.containsKey(m.shard()) ->
@@ -369,6 +371,28 @@ public final class ShardNode implements Node {
       }
       default -> {}
     }
+  }
+
+  /// Rule N15.
+  private StateMessage.Holding holding(ShardId shard, long census) {
+    ShardReplica held = replicas.get(shard);
+    if (held == null) {
+      Optional<Configuration> successors =
+          left.getOrDefault(shard, RecoveredLog.EMPTY)
+              .configuration()
+              .filter(later -> !later.members().isEmpty());
+      return new StateMessage.Holding(
+          shard, census, StateMessage.Condition.ABSENT, successors, Ballot.ZERO, 0, false);
+    }
+    return new StateMessage.Holding(
+        shard,
+        census,
+        held.condition(),
+        Optional.of(held.group().configuration()),
+        // The state may be ahead of the log (rule N13).
+        Ballot.max(held.replica().acceptor().logBallot(), held.ledger().barrier()),
+        held.replica().acceptor().log().slotLast(),
+        held.replica().leader().isPresent());
   }
 
   /// The asker may know only of members that have all left since. Without a word from one of them

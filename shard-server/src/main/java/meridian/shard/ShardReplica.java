@@ -251,6 +251,7 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
       case StateMessage.RepairFetch m ->
           orRepair(() -> damage.onRepairFetch(m, from, out), now, out);
+      case StateMessage.Holding m -> {} // The control plane has asked for it.
       case StateMessage.RepairRow m -> answered(tables -> damage.repair(m, tables), out);
       case StateMessage.OutcomeFetch m ->
           orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
@@ -312,13 +313,19 @@ public final class ShardReplica implements StateMachine {
 
   /// Why this replica could not lead without the help of another, as after a rebuild (rule N9).
   public Optional<String> obstacleToLeading() {
+    return switch (condition()) {
+      case ABSENT, DAMAGED -> Optional.of("its log is damaged or lost");
+      case IN_PIECES -> Optional.of("it was still receiving the shard's state");
+      case WHOLE -> Optional.empty();
+    };
+  }
+
+  StateMessage.Condition condition() {
     if (replica.isNewcomer() || replica.isDamaged()) {
-      return Optional.of("its log is damaged or lost");
+      return StateMessage.Condition.DAMAGED;
     }
     // A log that reaches as far as the pieces may be a deposed leader's.
-    return ledger().isWhole()
-        ? Optional.empty()
-        : Optional.of("it was still receiving the shard's state");
+    return ledger().isWhole() ? StateMessage.Condition.WHOLE : StateMessage.Condition.IN_PIECES;
   }
 
   /// Who copies this shard to become a member, and how many slots each has to go.

@@ -402,7 +402,9 @@ public final class ChosenLog implements Observer {
 
   private void choose(Group group, LogEntry entry, Ballot ballot) {
     group.chosen.add(new Chosen(entry, ballot));
-    if (entry.command() instanceof Command.Configure(Configuration next)) {
+    // A rebuild supersedes a configuration that a survivor's log has from before it.
+    if (entry.command() instanceof Command.Configure(Configuration next)
+        && entry.origin().configuration() >= group.rebuilt) {
       Invariant.check(
           next.number() == group.configurations.lastKey() + 1
               && next.number() == ballot.configuration() + 1,

@@ -86,6 +86,22 @@ class ChosenLogTest {
         Invariant.Broken.class, () -> chosen.durable(C, List.of(new LogWrite.Truncate(SHARD, 1))));
   }
 
+  @Test
+  void aConfigurationThatIsChosenOnlyAfterARebuildIsVoid() {
+    var next = new Command.Configure(new Configuration(1, List.of(A), List.of(A, B, C)));
+    chosen.durable(
+        C, List.of(BEGIN, APPEND, new LogWrite.Append(SHARD, new LogEntry(2, BALLOT, next))));
+    chosen.rebuilt(SHARD, new Configuration(1_000, List.of(C), List.of()));
+    Ballot rebuilt = new Ballot(Ballot.before(1_000).round() + 1, C);
+    chosen.durable(
+        C,
+        List.of(
+            new LogWrite.Append(SHARD, limit(3, rebuilt)),
+            new LogWrite.Ballots(SHARD, rebuilt, rebuilt)));
+    assertEquals(3, chosen.chosenThrough(SHARD));
+    assertEquals(List.of(0, 1_000), List.copyOf(chosen.configurations(SHARD).keySet()));
+  }
+
   private static LogEntry limit(long slot, Ballot origin) {
     return new LogEntry(slot, origin, new Command.TsLimit(new Timestamp(slot)));
   }

@@ -16,6 +16,7 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.control.Admin;
+import meridian.control.Census;
 import meridian.control.Chore;
 import meridian.control.Enrollment;
 import meridian.control.Host;
@@ -81,6 +82,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   private final LocalMap local;
   private final Admin admin;
   private final Traffic traffic = new Traffic();
+  private final Census census = new Census();
   private final List<Worker> workers = new ArrayList<>();
   private final ArrayDeque<Runnable> unstarted = new ArrayDeque<>();
   private final List<Effects.Send> outbox = new ArrayList<>();
@@ -220,6 +222,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
         return;
       }
       traffic.count(deliver.message());
+      census.overhear(deliver.from(), deliver.message());
     }
     node.step(input, at, out);
     if (input instanceof Input.Tick) {
@@ -372,6 +375,11 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     local.map().nodes().keySet().stream()
         .filter(cluster::exists)
         .forEach(server -> outbox.add(new Effects.Send(server, message)));
+  }
+
+  @Override
+  public Census census() {
+    return census;
   }
 
   @Override

@@ -4,24 +4,31 @@ import static meridian.simulate.Operator.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import meridian.control.Admin;
+import meridian.control.Host;
+import meridian.control.MapSync;
 import meridian.directory.Automation;
 import meridian.directory.Planner;
+import meridian.directory.Refused;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.paxos.PaxosMessage;
 import meridian.shard.ShardReplica;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
 import meridian.storage.LogWrite;
 import org.junit.jupiter.api.Test;
 
-/// The remedies of RECOVERY.md for a chosen configuration that has lost its majority before the
-/// directory has recorded it (rule N9).
+/// Rebuilds after a change of members that the directory has not recorded (rules N9, N15).
 class StalledChangeTest {
   private static final ShardId S0 = ShardId.DIRECTORY;
   private static final ShardId S1 = new ShardId(1);
@@ -31,7 +38,7 @@ class StalledChangeTest {
   private static final RegionId REGION = new RegionId("r1");
 
   @Test
-  void aShardGoesOnFromOneOldMemberAndTheOthersReturnOneAtATime() {
+  void aStalledChangeIsRebuiltWithoutStoppingAnyServer() {
     play(
         (cluster, operator) -> {
           NodeId lost = operator.join(REGION);
@@ -40,23 +47,110 @@ class StalledChangeTest {
           cluster.world().machine(N3).crash();
           cluster.site(N3).openLog().commit(List.of(new LogWrite.Lost(S1)));
           restartIntoStall(cluster, operator, S1);
-          assertEquals(Optional.empty(), rebuild(operator, N1, S1));
 
-          List.of(N3, N2).forEach(id -> cluster.world().machine(id).crash());
-          operator.pause(SECONDS);
-          assertTrue(rebuild(operator, N1, S0).isPresent());
-          operator.joinInPlaceOf(lost);
-          assertTrue(rebuild(operator, N1, S1).isPresent());
-          for (NodeId stopped : List.of(N2, N3)) {
-            cluster.world().machine(stopped).boot();
-            operator.pause(SECONDS / 10);
-            operator.await(
-                stopped + " to erase its replica of s0",
-                () ->
-                    cluster.process(stopped).orElseThrow().replicas().stream()
-                        .noneMatch(replica -> replica.shard().equals(S0)));
-          }
+          assertEquals(Optional.empty(), rebuild(operator, N3, S0));
+          Admin.Rebuild rebuild = rebuild(operator, N3, S1).orElseThrow();
+          assertEquals(List.of(N2, N1), rebuild.shard().members());
+          assertEquals(List.of(lost), rebuild.lost());
           move(operator, S1, List.of(N1, N2, N3));
+        });
+  }
+
+  @Test
+  void theSurvivorOfAMoveThatTheDirectoryHasNotRecordedIsFound() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> next = join(operator, 3);
+          choose(cluster, operator, S1, next);
+          List.of(N1, N2, N3).forEach(id -> cluster.site(id).setWithheld(Optional.of(S0)));
+          operator.await("the old members to leave", () -> holders(cluster, S1).equals(next));
+          next.subList(0, 2).forEach(cluster::remove);
+          List.of(N1, N2, N3).forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+          operator.pause(3 * SECONDS);
+          assertEquals(0, operator.map().shard(S1).orElseThrow().configuration());
+
+          Admin.Rebuild rebuild = rebuild(operator, N2, S1).orElseThrow();
+          assertEquals(next.subList(2, 3), rebuild.shard().members());
+          assertEquals(next.subList(0, 2), rebuild.lost());
+        });
+  }
+
+  /// The next members have a majority, but cannot begin without one of the members before (N2).
+  @Test
+  void theNextMembersGoOnWhenAllMembersBeforeAreLost() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> old = join(operator, 1);
+          move(operator, S1, old);
+          List<NodeId> next = List.of(N1, N2, N3);
+          choose(cluster, operator, S1, next);
+          awaitClosely(cluster, operator, () -> knowing(cluster, S1, 2) >= 2);
+          old.forEach(cluster::remove);
+          restartIntoStall(cluster, operator, S1);
+          assertEquals(2, rebuild(operator, N2, S1).orElseThrow().shard().members().size());
+        });
+  }
+
+  /// The leader serves on, but no other could follow it.
+  @Test
+  void theMembersBeforeGoOnUnderLoadWhenAllNextMembersAreLost() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> lost = join(operator, 3);
+          operator.startClients();
+          choose(cluster, operator, S1, lost);
+          lost.forEach(cluster::remove);
+          operator.pause(3 * SECONDS);
+          assertEquals(2, rebuild(operator, N1, S1).orElseThrow().shard().members().size());
+          move(operator, S1, List.of(N1, N2, N3));
+        });
+  }
+
+  /// The members that n2 knows do not include the survivor.
+  @Test
+  void aReplicaThatMissesTheRebuildByALeavingMemberIsErased() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> lost = join(operator, 2);
+          move(operator, S1, List.of(N1));
+          choose(cluster, operator, S1, List.of(N2, lost.get(0), lost.get(1)));
+          lost.forEach(cluster::remove);
+          operator.await("n2 to know the next members", () -> knowing(cluster, S1, 2) == 2);
+          cluster.world().machine(N2).crash();
+          operator.pause(SECONDS);
+          assertEquals(List.of(N1), rebuild(operator, N1, S1).orElseThrow().shard().members());
+          operator.pause(2 * SECONDS);
+          cluster.world().machine(N2).boot();
+        });
+  }
+
+  /// The operator has taken stopped servers for lost. They are a majority of their configuration.
+  @Test
+  void aRebuiltDirectoryEndsAMajorityThatReturns() {
+    play(
+        (cluster, operator) -> {
+          move(operator, S0, List.of(N1));
+          List<NodeId> stopped = List.of(N2, N3);
+          choose(cluster, operator, S0, stopped);
+          awaitClosely(
+              cluster,
+              operator,
+              () ->
+                  replicas(cluster, S0)
+                      .anyMatch(one -> one.replica().acceptor().logBallot().configuration() == 2));
+          cluster.site(N1).setWithheld(Optional.of(S0));
+          operator.await("the map", () -> operator.map().directory().equals(stopped));
+          operator.pause(2 * SECONDS);
+          stopped.forEach(id -> cluster.world().machine(id).crash());
+          operator.pause(SECONDS);
+          cluster.site(N1).setWithheld(Optional.empty());
+          operator.pause(SECONDS);
+          assertEquals(List.of(N1), rebuild(operator, N1, S0).orElseThrow().shard().members());
+          operator.pause(3 * SECONDS);
+          // Had they elected a leader, they would read their own map, and hear only this.
+          assertEquals(
+              List.of(List.of(N1)), operator.ask(N1, StalledChangeTest::announced).orElseThrow());
+          stopped.forEach(id -> cluster.world().machine(id).boot());
         });
   }
 
@@ -95,6 +189,25 @@ class StalledChangeTest {
         });
   }
 
+  /// The members that a server announces in one round of its map's upkeep.
+  private static List<List<NodeId>> announced(ControlledNode server) throws Refused {
+    List<List<NodeId>> announced = new ArrayList<>();
+    InvocationHandler recorder =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("tellAll")
+              && arguments[0] instanceof PaxosMessage.Members m) {
+            announced.add(m.configuration().members());
+          }
+          return method.invoke(server, arguments);
+        };
+    var host =
+        (Host)
+            Proxy.newProxyInstance(
+                Host.class.getClassLoader(), new Class<?>[] {Host.class}, recorder);
+    new MapSync(host, server.local()).chore().work().run();
+    return announced;
+  }
+
   private static void play(BiConsumer<ControlCluster, Operator> schedule) {
     ControlCluster cluster =
         new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 10_000), Trace.silent());
@@ -128,12 +241,31 @@ class StalledChangeTest {
     ControlledNode server = cluster.process(N1).orElseThrow();
     // Its answer would come too late.
     server.spawn(() -> server.local().order(new Planner.Order(id, present, next)));
+    awaitClosely(cluster, operator, () -> knowing(cluster, id, present + 1) > 0);
+  }
+
+  /// Returns before any further message has crossed the network.
+  private static void awaitClosely(
+      ControlCluster cluster, Operator operator, BooleanSupplier isDone) {
     long due = cluster.world().nowMicros() + 5 * SECONDS;
-    while (replicas(cluster, id)
-        .allMatch(one -> one.replica().membership().newest().number() <= present)) {
-      assertTrue(cluster.world().nowMicros() < due, "no configuration is chosen");
+    while (!isDone.getAsBoolean()) {
+      assertTrue(cluster.world().nowMicros() < due, "the change does not get that far");
       operator.pause(500);
     }
+  }
+
+  private static long knowing(ControlCluster cluster, ShardId id, int configuration) {
+    return replicas(cluster, id)
+        .filter(one -> one.replica().membership().newest().number() >= configuration)
+        .count();
+  }
+
+  private static List<NodeId> holders(ControlCluster cluster, ShardId id) {
+    return replicas(cluster, id).map(one -> one.replica().membership().self()).toList();
+  }
+
+  private static List<NodeId> join(Operator operator, int servers) {
+    return Stream.generate(() -> operator.join(REGION)).limit(servers).toList();
   }
 
   private static void restartIntoStall(ControlCluster cluster, Operator operator, ShardId id) {

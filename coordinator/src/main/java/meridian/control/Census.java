@@ -1,0 +1,72 @@
+package meridian.control;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.directory.Refused;
+import meridian.ledger.StateMessage.Holding;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.paxos.PaxosMessage;
+
+/// Asks all servers what they have of a shard (rule N15). It needs no leader and no directory. Any
+/// thread may call.
+public final class Census {
+  /// A server of an earlier release never answers.
+  private static final Duration WAIT = Duration.ofSeconds(2);
+
+  private static final Duration REPEAT = Duration.ofMillis(100);
+
+  /// The answers to each census that is under way.
+  private final Map<Long, SortedMap<NodeId, Holding>> open = new HashMap<>();
+
+  /// Looks at a message that this node has received.
+  public void overhear(NodeId from, Message message) {
+    if (message instanceof Holding holding) {
+      add(from, holding);
+    }
+  }
+
+  /// The answers of those servers that give one in time.
+  SortedMap<NodeId, Holding> take(Host host, ShardId shard, List<NodeId> servers) throws Refused {
+    long began = host.monotonicNanos();
+    long census = begin(began);
+    try {
+      do {
+        host.tellAll(new PaxosMessage.AskStanding(shard, census, true));
+        host.sleep(REPEAT);
+      } while (!answers(census).keySet().containsAll(servers.stream().filter(host::isUp).toList())
+          && host.monotonicNanos() - began < WAIT.toNanos());
+      return answers(census);
+    } finally {
+      end(census);
+    }
+  }
+
+  private synchronized long begin(long nanos) {
+    long census = nanos;
+    while (open.putIfAbsent(census, new TreeMap<>()) != null) {
+      census++;
+    }
+    return census;
+  }
+
+  private synchronized void add(NodeId from, Holding holding) {
+    SortedMap<NodeId, Holding> answers = open.get(holding.census());
+    if (answers != null) {
+      answers.put(from, holding);
+    }
+  }
+
+  private synchronized SortedMap<NodeId, Holding> answers(long census) {
+    return new TreeMap<>(open.getOrDefault(census, new TreeMap<>()));
+  }
+
+  private synchronized void end(long census) {
+    open.remove(census);
+  }
+}

@@ -1,0 +1,172 @@
+package meridian.directory;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.ledger.StateMessage.Condition;
+import meridian.ledger.StateMessage.Holding;
+import meridian.log.Ballot;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Decides whether a shard must be rebuilt, and from which replicas (rules N9, N15).
+///
+/// The directory records a change of members only after its end, so the replicas' own answers come
+/// first. A member that is up and has not answered, such as one of an earlier release, counts as
+/// whole.
+public final class Survivors {
+  private final ClusterMap.Shard recorded;
+  private final ShardId id;
+  private final Predicate<NodeId> isUp;
+  private final SortedMap<NodeId, Holding> answers;
+
+  /// The latest configuration that the map or a server knows. It has members before only if the map
+  /// lacks it.
+  private final Configuration newest;
+
+  public Survivors(
+      ClusterMap.Shard recorded, Predicate<NodeId> isUp, Map<NodeId, Holding> answers) {
+    this.recorded = recorded;
+    this.id = recorded.shard().id();
+    this.isUp = isUp;
+    this.answers = new TreeMap<>(answers);
+    this.newest =
+        this.answers.values().stream()
+            .flatMap(answer -> answer.configuration().stream())
+            .filter(known -> known.number() > recorded.configuration())
+            .max(
+                Comparator.comparingInt(Configuration::number)
+                    .thenComparingInt(known -> known.before().size()))
+            .orElse(new Configuration(recorded.configuration(), recorded.members(), List.of()));
+  }
+
+  /// The configuration in which the survivors go on. Fewer candidates give a higher number, so that
+  /// a second rebuild, after one more loss, replaces a first one that is still in transit.
+  ///
+  /// @throws Refused if the shard can elect a leader, or has no usable replica
+  public Configuration rebuilt() throws Refused {
+    if (canElect()) {
+      throw new Refused(
+          ("a majority of %s answers: `meridian admin replace` loses nothing, but needs a leader."
+                  + " If the shard elects none, see \"A majority is lost\" in RECOVERY.md")
+              .formatted(id));
+    }
+    List<NodeId> candidates = candidates();
+    List<NodeId> left = candidates.isEmpty() ? copies() : candidates;
+    if (left.isEmpty()) {
+      throw new Refused(noReplica());
+    }
+    // Of three survivors, two could elect a leader that lacks what the third has applied. The
+    // others erase their replicas (rule N13).
+    List<NodeId> best = left.stream().sorted(byLog().reversed()).limit(2).toList();
+    int limit = newest.before().isEmpty() ? newest.majority() : electors().size() + 1;
+    return new Configuration(
+        newest.number() + (limit - candidates.size()) * Rebuilds.STEP,
+        left.stream().filter(best::contains).toList(),
+        List.of());
+  }
+
+  /// The servers that are down, and may have voted in the group.
+  public List<NodeId> lost() {
+    return Stream.concat(electors().stream(), recorded.members().stream())
+        .filter(isUp.negate())
+        .distinct()
+        .toList();
+  }
+
+  /// The latest configuration that the map or a server knows.
+  public Configuration newest() {
+    return newest;
+  }
+
+  /// By rule N2. A leader repairs damaged replicas, so they count while there is one.
+  private boolean canElect() {
+    boolean isLed = answers.values().stream().anyMatch(Holding::leads);
+    Predicate<NodeId> votes = isUp.and(node -> isLed || condition(node) != Condition.DAMAGED);
+    return isMajority(newest.members(), votes)
+        && (newest.before().isEmpty()
+            || newest.members().stream().filter(votes).anyMatch(this::mayHaveNewestLog)
+            || isMajority(newest.before(), votes.and(node -> condition(node) != Condition.ABSENT)));
+  }
+
+  private static boolean isMajority(List<NodeId> members, Predicate<NodeId> counts) {
+    return members.stream().filter(counts).count() >= Configuration.majority(members);
+  }
+
+  /// The members before may have the only copy of a commit, until a member has a log of the newest
+  /// configuration.
+  private List<NodeId> candidates() {
+    List<NodeId> members = newest.members().stream().filter(this::isUsable).toList();
+    if (members.stream().filter(answers::containsKey).anyMatch(this::mayHaveNewestLog)) {
+      return members;
+    }
+    return Stream.concat(members.stream(), newest.before().stream().filter(this::hasUsableLog))
+        .distinct()
+        .toList();
+  }
+
+  /// The last resort: replicas that were about to become members, or to leave.
+  private List<NodeId> copies() {
+    return answers.keySet().stream()
+        .filter(this::hasUsableLog)
+        .filter(
+            node ->
+                answer(node)
+                    .flatMap(Holding::configuration)
+                    .filter(known -> known.number() == newest.number())
+                    .isPresent())
+        .toList();
+  }
+
+  private String noReplica() {
+    List<NodeId> unusable =
+        electors().stream().filter(isUp).filter(any -> condition(any) != Condition.ABSENT).toList();
+    String found =
+        unusable.isEmpty()
+            ? "no replica of %s answers".formatted(id)
+            : "the replicas of %s on %s are damaged, or were still receiving its state"
+                .formatted(id, MapText.names(unusable));
+    String start = lost().isEmpty() ? "" : "start one of %s, or ".formatted(MapText.names(lost()));
+    return "%s: %srestore a backup into a new cluster".formatted(found, start);
+  }
+
+  private List<NodeId> electors() {
+    return Stream.concat(newest.members().stream(), newest.before().stream()).distinct().toList();
+  }
+
+  /// Rule P2.
+  private Comparator<NodeId> byLog() {
+    return Comparator.comparing(this::logBallot)
+        .thenComparingLong(node -> answer(node).map(Holding::slotLast).orElse(0L));
+  }
+
+  private boolean isUsable(NodeId node) {
+    return isUp.test(node) && condition(node) == Condition.WHOLE;
+  }
+
+  private boolean hasUsableLog(NodeId node) {
+    return isUsable(node) && logBallot(node).isAbove(Ballot.ZERO);
+  }
+
+  private boolean mayHaveNewestLog(NodeId node) {
+    return !answers.containsKey(node) || logBallot(node).configuration() == newest.number();
+  }
+
+  private Condition condition(NodeId node) {
+    return answer(node).map(Holding::condition).orElse(Condition.WHOLE);
+  }
+
+  private Ballot logBallot(NodeId node) {
+    return answer(node).map(Holding::logBallot).orElse(Ballot.ZERO);
+  }
+
+  private Optional<Holding> answer(NodeId node) {
+    return Optional.ofNullable(answers.get(node));
+  }
+}
