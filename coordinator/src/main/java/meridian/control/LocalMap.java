@@ -116,7 +116,12 @@ public final class LocalMap {
   /// @throws Refused if the change is not possible; then nothing has changed
   public ClusterMap change(Watched.Change<ClusterMap, Refused> change) throws Refused {
     ClusterMap known = map;
-    return adopt(directory.change(before -> change.apply(recovered(before, known))));
+    ClusterMap changed = directory.change(before -> change.apply(recovered(before, known)));
+    try {
+      return adopt(changed);
+    } catch (Refused | MeridianException notYet) {
+      return changed; // It has committed, and a later refresh adopts it (rule C12).
+    }
   }
 
   /// Changes the map, and records the cession that this plans.

@@ -53,24 +53,31 @@ public final class Watch<T> {
     return seen.map(last -> Duration.ofNanos(nanos.getAsLong() - last.askedNanos()));
   }
 
-  /// Changes the value in one transaction, and returns the value afterwards.
+  /// Changes the value in one transaction, and returns the value afterwards. That transaction reads
+  /// the result, since a later read could fail and hide the commit (rule C12).
   ///
   /// @throws E if the change is refused; then nothing has changed
-  /// @throws MeridianException if the directory cannot be reached
+  /// @throws meridian.client.UnknownOutcomeException if the change may have taken effect
+  /// @throws MeridianException of another kind if the directory cannot be reached; then nothing has
+  ///   changed
   public <E extends Exception> T change(Watched.Change<T, E> change) throws E {
-    directory
-        .get()
-        .<Long, E>transact(
-            tx -> {
-              Read<T> before = read(tx);
-              T after = change.apply(before.what());
-              if (!after.equals(before.what())) {
-                rows.write(tx, before.what(), after);
-                tx.add(counter, 1);
-              }
-              return before.changes();
-            });
-    return look();
+    long askedNanos = nanos.getAsLong();
+    long sequence = seen.map(Seen::sequence).orElse(0L);
+    Optional<Read<T>> changed =
+        directory
+            .get()
+            .<Optional<Read<T>>, E>transact(
+                tx -> {
+                  Read<T> before = read(tx);
+                  T after = change.apply(before.what());
+                  if (after.equals(before.what())) {
+                    return Optional.empty();
+                  }
+                  rows.write(tx, before.what(), after);
+                  tx.add(counter, 1);
+                  return Optional.of(read(tx));
+                });
+    return changed.map(now -> take(now, askedNanos, sequence)).orElseGet(this::look);
   }
 
   /// Reads the present value.

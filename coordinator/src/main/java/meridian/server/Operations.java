@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.client.MeridianException;
+import meridian.client.UnknownOutcomeException;
 import meridian.directory.Refused;
 import meridian.login.Caller;
 import meridian.model.NodeId;
@@ -208,8 +209,14 @@ final class Operations {
                         : Future.failedFuture(wrong));
   }
 
+  /// Rule C12.
   private static Answer unreachable(Throwable why) {
-    return new Answer(UNREACHABLE, "the directory cannot be reached: " + why.getMessage());
+    String detail =
+        why instanceof UnknownOutcomeException
+            ? "it has not confirmed the change, which may still take effect."
+                + " Check the result before you repeat the command"
+            : why.getMessage();
+    return new Answer(UNREACHABLE, "the directory cannot be reached: " + detail);
   }
 
   /// @return what is wrong, if something is

@@ -3,6 +3,7 @@ package meridian.server;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLHandshakeException;
 import meridian.client.Login;
 import meridian.net.HostPort;
 import meridian.tls.Certificates;
@@ -132,10 +134,25 @@ final class OperatorCall {
       return client.send(method, address, path, body);
     } catch (ConnectException | HttpTimeoutException silent) {
       throw new NoAnswer(
-          "nobody answers at " + at + ": is it the health address of a node?", silent);
+          "nobody answers at "
+              + at
+              + ": is it the health address of a node?"
+              + doubt(method, silent, " "),
+          silent);
     } catch (IOException failure) {
-      throw new NoAnswer(at + ": " + explain(failure), failure);
+      throw new NoAnswer(at + ": " + explain(failure) + doubt(method, failure, ". "), failure);
     }
+  }
+
+  /// A change whose request may have arrived has an unknown outcome (rule C12).
+  private static String doubt(String method, IOException failure, String separator) {
+    boolean isUnsent =
+        failure instanceof ConnectException
+            || failure instanceof HttpConnectTimeoutException
+            || failure instanceof SSLHandshakeException;
+    return method.equals("GET") || isUnsent
+        ? ""
+        : separator + "If the request has arrived, it may still take effect";
   }
 
   /// A connection may also break after the node has received the request.

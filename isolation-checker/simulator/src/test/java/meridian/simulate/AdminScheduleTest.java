@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -13,14 +14,17 @@ import meridian.control.Host;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner;
+import meridian.directory.Refused;
+import meridian.directory.Succession;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.runtime.NodeAdmission.Replaces;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
 import org.junit.jupiter.api.Test;
 
-/// The commands that cannot be undone: `retire` and `rebuild`.
+/// The commands that cannot be undone: `retire`, `rebuild` and `--replaces`.
 class AdminScheduleTest {
   private static final ShardId S1 = new ShardId(1);
   private static final NodeId N1 = new NodeId(1);
@@ -91,6 +95,66 @@ class AdminScheduleTest {
           assertTrue(
               operator.ask(N3, server -> server.admin().rebuild(ShardId.DIRECTORY)).isPresent());
         });
+  }
+
+  /// I6: the first replacement is not up yet when the second asks.
+  @Test
+  void ofTwoSimultaneousReplacementsOfOneServerTheSecondIsRefused() {
+    for (long micros : new long[] {0, SECONDS}) {
+      play(
+          (cluster, operator) -> {
+            cluster.remove(N3);
+            operator.pause(2 * SECONDS);
+            assertEquals(1, replaceAtOnce(cluster, operator, N3, N3, micros).size());
+            assertEquals(4, operator.map().nodes().size());
+          });
+    }
+  }
+
+  @Test
+  void twoServersAreReplacedAtOnce() {
+    play(
+        (cluster, operator) -> {
+          NodeId empty = operator.join(new RegionId("r1"));
+          operator.pause(2 * SECONDS);
+          List.of(N3, empty).forEach(cluster::remove);
+          operator.pause(2 * SECONDS);
+          List<NodeId> joined = replaceAtOnce(cluster, operator, N3, empty, 0);
+          assertEquals(2, joined.stream().distinct().count());
+          for (NodeId lost : List.of(N3, empty)) {
+            operator.await(
+                lost + " to retire",
+                () -> operator.map().node(lost).orElseThrow().state() == State.RETIRED);
+          }
+        });
+  }
+
+  /// Two new servers ask n1 and n2. Each starts two seconds after it is admitted.
+  private static List<NodeId> replaceAtOnce(
+      ControlCluster cluster, Operator operator, NodeId first, NodeId second, long gapMicros) {
+    List<NodeId> joined = new ArrayList<>();
+    for (NodeId at : List.of(N1, N2)) {
+      NodeId lost = at.equals(N1) ? first : second;
+      long disk = 100 + at.number();
+      var candidate =
+          new Succession.Candidate(
+              cluster.site(lost).region(), ControlPlan.address(disk), disk, NodeId.NONE);
+      var replaces = new Replaces.Server(lost);
+      ControlledNode server = cluster.process(at).orElseThrow();
+      server.spawn(
+          () -> {
+            try {
+              Site site = server.enroll(candidate, replaces);
+              joined.add(site.id());
+              cluster.world().after(2 * SECONDS, () -> cluster.add(site));
+            } catch (Refused refusal) {
+              assertTrue(String.valueOf(refusal.getMessage()).contains("replaced n3"));
+            }
+          });
+      operator.pause(gapMicros);
+    }
+    operator.pause(8 * SECONDS);
+    return joined;
   }
 
   private static Host withoutReplicas(Host host) {
