@@ -143,7 +143,18 @@ public final class Survivors {
   /// Rule P2.
   private Comparator<NodeId> byLog() {
     return Comparator.comparing(this::logBallot)
-        .thenComparingLong(node -> answer(node).map(Holding::slotLast).orElse(0L));
+        .thenComparingLong(node -> answer(node).map(this::length).orElse(0L));
+  }
+
+  /// Logs grow during the census while their ballot has a leader, whose log is the longest.
+  private long length(Holding log) {
+    if (log.leads()) {
+      return Long.MAX_VALUE;
+    }
+    boolean grows =
+        answers.values().stream()
+            .anyMatch(any -> any.leads() && any.logBallot().equals(log.logBallot()));
+    return grows ? 0 : log.slotLast();
   }
 
   private boolean isUsable(NodeId node) {

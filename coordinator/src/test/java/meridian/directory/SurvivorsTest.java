@@ -89,6 +89,18 @@ class SurvivorsTest {
     assertRefused("a majority of s1 answers");
   }
 
+  /// Followers that answer later than their leader report longer logs.
+  @Test
+  void aLeaderSurvivesWhateverItsFollowersReport() throws Refused {
+    for (int server : new int[] {1, 2, 3}) {
+      answer(server, WHOLE, NEXT, FIRST);
+    }
+    assertEquals(nodes(2, 3), rebuilt().members());
+    Ballot led = new Ballot(1, n(1));
+    answers.put(n(1), new Holding(S1, 0, WHOLE, Optional.of(NEXT), led, 1, true));
+    assertEquals(nodes(1, 2), rebuilt().members());
+  }
+
   @Test
   void serversThatHaveLeftNameTheLostMembers() {
     answer(1, ABSENT, NEXT, FIRST);
