@@ -21,7 +21,7 @@ final class LargeCommits {
   private static final long LARGE_BYTES = 1024 * 1024;
 
   /// Transactions from this size on occupy a link like a large one, if there are enough of them.
-  private static final long MEDIUM_BYTES = 64 * 1024;
+  private static final long MEDIUM_BYTES = 4 * 1024;
 
   /// The longest queue on a link that a transaction allows for.
   private static final long QUEUE_BYTES_MAX = 2L * Limits.TXN_BYTES_MAX;

@@ -288,11 +288,30 @@ final class VoteCollector {
       return;
     }
     tickedMicros = now.monotonicMicros();
+    running.values().forEach(txn -> askNewLeaders(txn, now, out));
     for (TwoPhaseCommit txn : due(now)) {
       if (now.monotonicMicros() >= txn.endMicros) {
         end(txn, now);
       } else {
         sendAgain(txn, now, out);
+      }
+    }
+  }
+
+  /// The time allowed for a slow link is lost on a leader that has been replaced (rule R4).
+  private void askNewLeaders(TwoPhaseCommit txn, Now now, Effects out) {
+    if (txn.sends > 0 || !isPartInTransit(txn, now)) {
+      return;
+    }
+    for (TxnPart part : txn.parts.values()) {
+      Ballot askedIn = txn.askedIn.getOrDefault(part.shard(), Ballot.ZERO);
+      Ballot present = router.ballot(part.shard());
+      boolean isReplaced =
+          askedIn.isAbove(Ballot.ZERO)
+              && present.isAbove(askedIn)
+              && !present.leader().equals(askedIn.leader());
+      if (isReplaced && !txn.votes.containsKey(part.shard())) {
+        ask(txn, part, now, out);
       }
     }
   }

@@ -21,6 +21,7 @@ import meridian.commit.ParticipantMessage.Decided;
 import meridian.commit.ParticipantMessage.PrepareTxn;
 import meridian.commit.ParticipantMessage.ReadRequest;
 import meridian.commit.TxnStatus;
+import meridian.log.Ballot;
 import meridian.log.Decision;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
@@ -72,6 +73,27 @@ class SlowLinksTest {
             .mapToObj(i -> bench.commit(new Write.Put(key("a" + i), BULKY)))
             .toList();
     assertEquals(all.subList(0, 2), askedWithin(1_800_000));
+  }
+
+  @Test
+  void manyModestTransactionsOccupyALinkLikeALargeOne() {
+    Value modest = Value.wrap(new byte[5_000]);
+    List<TxnId> all =
+        IntStream.range(0, 400)
+            .mapToObj(i -> bench.commit(new Write.Put(key("a" + i), modest)))
+            .toList();
+    assertFalse(askedWithin(1_000_000).contains(all.getLast()));
+  }
+
+  @Test
+  void aNewLeaderIsAskedAtOnceAndOnlyOnce() {
+    bench.from(A, new CoordinatorMessage.Voted(LOW, new Ballot(1, A), List.of()));
+    TxnId txn = bench.commit(new Write.Put(key("a"), BULKY), new Write.Put(key("b"), BULKY));
+    bench.from(A, new CoordinatorMessage.Voted(LOW, new Ballot(2, A), List.of()));
+    assertEquals(List.of(), askedWithin(100_000));
+    bench.from(B, new CoordinatorMessage.Voted(LOW, new Ballot(3, B), List.of()));
+    assertEquals(List.of(txn), askedWithin(100_000));
+    assertEquals(List.of(), askedWithin(500_000));
   }
 
   @Test
