@@ -310,11 +310,13 @@ public final class Damage {
   /// @param flushed the tables on disk
   Optional<StateFlush> repair(StateMessage.OutcomeRepair m, Tables flushed) {
     List<TxnRecord> known = m.outcome().stream().toList();
-    // A peer that has applied less may not have come to the outcome yet.
+    // A peer that has applied less may not have come to the outcome yet. Above its own watermark
+    // this replica would take a forgotten transaction for unknown, and refuse it (rule G3).
     boolean isForgotten =
         known.isEmpty()
             && m.slot() >= slotShown(flushed)
-            && !m.txn().begin().isAfter(m.watermark());
+            && !m.txn().begin().isAfter(m.watermark())
+            && !m.txn().begin().isAfter(flushed.watermark());
     List<TxnId> forgotten = isForgotten ? List.of(m.txn()) : List.of();
     return known.isEmpty() && !isForgotten
         ? Optional.empty()

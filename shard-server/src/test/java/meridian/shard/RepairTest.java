@@ -14,14 +14,30 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.commit.TxnStatus;
+import meridian.ledger.Ledger;
 import meridian.ledger.StateMessage;
+import meridian.ledger.VersionStore;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.LogEntry;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.node.Input;
+import meridian.participant.Participant;
+import meridian.participant.Settings;
+import meridian.paxos.FastPath;
+import meridian.paxos.Timing;
 import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
@@ -267,8 +283,12 @@ class RepairTest {
   void anOutcomeIsNotForgottenOnTheWordOfAPeerThatHasAppliedLess() {
     bench.leaveBehind();
     var state = bench.machines.get(A).state;
-    Tables here = state.tables(SHARD).orElseThrow();
     TxnId txn = state.newestOutcome(SHARD).orElseThrow();
+    var ledger =
+        new Ledger(SHARD, new VersionStore(SHARD, state), state.tables(SHARD).orElseThrow());
+    var collect = new Command.Collect(txn.begin(), new TreeMap<>(), 0, Timestamp.ZERO);
+    ledger.apply(new LogEntry(ledger.slot() + 1, Ballot.ZERO, collect));
+    Tables here = ledger.tables();
     Damage damage = new Damage(SHARD, List::of, state, 1 << 20);
     for (long behind = 0; behind <= 1; behind++) {
       var answer =
@@ -278,6 +298,53 @@ class RepairTest {
           behind == 0 ? Optional.of(List.of(txn)) : Optional.empty(),
           damage.repair(answer, here).map(StateFlush::forgotten));
     }
+  }
+
+  /// B learns first that the watermark has passed a commit, and forgets it. A leader that forgot it
+  /// too, before its own watermark has passed it, would take it for unknown and refuse it.
+  @Test
+  void aCommitIsNotReportedAsAbortedAfterAPeerAheadHasForgottenItsDamagedOutcome() {
+    Settings brief =
+        new Settings(1_000_000, 1_000, 200_000, 300, 300_000, 500, 2_000, 100, 1_000, 500);
+    var bench =
+        new TransferBench(
+            new Tuning(Timing.WIDE_AREA, brief, 1 << 20, 1, 1, 1_000, 500, FastPath.OFF));
+    bench.run(1_000_000, A, B, C);
+    TxnId txn = bench.write(A, new Write.Put(Key.utf8("k"), Value.EMPTY), A, B, C);
+    bench.run(950_000, A, B, C);
+    assertTrue(bench.machines.get(A).disk.corruptOutcome(new Random(1)));
+    var query =
+        new ParticipantMessage.QueryOrFence(SHARD, txn, List.of(SHARD), Participant.COORDINATOR);
+    Predicate<TransferBench.Letter> isLate =
+        letter -> letter.from().equals(B) && letter.to().equals(A);
+    Ledger ahead = bench.machines.get(B).replica().ledger();
+    for (int tick = 0; tick < 10 && ahead.versions().outcome(txn).isPresent(); tick++) {
+      bench.micros += 50_000;
+      List.of(A, B).forEach(node -> bench.step(node, new Input.Tick()));
+      bench.deliver(among(A, B).and(isLate.negate()));
+    }
+    assertEquals(Optional.empty(), ahead.versions().outcome(txn));
+    bench.letters.removeIf(letter -> letter.message() instanceof StateMessage);
+    bench.step(B, new Input.Deliver(A, Timestamp.ZERO, new StateMessage.OutcomeFetch(SHARD, txn)));
+    bench.deliver(letter -> letter.message() instanceof StateMessage.OutcomeRepair);
+    assertTrue(bench.leads(A));
+
+    for (int round = 0; round < 3; round++) {
+      bench.step(A, new Input.Deliver(new NodeId(70_000), Timestamp.ZERO, query));
+      bench.deliver(among(A, B));
+      bench.run(1_500_000, A, B);
+    }
+    assertEquals(
+        List.of(new TxnStatus.Forgotten()),
+        bench.delivered.stream()
+            .map(TransferBench.Letter::message)
+            .flatMap(
+                m ->
+                    m instanceof CoordinatorMessage.Status s
+                        ? Stream.of(s.status())
+                        : Stream.empty())
+            .distinct()
+            .toList());
   }
 
   /// The key still has its value at the slot that this replica has applied.
