@@ -29,22 +29,20 @@ final class Replay {
   /// @throws meridian.storage.CorruptRecord if some of it is stored damaged
   void ensureReadable(Write write, Timestamp ts) {
     // Where nothing is stored at the timestamp, this reads the version that an addition adds to.
-    var _ = versions.flushedAt(write.key(), ts);
+    var _ = versions.flushedAsOf(write.key(), ts);
   }
 
   /// The version that a write of a slot adds, if any.
   ///
   /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged
   Optional<Version> of(Write write, Timestamp ts, long slot) {
-    Optional<Version> stored = versions.flushedAt(write.key(), ts);
-    if (stored.isPresent()) {
+    // One read: a piece that is stored between two could replace the base of a sum that it brings.
+    Optional<Version> stored = versions.flushedAsOf(write.key(), ts);
+    if (isAt(stored, ts)) {
       return stored.filter(version -> isHidden(write.key()));
     }
     // If the source has collected what is added to, the sum is wrong, and before the horizon too.
-    Optional<Version> before =
-        write instanceof Write.Add
-            ? versions.asOf(write.key(), new Timestamp(ts.packed() - 1))
-            : Optional.empty();
+    Optional<Version> before = versions.inMemoryAsOf(write.key(), ts).or(() -> stored);
     return Optional.of(new Version(ts, slot, Ledger.result(write, before.flatMap(Version::value))));
   }
 
@@ -54,7 +52,7 @@ final class Replay {
   ///
   /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged
   Optional<Version> of(Command.Import.Row row, long slot) {
-    if (versions.flushedAt(row.key(), row.ts()).isPresent() && !isHidden(row.key())) {
+    if (isAt(versions.flushedAsOf(row.key(), row.ts()), row.ts()) && !isHidden(row.key())) {
       return Optional.empty();
     }
     List<Version> asNew = new ArrayList<>();
@@ -70,6 +68,10 @@ final class Replay {
     return asNew.isEmpty()
         ? Optional.of(new Version(row.ts(), slot, row.value()))
         : Optional.empty();
+  }
+
+  private static boolean isAt(Optional<Version> version, Timestamp ts) {
+    return version.filter(found -> found.ts().equals(ts)).isPresent();
   }
 
   /// A version in memory hides all that are stored, so each later one has to go there too.

@@ -202,9 +202,20 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if it is stored damaged
   public Optional<Version> asOf(Key key, Timestamp at) {
+    return inMemoryAsOf(key, at).or(() -> flushedAsOf(key, at));
+  }
+
+  /// The same among the versions in memory.
+  Optional<Version> inMemoryAsOf(Key key, Timestamp at) {
     return newest(fresh.versions.get(key), at)
-        .or(() -> flushing.flatMap(f -> newest(f.versions.get(key), at)))
-        .or(() -> flushed.version(shard, key, at));
+        .or(() -> flushing.flatMap(f -> newest(f.versions.get(key), at)));
+  }
+
+  /// The same among the flushed versions.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged
+  Optional<Version> flushedAsOf(Key key, Timestamp at) {
+    return flushed.version(shard, key, at);
   }
 
   static Optional<Version> newest(@Nullable List<Version> versions, Timestamp at) {
@@ -257,13 +268,6 @@ public final class VersionStore {
         Collections.binarySearch(newestFirst, sought, Comparator.comparing(Version::ts).reversed());
     int index = found < 0 ? -2 - found : found;
     return index < 0 ? Optional.empty() : Optional.of(newestFirst.get(index));
-  }
-
-  /// The flushed version of a key that has exactly this timestamp.
-  ///
-  /// @throws meridian.storage.CorruptRecord if it, or the one before it, is stored damaged
-  Optional<Version> flushedAt(Key key, Timestamp ts) {
-    return flushed.version(shard, key, ts).filter(version -> version.ts().equals(ts));
   }
 
   /// Visits the newest version of each key of a range in order, or in reverse, deletions included,

@@ -130,7 +130,7 @@ final class KeyCopy {
       Import.Row row = new Import.Row(key, here.ts(), here.value());
       boolean isCollectable =
           version.filter(this::isBehindHorizon).isPresent()
-              || (isBehindHorizon(here) && here.value().isEmpty());
+              || (isBehindHorizon(here) && (here.value().isEmpty() || isGone(key, here)));
       if (!isCollectable) {
         taken.add(row);
       }
@@ -141,6 +141,12 @@ final class KeyCopy {
     unsentBytes -= key.size() + KEY_OVERHEAD_BYTES;
     version.ifPresent(rest -> note(key, rest.ts()));
     return bytes;
+  }
+
+  /// A flush may have dropped a value since it was read, together with the deletion after it. The
+  /// read of the next version has then missed that deletion.
+  private boolean isGone(Key key, Version version) {
+    return ledger.versions().asOf(key, version.ts()).isEmpty();
   }
 
   private boolean isBehindHorizon(Version version) {

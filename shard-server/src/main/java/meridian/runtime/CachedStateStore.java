@@ -23,7 +23,8 @@ import meridian.storage.Version;
 ///
 /// What a flush touches is replaced in the cache before the flush returns, or dropped from it. A
 /// read that began before that and ends after it could put an old version back, so what is read is
-/// kept only if no flush began or ended meanwhile.
+/// kept only if no flush began or ended meanwhile. Keys that a piece or a repair brings are dropped
+/// before the flush: no version in memory hides the cached one while the store has a newer one.
 ///
 /// Deletions are never kept: the store collects them in time, with any flush and whatever rows it
 /// brings. A snapshot transfer must see that they are gone, or it brings back what they deleted.
@@ -81,6 +82,9 @@ public final class CachedStateStore implements StateStore {
   @Override
   public void flush(StateFlush flush) {
     flushes.incrementAndGet();
+    if (!flush.tables().isWhole() || !flush.repaired().isEmpty()) {
+      flush.rows().forEach(row -> newest.invalidate(new Place(flush.shard(), row.key())));
+    }
     boolean done = false;
     try {
       store.flush(flush);

@@ -27,6 +27,7 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Now;
+import meridian.storage.RacingFlush;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
@@ -436,5 +437,26 @@ class LedgerTest {
     copy.apply(at(3, 1_002, put(A, "new")));
     assertTrue(copy.ledger.isWhole());
     assertEquals(Optional.of(newer), copy.ledger.latest(A));
+  }
+
+  /// The piece has the sum, and a deletion above the value that the sender has collected.
+  @Test
+  void anAdditionIsRightWheneverThePieceWithItsSumIsStored() {
+    Version sum = new Version(ts(1_005), 2, Optional.of(Value.number(11)));
+    var row = new SnapshotRow(B, List.of(sum, new Version(ts(1_001), 1, Optional.empty())));
+    for (int reads = 0; reads < 5; reads++) {
+      Replica copy = new Replica();
+      RacingFlush racing = new RacingFlush(copy.store);
+      copy.versions = new VersionStore(SHARD, racing.reader());
+      copy.ledger = new Ledger(SHARD, copy.versions, Tables.empty());
+      copy.apply(at(1, 1_000, new Write.Add(B, 10)));
+      copy.flush();
+      copy.ledger.pieceTogether(2);
+      racing.endAfter(
+          reads, new StateFlush(SHARD, List.of(row), List.of(), List.of(), copy.ledger.tables()));
+      copy.apply(at(2, 1_005, new Write.Add(B, 1)));
+      racing.end();
+      assertEquals(Optional.of(sum), copy.ledger.latest(B), reads + " reads");
+    }
   }
 }

@@ -99,6 +99,27 @@ class CachedStateStoreTest extends StateStoreContract {
     assertEquals(2, cache.version(SHARD, KEY, Timestamp.MAX).orElseThrow().slot());
   }
 
+  /// No version in memory hides what a piece or a repair brings. The ledger skips a write that it
+  /// finds stored, and would then build on the cached version before it.
+  @Test
+  void aPieceOrARepairShowsAsSoonAsTheStoreHasIt() {
+    List<SnapshotRow> rows = flush(2).rows();
+    for (StateFlush fromPeer :
+        List.of(
+            new StateFlush(SHARD, rows, List.of(), List.of(), Tables.empty().withWholeFrom(2)),
+            new StateFlush(
+                SHARD, rows, List.of(), List.of(), Tables.empty(), List.of(KEY), List.of()))) {
+      Counting below = new Counting();
+      CachedStateStore cache = new CachedStateStore(below, 1 << 20);
+      cache.version(SHARD, KEY, Timestamp.MAX);
+      List<Long> slots = new ArrayList<>();
+      below.afterFlush =
+          () -> slots.add(cache.version(SHARD, KEY, Timestamp.MAX).orElseThrow().slot());
+      cache.flush(fromPeer);
+      assertEquals(List.of(2L), slots);
+    }
+  }
+
   private static StateFlush flush(long slot) {
     return flush(new Version(new Timestamp(slot), slot, Optional.of(Value.number(slot))));
   }
@@ -112,6 +133,7 @@ class CachedStateStoreTest extends StateStoreContract {
   private static final class Counting implements StateStore {
     private final List<String> calls = new ArrayList<>();
     private Runnable duringRead = () -> {};
+    private Runnable afterFlush = () -> {};
     private Version version = new Version(new Timestamp(1), 1, Optional.of(Value.number(1)));
 
     @Override
@@ -128,6 +150,7 @@ class CachedStateStoreTest extends StateStoreContract {
     public void flush(StateFlush flush) {
       calls.add("flush");
       version = flush.rows().getFirst().versions().getFirst();
+      afterFlush.run();
     }
 
     @Override

@@ -1,0 +1,65 @@
+package meridian.participant;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.ledger.Ledger;
+import meridian.ledger.VersionStore;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.Command.Import.Row;
+import meridian.log.LogEntry;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.storage.RacingFlush;
+import meridian.storage.StateStore;
+import meridian.storage.Tables;
+import meridian.storage.lmdb.StoredRecords;
+import meridian.storage.memory.MemoryDisk;
+import org.junit.jupiter.api.Test;
+
+/// The horizon stands still during a copy, but flushes go on dropping what is behind it (rule H3).
+class KeyCopyTest {
+  private static final ShardId SHARD = new ShardId(1);
+
+  @Test
+  void aFlushThatCollectsADeletionDuringTheCopyDoesNotBringItsValueBack() {
+    List<Row> live = List.of(row("kept", 10, "old"), row("rewritten", 30, "new"));
+    for (int reads = 0; reads < 12; reads++) {
+      StateStore store = new MemoryDisk(new StoredRecords()).openState();
+      RacingFlush racing = new RacingFlush(store);
+      VersionStore versions = new VersionStore(SHARD, racing.reader());
+      Ledger ledger = new Ledger(SHARD, versions, Tables.empty());
+      write(ledger, row("deleted", 10, "old"), live.getFirst(), row("rewritten", 10, "old"));
+      write(ledger, deletion("deleted", 20), deletion("rewritten", 20));
+      write(ledger, live.getLast());
+      store.flush(versions.flush(ledger.tables()));
+      versions.flushed();
+      apply(ledger, new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 2, new Timestamp(20)));
+
+      racing.endAfter(reads, versions.flush(ledger.tables()));
+      assertEquals(live, new KeyCopy(ledger, KeyRange.ALL).next().rows(), reads + " reads");
+    }
+  }
+
+  private static Row row(String key, long ts, String value) {
+    return new Row(Key.utf8(key), new Timestamp(ts), Optional.of(Value.utf8(value)));
+  }
+
+  private static Row deletion(String key, long ts) {
+    return new Row(Key.utf8(key), new Timestamp(ts), Optional.empty());
+  }
+
+  private static void write(Ledger ledger, Row... rows) {
+    apply(ledger, new Command.Import(List.of(rows), Timestamp.ZERO));
+  }
+
+  private static void apply(Ledger ledger, Command command) {
+    ledger.apply(new LogEntry(ledger.slot() + 1, Ballot.ZERO, command));
+  }
+}

@@ -1,0 +1,41 @@
+package meridian.storage;
+
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+
+/// Ends a flush between two reads of one step, as the state thread of a server may at any time.
+public final class RacingFlush {
+  private final StateStore store;
+  private Optional<StateFlush> pending = Optional.empty();
+  private int readsLeft;
+
+  public RacingFlush(StateStore store) {
+    this.store = store;
+  }
+
+  /// Reads the store, and counts the reads.
+  public StateReader reader() {
+    return (StateReader)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {StateReader.class},
+            (proxy, method, arguments) -> {
+              if (readsLeft-- == 0) {
+                end();
+              }
+              return method.invoke(store, arguments);
+            });
+  }
+
+  /// Starts a flush that ends after a number of reads.
+  public void endAfter(int reads, StateFlush flush) {
+    pending = Optional.of(flush);
+    readsLeft = reads;
+  }
+
+  /// Ends the flush now, unless it has ended.
+  public void end() {
+    pending.ifPresent(store::flush);
+    pending = Optional.empty();
+  }
+}
