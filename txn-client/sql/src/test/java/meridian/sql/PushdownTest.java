@@ -57,6 +57,24 @@ class PushdownTest extends Cases {
   }
 
   @Test
+  void aViewFollowsAPatternThatChanges() throws SQLException {
+    run(
+        "create table names(s text primary key)",
+        "insert into names values ('a1'), ('b1')",
+        "set @prefix = 'a'",
+        "create view v as select s from names where s like @prefix || '%'");
+    assertEquals("a1", Local.rows(c, "select * from v"));
+    run("set @prefix = 'b'");
+    assertEquals("b1", Local.rows(c, "select * from v"));
+  }
+
+  @Test
+  void aLimitedSubqueryMayRepeatTheValuesOfAnIndex() throws SQLException {
+    run("create table u(a int, b int, primary key(a, b))", "insert into u values (1, 1), (2, 1)");
+    gives("1", "select a from u where a in (select b from u limit ?)", 2);
+  }
+
+  @Test
   void minusIsNoSetOperator() throws SQLException {
     gives("2", "select minus from (select a minus from t order by 1 limit 2) s where minus > 1");
   }

@@ -25,6 +25,7 @@ import org.h2.command.query.TableValueConstructor;
 import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
 import org.h2.expression.analysis.DataAnalysisOperation;
+import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RecursiveIndex;
@@ -124,18 +125,17 @@ final class Corrections implements DatabaseEventListener {
     statements.add(statement);
   }
 
-  /// Prepares what H2 would prepare only when it reads the table.
+  /// Corrects how a table is read, and prepares what H2 would prepare only when it reads it.
   ///
   /// @param recursive the texts of the recursive queries so far
   private List<?> source(TableFilter table, Set<String> recursive) {
     if (table.getTable() instanceof DataChangeDeltaTable changed) {
       return List.of(prepared(H2Release.read(CHANGE, changed).orElseThrow()));
     }
-    if (!(table.getIndex() instanceof QueryExpressionIndex)) {
+    IndexConditions.correct(table);
+    if (!(table.getIndex() instanceof QueryExpressionIndex index)) {
       return List.of();
     }
-    RoundedLookups.removeFromSubquery(table);
-    var index = (QueryExpressionIndex) table.getIndex();
     if (index instanceof RecursiveIndex
         && table.getTable() instanceof CTE with
         && recursive.add(with.getQuerySQL())
@@ -149,7 +149,15 @@ final class Corrections implements DatabaseEventListener {
       query.setNeverLazy(true);
       H2Release.write(QUERY, index, query);
     }
-    return index.getQuery() == null ? List.of() : List.of(index.getQuery());
+    if (index.getQuery() == null) {
+      return List.of();
+    }
+    for (Object part : PlanTree.parts(index.getQuery(), inner -> List.of())) {
+      if (part instanceof CompareLike like) {
+        IndexConditions.removeOutdated(like);
+      }
+    }
+    return List.of(index.getQuery());
   }
 
   private static Prepared prepared(Object statement) {

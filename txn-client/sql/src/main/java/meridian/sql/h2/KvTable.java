@@ -312,7 +312,7 @@ final class KvTable extends TableBase {
       AllColumnsForPlan allColumnsSet,
       boolean isSelectCommand) {
     if (masks != null) {
-      RoundedLookups.remove(filters[filter]);
+      IndexConditions.remove(filters[filter]);
     }
     if (filters != null && filters[filter].getSelect() != null) {
       filters[filter].getSelect().getExpressions().forEach(RangeOffset::install);

@@ -96,6 +96,12 @@ final class Structures {
           case 1 ->
               "delete from %s where id > 3 and %s%s"
                   .formatted(table, condition(depth, target), pick("", " returning id"));
+          case 3 ->
+              "update %s set s = u.m from (select a k, max(s) m from (%s) i group by a) u where u.k = %1$s.a"
+                  .formatted(table, query(depth - 1, List.of()));
+          case 4 ->
+              "delete from %s using (%s) u where u.b = %1$s.a and %1$s.id > 4"
+                  .formatted(table, query(depth - 1, List.of()));
           case 2 ->
               "insert into z select 9, a, a, s, d from (%s) i order by %s limit 2"
                   .formatted(query(depth, List.of()), order(List.of("a", "s", "d")));
@@ -118,6 +124,7 @@ final class Structures {
                   operand(depth - 1, outer),
                   tail());
       case 2 -> with(depth, outer);
+      case 3 -> unqualified(depth);
       default -> select(depth, outer);
     };
   }
@@ -125,6 +132,27 @@ final class Structures {
   private String operand(int depth, List<String> outer) {
     String query = query(depth, outer);
     return query.startsWith("with") ? select(depth, outer) : query;
+  }
+
+  /// Names without a table, which H2 has to resolve again in the text of a subquery or a view.
+  private String unqualified(int depth) {
+    String from = from(depth, 1, new ArrayList<>(), List.of());
+    String where = condition(depth - 1, List.of("t0")).replace("t0.", "");
+    if (where.contains(" having ")) { // it would read a column that is not grouped
+      return unqualified(depth);
+    }
+    String other = "(select a, max(b) e from %s group by a) u".formatted(pick(relations));
+    return pick(
+                "select b as a, a as b, s, d from %s where %s",
+                "select a + 1 as a, -b as b, s, d from %s where %s",
+                "select a, max(b) b, min(s) s, max(d) d from %s where %s group by 1",
+                "select a %% 2 as a, count(*) b, s, max(d) d from %s where %s group by a, s",
+                "select * from (select a, b, s, d from %s) u where %s",
+                "select a, e as b, s, d from %s left join %3$s using (a) where %2$s",
+                "select a, e as b, s, d from %s right join %3$s using (a) where %2$s",
+                "select e as a, b, s, d from %s, (values (1), (2.5), (null)) v(e) where e <> b or %s")
+            .formatted(from, where, other)
+        + tail();
   }
 
   private String with(int depth, List<String> outer) {
@@ -147,7 +175,7 @@ final class Structures {
     var own = new ArrayList<String>();
     String from = from(depth, pick(List.of(1, 1, 1, 2, 2, 3)), own, outer);
     List<String> all = both(own, outer);
-    from += oneIn(4) ? "" : " where " + condition(depth, all);
+    from += oneIn(2) ? "" : " where " + condition(depth, all);
     if (oneIn(4)) {
       return grouped(depth, from, own, outer) + tail();
     }
@@ -288,7 +316,12 @@ final class Structures {
       case 8, 9 ->
           "(%s %s %s)".formatted(condition(depth, scope), pick("and", "or"), condition(0, scope));
       case 10 -> pick("not (%s)", "(%s) is not true").formatted(condition(depth, scope));
-      case 11 -> column("s", scope) + pick(" like ", " not like ") + pick("'a%'", "'_'", "'%'");
+      case 11 ->
+          oneIn(2)
+              ? "%s = any (array[%s, %s])".formatted(left, literal(kind), literal(kind))
+              : column("s", scope)
+                  + pick(" like ", " not like ", " ilike ")
+                  + pick("'a%'", "'_'", "'%'", "'A'", constant("s"));
       case 12 -> pick("exists (%s)", "not exists (%s)").formatted(query(depth - 1, scope));
       case 13 -> column("a", scope) + " " + comparison() + " " + scalar(depth - 1, scope);
       case 14 ->
@@ -364,7 +397,7 @@ final class Structures {
     return switch (kind) {
       case "a" -> Integer.toString(random.nextInt(4));
       case "b" -> pick("0.5", "1", "1.0", "1.25", "2", "2.5", "3");
-      case "s" -> pick("'a'", "'b'", "'ab'", "''");
+      case "s" -> pick("'a'", "'A'", "'b'", "'ab'", "''");
       default ->
           pick(
               "date '2024-01-01'",

@@ -1,0 +1,119 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.util.AbstractSequentialList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.h2.command.query.Query;
+import org.h2.engine.SessionLocal;
+import org.h2.expression.Expression;
+import org.h2.expression.ExpressionColumn;
+import org.h2.expression.ExpressionVisitor;
+import org.h2.expression.ValueExpression;
+import org.h2.expression.condition.CompareLike;
+import org.h2.expression.condition.Comparison;
+import org.h2.index.IndexCondition;
+import org.h2.index.QueryExpressionIndex;
+import org.h2.result.ResultInterface;
+import org.h2.table.TableFilter;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
+
+/// Corrects the conditions that H2 wants an index to answer.
+final class IndexConditions {
+  /// The types that H2 converts to with a loss. It excludes integers itself.
+  private static final Set<Integer> COARSE =
+      Set.of(Value.DATE, Value.TIME, Value.TIMESTAMP, Value.REAL, Value.DOUBLE, Value.CHAR);
+
+  private static final Field CONDITIONS = H2Release.field(TableFilter.class, "indexConditions");
+
+  private IndexConditions() {}
+
+  /// For a table that is being planned. H2 still evaluates a removed condition for each row.
+  static void remove(TableFilter filter) {
+    conditions(filter).removeIf(IndexConditions::isInexact);
+  }
+
+  /// For a table, a subquery or a view that has been planned.
+  static void correct(TableFilter filter) {
+    removePlanned(filter, IndexConditions::isInexact);
+    if (filter.getIndex() instanceof KvIndex index && index.getColumns().length > 1) {
+      conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
+    }
+  }
+
+  /// H2 derives bounds from the pattern of a LIKE once, and keeps the plan of a view although the
+  /// pattern changes, for example with the date.
+  static void removeOutdated(CompareLike like) {
+    if (like.getSubexpression(0) instanceof ExpressionColumn column
+        && column.getTableFilter() != null
+        && !like.getSubexpression(1).isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR)) {
+      removePlanned(
+          column.getTableFilter(),
+          one -> !one.isCompoundColumns() && column.getColumn().equals(one.getColumn()));
+    }
+  }
+
+  /// The plan of a subquery needs all its conditions, so it is replaced by one for all rows.
+  private static void removePlanned(TableFilter filter, Predicate<IndexCondition> isWrong) {
+    if (conditions(filter).removeIf(isWrong) && filter.getIndex() instanceof QueryExpressionIndex) {
+      conditions(filter).clear();
+      filter.setIndex(filter.getTable().getScanIndex(filter.getSession()), false);
+    }
+  }
+
+  /// With an index of several columns, H2 fails on duplicates from a limited subquery of IN. It
+  /// does remove them from a list.
+  private static IndexCondition withoutDuplicates(IndexCondition condition, SessionLocal session) {
+    Query query = condition.getExpressionQuery();
+    if (query == null || query.isStandardDistinct()) {
+      return condition;
+    }
+    List<Expression> values =
+        new AbstractSequentialList<>() {
+          @Override
+          public ListIterator<Expression> listIterator(int start) {
+            var current = new ArrayList<Expression>();
+            for (ResultInterface rows = query.query(0); rows.next(); ) {
+              current.add(ValueExpression.get(rows.currentRow()[0]));
+            }
+            return current.listIterator(start);
+          }
+
+          @Override
+          public int size() {
+            return Math.toIntExact(query.query(0).getRowCount());
+          }
+        };
+    return IndexCondition.getInList(
+        new ExpressionColumn(session.getDatabase(), condition.getColumn()), values);
+  }
+
+  private static List<IndexCondition> conditions(TableFilter filter) {
+    return H2Release.<List<IndexCondition>>read(CONDITIONS, filter).orElseThrow();
+  }
+
+  /// If several values of IN or ANY convert to one value of the column, H2 would return the row for
+  /// each. It would also look up JSON by its text.
+  private static boolean isInexact(IndexCondition condition) {
+    if (condition.isCompoundColumns()) { // H2 fails on `(a, a) IN (...)`
+      return Set.copyOf(List.of(condition.getColumns())).size() < condition.getColumns().length;
+    }
+    if (condition.isAlwaysFalse()) {
+      return false;
+    }
+    int column = condition.getColumn().getType().getValueType();
+    TypeInfo sought =
+        switch (condition.getCompareType()) {
+          case Comparison.IN_QUERY ->
+              condition.getExpressionQuery().getExpressions().getFirst().getType();
+          case Comparison.IN_ARRAY ->
+              (TypeInfo) condition.getExpression().getType().getExtTypeInfo();
+          default -> condition.getColumn().getType();
+        };
+    return column == Value.JSON || (column != sought.getValueType() && COARSE.contains(column));
+  }
+}
