@@ -305,7 +305,7 @@ public final class ShardNode implements Node {
       case Input.Receiving receiving ->
           replicas.values().stream()
               .filter(ShardReplica::canFollow)
-              .forEach(replica -> replica.replica().receiving(receiving.from(), now, out));
+              .forEach(replica -> replica.receiving(receiving.from(), now, out));
       case Input.RoomLeft left ->
           replicas
               .values()

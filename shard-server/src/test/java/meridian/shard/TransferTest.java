@@ -97,7 +97,7 @@ class TransferTest {
   private void receiveFor(int seconds) {
     for (int i = 0; i < 2 * seconds; i++) {
       bench.micros += 500_000;
-      bench.machines.get(C).replica().receiving(A, bench.now(), new Effects());
+      bench.step(C, new Input.Receiving(A));
       bench.step(C, new Input.Tick());
       bench.deliver(l -> l.from().equals(C) && l.to().equals(A));
     }
