@@ -199,8 +199,14 @@ class ContractTest extends Cases {
   void twoReferencesToAStreamedQueryReadIndependently() throws SQLException {
     try (Statement s = c.createStatement()) {
       s.setFetchSize(2);
-      String sql = "with w as (select x from system_range(1, 3)) select a.x + b.x from w a, w b";
-      assertEquals(9, Local.rows(s.executeQuery(sql)).size());
+      run(
+          "create table three(x int primary key)",
+          "insert into three values (1), (2), (3)",
+          "create view w as select x from three");
+      String sums = "select x + (select sum(x) from w where x + 0 >= a.x) from w a";
+      for (String sql : List.of(sums, "with w as (select x from three) " + sums)) {
+        assertEquals(List.of("7", "7", "6"), Local.rows(s.executeQuery(sql)), sql);
+      }
     }
   }
 
