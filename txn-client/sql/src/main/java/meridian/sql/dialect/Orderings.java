@@ -23,7 +23,7 @@ final class Orderings {
         level.set(i, level.get(i).with(unordered(level.get(i).children())));
       }
     }
-    List<Select> selects = Select.allOf(written);
+    List<Select> selects = Select.allOf(List.copyOf(level));
     if (!selects.isEmpty()) {
       orderByAliases(level, selects.getFirst());
     }
