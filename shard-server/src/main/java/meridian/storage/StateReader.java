@@ -10,6 +10,9 @@ import meridian.model.TxnId;
 
 /// Reads what has been flushed. Every answer is as of the last flush that finished before it. Only
 /// from the thread that steps the node.
+///
+/// A flush may finish between any two reads, also within one step. It may add a peer's versions,
+/// and drop versions behind the horizon. A caller that combines reads must allow for both.
 public interface StateReader {
   /// The newest version of a key at or before a timestamp, a deletion being a version too.
   ///
