@@ -89,6 +89,13 @@ public record ClusterMap(
     return ShardMap.of(changes + 1, all, cuts.cessions());
   }
 
+  /// The number of each shard's configuration.
+  public SortedMap<ShardId, Integer> configurations() {
+    SortedMap<ShardId, Integer> numbers = new TreeMap<>();
+    shards.forEach((id, shard) -> numbers.put(id, shard.configuration()));
+    return numbers;
+  }
+
   /// Who keeps the directory.
   public List<NodeId> directory() {
     return Invariant.present(shards.get(ShardId.DIRECTORY), "there is no directory").members();
