@@ -206,16 +206,16 @@ public final class Admin {
 
   /// What `rebuild` would do. It needs no directory, which may be the shard to rebuild.
   public Rebuild planRebuild(ShardId id) throws Refused {
-    return planRebuild(id, local.map(), census(id));
+    return planRebuild(id, local.map(), census(id, false));
   }
 
-  private Map<NodeId, Holding> census(ShardId id) throws Refused {
-    return host.census().take(host, id, List.copyOf(local.map().nodes().keySet()));
+  private Map<NodeId, Holding> census(ShardId id, boolean isClaim) throws Refused {
+    return host.census().take(host, id, List.copyOf(local.map().nodes().keySet()), isClaim);
   }
 
   private Rebuild planRebuild(ShardId id, ClusterMap read, Map<NodeId, Holding> census)
       throws Refused {
-    ClusterMap map = withOwnRebuilds(read);
+    ClusterMap map = withOwnRebuilds(id.equals(ShardId.DIRECTORY) ? withAnnounced(read) : read);
     Survivors survivors = new Planner(map, host::isUp).survivors(id, census);
     Configuration next = survivors.rebuilt();
     List<NodeId> lost = new ArrayList<>(survivors.lost());
@@ -303,33 +303,61 @@ public final class Admin {
     return map;
   }
 
+  private ClusterMap withAnnounced(ClusterMap read) {
+    return host.census()
+        .directoryRebuilds()
+        .announced()
+        .map(rebuilt -> read.with(ShardId.DIRECTORY, rebuilt))
+        .orElse(read);
+  }
+
   /// Makes the survivors of a shard go on without a majority (rule N9). The directory records that
   /// first, so that two rebuilds cannot give one number to different members.
   public Rebuild rebuild(ShardId id) throws Refused {
-    if (!id.equals(ShardId.DIRECTORY)) {
-      awaitMergedServers(); // They may know of a cession that the shard has lost (rule N11).
-    } else if (host.self().isEmpty()) {
-      // Survivors take the members only from a server.
-      throw new Refused("a coordinator cannot rebuild s0: give this command --at a server");
+    if (id.equals(ShardId.DIRECTORY)) {
+      return rebuildDirectory();
     }
-    Map<NodeId, Holding> census = census(id);
+    awaitMergedServers(); // They may know of a cession that the shard has lost (rule N11).
+    Map<NodeId, Holding> census = census(id, false);
+    Rebuild planned = prepareRebuild(id, census);
+    ClusterMap.Shard next = local.change(map -> rebuilt(id, map, census)).shard(id).orElseThrow();
+    host.tellAll(MapSync.announcement(next));
+    return new Rebuild(next, planned.lost());
+  }
+
+  /// Rule N17.
+  private Rebuild rebuildDirectory() throws Refused {
+    // Survivors take the members only from a server.
+    NodeId self =
+        host.self()
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        "a coordinator cannot rebuild s0: give this command --at a server"));
+    DirectoryRebuilds rebuilds = host.census().directoryRebuilds();
+    DirectoryRebuilds.Heard before = rebuilds.heard(self);
+    Rebuild planned = prepareRebuild(ShardId.DIRECTORY, census(ShardId.DIRECTORY, true));
+    rebuilds.decide(self, before, configuration(planned.shard()));
+    host.tellAll(MapSync.announcement(planned.shard()));
+    return planned;
+  }
+
+  private Rebuild prepareRebuild(ShardId id, Map<NodeId, Holding> census) throws Refused {
     Rebuild planned = planRebuild(id, local.map(), census);
     Optional<String> obstacle = obstacleToRebuild(planned.shard());
     if (obstacle.isPresent()) {
       throw new Refused(obstacle.get());
     }
     host.force(Feature.CONFIGURATIONS);
-    ClusterMap.Shard next =
-        id.equals(ShardId.DIRECTORY)
-            ? planned.shard()
-            : local.change(map -> rebuilt(id, map, census)).shard(id).orElseThrow();
-    host.tellAll(MapSync.announcement(next));
-    return new Rebuild(next, planned.lost());
+    return planned;
   }
 
   private ClusterMap rebuilt(ShardId id, ClusterMap map, Map<NodeId, Holding> census)
       throws Refused {
-    ClusterMap.Shard next = planRebuild(id, map, census).shard();
-    return map.with(id, new Configuration(next.configuration(), next.members(), List.of()));
+    return map.with(id, configuration(planRebuild(id, map, census).shard()));
+  }
+
+  private static Configuration configuration(ClusterMap.Shard rebuilt) {
+    return new Configuration(rebuilt.configuration(), rebuilt.members(), List.of());
   }
 }

@@ -24,17 +24,35 @@ public final class Census {
   /// The answers to each census that is under way.
   private final Map<Long, SortedMap<NodeId, Holding>> open = new HashMap<>();
 
+  private final DirectoryRebuilds directoryRebuilds = new DirectoryRebuilds();
+
   /// Looks at a message that this node has received.
   public void overhear(NodeId from, Message message) {
-    if (message instanceof Holding holding) {
-      add(from, holding);
+    switch (message) {
+      case Holding holding -> add(from, holding);
+      case PaxosMessage.AskStanding m when m.isCensus() && m.life() % 2 != 0 ->
+          directoryRebuilds.claimed(from);
+      case PaxosMessage.Members m
+          when from.isServer()
+              && m.shard().equals(ShardId.DIRECTORY)
+              && m.configuration().isRebuilt() ->
+          directoryRebuilds.announced(m.configuration());
+      default -> {}
     }
   }
 
+  DirectoryRebuilds directoryRebuilds() {
+    return directoryRebuilds;
+  }
+
   /// The answers of those servers that give one in time.
-  SortedMap<NodeId, Holding> take(Host host, ShardId shard, List<NodeId> servers) throws Refused {
+  ///
+  /// @param isClaim whether this server will rebuild the directory by them (rule N17). Such a
+  ///   census has an odd number
+  SortedMap<NodeId, Holding> take(Host host, ShardId shard, List<NodeId> servers, boolean isClaim)
+      throws Refused {
     long began = host.monotonicNanos();
-    long census = begin(began);
+    long census = begin(2 * began + (isClaim ? 1 : 0));
     try {
       do {
         host.tellAll(new PaxosMessage.AskStanding(shard, census, true));
@@ -47,10 +65,10 @@ public final class Census {
     }
   }
 
-  private synchronized long begin(long nanos) {
-    long census = nanos;
+  private synchronized long begin(long first) {
+    long census = first;
     while (open.putIfAbsent(census, new TreeMap<>()) != null) {
-      census++;
+      census += 2;
     }
     return census;
   }

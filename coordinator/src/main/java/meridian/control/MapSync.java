@@ -34,6 +34,7 @@ public final class MapSync {
   }
 
   private void sync() throws Refused {
+    finishDirectoryRebuild();
     if (!local.isInDirectory()) {
       return;
     }
@@ -105,6 +106,19 @@ public final class MapSync {
         .shard(replica.shard())
         .filter(shard -> Rebuilds.generation(shard.configuration()) > generation)
         .filter(shard -> shard.members().contains(self))
+        .ifPresent(shard -> host.tellAll(announcement(shard)));
+  }
+
+  /// A server that has heard of a rebuild of the directory refuses to repeat the command. It
+  /// repeats the announcement instead, which the survivors may have missed (rule N17).
+  private void finishDirectoryRebuild() {
+    ClusterMap known = local.map();
+    host.census()
+        .directoryRebuilds()
+        .announced()
+        .filter(rebuilt -> Rebuilds.generation(rebuilt.number()) > Rebuilds.generation(known))
+        .filter(any -> host.self().isPresent())
+        .flatMap(rebuilt -> known.with(ShardId.DIRECTORY, rebuilt).shard(ShardId.DIRECTORY))
         .ifPresent(shard -> host.tellAll(announcement(shard)));
   }
 

@@ -208,7 +208,7 @@ class StalledChangeTest {
     return announced;
   }
 
-  private static void play(BiConsumer<ControlCluster, Operator> schedule) {
+  static void play(BiConsumer<ControlCluster, Operator> schedule) {
     ControlCluster cluster =
         new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 10_000), Trace.silent());
     try {
@@ -225,7 +225,7 @@ class StalledChangeTest {
     }
   }
 
-  private static void move(Operator operator, ShardId id, List<NodeId> next) {
+  static void move(Operator operator, ShardId id, List<NodeId> next) {
     int present = operator.map().shard(id).orElseThrow().configuration();
     operator.repeat(
         id + " on " + next,
@@ -234,8 +234,7 @@ class StalledChangeTest {
   }
 
   /// Returns as soon as a replica knows that the next configuration is chosen.
-  private static void choose(
-      ControlCluster cluster, Operator operator, ShardId id, List<NodeId> next) {
+  static void choose(ControlCluster cluster, Operator operator, ShardId id, List<NodeId> next) {
     operator.pause(2 * SECONDS);
     int present = operator.map().shard(id).orElseThrow().configuration();
     ControlledNode server = cluster.process(N1).orElseThrow();
@@ -264,11 +263,11 @@ class StalledChangeTest {
     return replicas(cluster, id).map(one -> one.replica().membership().self()).toList();
   }
 
-  private static List<NodeId> join(Operator operator, int servers) {
+  static List<NodeId> join(Operator operator, int servers) {
     return Stream.generate(() -> operator.join(REGION)).limit(servers).toList();
   }
 
-  private static void restartIntoStall(ControlCluster cluster, Operator operator, ShardId id) {
+  static void restartIntoStall(ControlCluster cluster, Operator operator, ShardId id) {
     operator.pause(SECONDS);
     operator.restart(cluster.nodes());
     operator.pause(4 * SECONDS);
@@ -279,7 +278,7 @@ class StalledChangeTest {
     return cluster.replicas().filter(replica -> replica.shard().id().equals(id));
   }
 
-  private static Optional<Admin.Rebuild> rebuild(Operator operator, NodeId at, ShardId id) {
+  static Optional<Admin.Rebuild> rebuild(Operator operator, NodeId at, ShardId id) {
     return operator.ask(at, server -> server.admin().rebuild(id));
   }
 }

@@ -1,0 +1,159 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static meridian.simulate.StalledChangeTest.choose;
+import static meridian.simulate.StalledChangeTest.join;
+import static meridian.simulate.StalledChangeTest.play;
+import static meridian.simulate.StalledChangeTest.rebuild;
+import static meridian.simulate.StalledChangeTest.restartIntoStall;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import org.junit.jupiter.api.Test;
+
+/// Rebuilds that meet other rebuilds, slow links and restarts (rules N15, N17).
+class RebuildRacesTest {
+  private static final ShardId S0 = ShardId.DIRECTORY;
+  private static final ShardId S1 = new ShardId(1);
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+  private static final NodeId N3 = new NodeId(3);
+  private static final NodeId N4 = new NodeId(4);
+  private static final NodeId N5 = new NodeId(5);
+
+  /// Each command misses the answer of another replica.
+  @Test
+  void simultaneousRebuildsOfTheDirectoryDoNotBothTakeEffect() {
+    playWithStalledDirectory(
+        (cluster, operator) -> {
+          cluster.interference().begin();
+          cluster.interference().hold(List.of(N1), List.of(N4), 3 * SECONDS);
+          cluster.interference().hold(List.of(N3), List.of(N5), 3 * SECONDS);
+          List<ClusterMap.Shard> done = new ArrayList<>();
+          List.of(N4, N5).forEach(at -> startRebuild(cluster, at, done));
+          operator.pause(5 * SECONDS);
+          cluster.interference().end();
+          assertTrue(done.size() <= 1, done.toString());
+          assertEquals(done.isEmpty(), rebuild(operator, N2, S0).isPresent());
+        });
+  }
+
+  /// The second command begins before any replica has heard of the first.
+  @Test
+  void aRebuildOfTheDirectoryInTransitIsNotContradicted() {
+    playWithStalledDirectory(
+        (cluster, operator) -> {
+          cluster.interference().begin();
+          cluster.interference().hold(List.of(N1), List.of(N4), 3 * SECONDS);
+          List<ClusterMap.Shard> done = new ArrayList<>();
+          startRebuild(cluster, N4, done);
+          operator.pause(SECONDS);
+          cluster.interference().hold(List.of(N4), List.of(N1, N2, N3), 5 * SECONDS);
+          operator.await("the first command", () -> !done.isEmpty());
+          cluster.interference().hold(List.of(N3), List.of(N5), 3 * SECONDS);
+          startRebuild(cluster, N5, done);
+          operator.pause(6 * SECONDS);
+          cluster.interference().end();
+          assertEquals(1, done.size(), done.toString());
+        });
+  }
+
+  @Test
+  void aLostAnnouncementOfTheDirectoryIsRepeated() {
+    playWithStalledDirectory(
+        (cluster, operator) -> {
+          List<NodeId> replicas = List.of(N1, N2, N3);
+          cluster.interference().begin();
+          cluster.interference().hold(List.of(N1), List.of(N4), 3 * SECONDS);
+          List<ClusterMap.Shard> done = new ArrayList<>();
+          startRebuild(cluster, N4, done);
+          operator.pause(SECONDS);
+          replicas.forEach(id -> cluster.site(id).setWithheld(Optional.of(S0)));
+          operator.pause(3 * SECONDS);
+          cluster.interference().end();
+          replicas.forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+          List<NodeId> survivors = done.getFirst().members();
+          operator.await("the rebuild", () -> operator.map().directory().equals(survivors));
+        });
+  }
+
+  @Test
+  void aCoordinatorRebuildsAnyShardButTheDirectory() {
+    play(
+        (cluster, operator) -> {
+          List.of(N2, N3).forEach(cluster::remove);
+          operator.pause(2 * SECONDS);
+          List<ClusterMap.Shard> done = new ArrayList<>();
+          startRebuild(cluster, ControlCluster.COORDINATOR, done);
+          operator.pause(3 * SECONDS);
+          assertEquals(List.of(), done);
+          assertTrue(rebuild(operator, N1, S0).isPresent());
+          operator.pause(4 * SECONDS);
+          for (ShardId id : List.of(S1, new ShardId(2))) {
+            assertEquals(
+                List.of(N1),
+                rebuild(operator, ControlCluster.COORDINATOR, id).orElseThrow().shard().members());
+          }
+        });
+  }
+
+  @Test
+  void aSecondRebuildFollowsAChangeThatStallsAfterTheFirst() {
+    play(
+        (cluster, operator) -> {
+          List.of(N2, N3).forEach(cluster::remove);
+          operator.pause(2 * SECONDS);
+          for (ShardId id : List.of(S0, S1, new ShardId(2))) {
+            assertTrue(rebuild(operator, N1, id).isPresent());
+            operator.pause(3 * SECONDS);
+          }
+          List.of(N2, N3).forEach(id -> operator.set(id, ClusterMap.State.RETIRED));
+          for (ShardId id : List.of(S0, S1)) {
+            List<NodeId> next = join(operator, 2);
+            choose(cluster, operator, id, List.of(N1, next.get(0), next.get(1)));
+            next.forEach(server -> cluster.world().machine(server).crash());
+            operator.pause(2 * SECONDS);
+            operator.restart(List.of(N1));
+            operator.pause(4 * SECONDS);
+            assertEquals(List.of(N1), rebuild(operator, N1, id).orElseThrow().shard().members());
+            operator.pause(2 * SECONDS);
+            next.forEach(server -> cluster.world().machine(server).boot());
+            operator.pause(4 * SECONDS);
+          }
+        });
+  }
+
+  /// The next member of the directory is lost. n4 and n5 have no replica.
+  private static void playWithStalledDirectory(BiConsumer<ControlCluster, Operator> schedule) {
+    play(
+        (cluster, operator) -> {
+          NodeId lost = join(operator, 3).getLast();
+          choose(cluster, operator, S0, List.of(lost));
+          cluster.remove(lost);
+          restartIntoStall(cluster, operator, S0);
+          schedule.accept(cluster, operator);
+          operator.set(lost, ClusterMap.State.RETIRED);
+        });
+  }
+
+  /// Starts `rebuild s0`, which adds its result to a list unless it is refused.
+  private static void startRebuild(ControlCluster cluster, NodeId at, List<ClusterMap.Shard> done) {
+    ControlledNode node = cluster.process(at).orElseThrow();
+    node.spawn(
+        () -> {
+          try {
+            done.add(node.admin().rebuild(S0).shard());
+          } catch (Refused refused) {
+            cluster.trace("refused", at, String.valueOf(refused.getMessage()));
+          }
+        });
+  }
+}
