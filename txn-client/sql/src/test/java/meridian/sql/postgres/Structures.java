@@ -315,7 +315,7 @@ final class Structures {
               .formatted(left, column("a", scope), comparison(), right.get(), constant("a"));
       case 8, 9 ->
           "(%s %s %s)".formatted(condition(depth, scope), pick("and", "or"), condition(0, scope));
-      case 10 -> pick("not (%s)", "(%s) is not true").formatted(condition(depth, scope));
+      case 10 -> negated(pick("not (%s)", "(%s) is not true"), condition(depth, scope));
       case 11 ->
           oneIn(2)
               ? "%s = any (array[%s, %s])".formatted(left, literal(kind), literal(kind))
@@ -334,6 +334,11 @@ final class Structures {
                   pick("in", "in", "not in", "= all", comparison() + pick(" any", " all")),
                   oneColumn(kind, depth - 1, scope));
     };
+  }
+
+  /// The manual lists EXISTS before IS as refused.
+  private static String negated(String template, String condition) {
+    return (condition.contains("exists") ? "not (%s)" : template).formatted(condition);
   }
 
   private String oneColumn(String kind, int depth, List<String> outer) {
