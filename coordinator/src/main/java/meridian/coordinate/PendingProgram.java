@@ -58,6 +58,9 @@ final class PendingProgram {
   /// When to put it in order again; nothing while it waits there or is under way.
   Optional<Long> retryMicros = Optional.empty();
 
+  /// Whether its transaction, or the question about it, was given up without an outcome.
+  boolean isAbandoned;
+
   PendingProgram(TxnId txn, ProgramCall call, Value code, List<ShardId> participants) {
     this.call = call;
     this.code = new BatchedProgram(txn, participants, code);
@@ -111,10 +114,10 @@ final class PendingProgram {
     return new Queued(txn(), call.footprint(), bytes, call.stepsMax());
   }
 
-  /// When there is something to do for it next: a client gives up, or it goes again.
+  /// When there is something to do for it next: a client gives up, or it is sent or asked about.
   long alarmMicros() {
     long expires = waiters.stream().mapToLong(Waiter::dueMicros).min().orElse(Long.MAX_VALUE);
-    return Math.min(expires, retryMicros.orElse(Long.MAX_VALUE));
+    return isAbandoned ? 0 : Math.min(expires, retryMicros.orElse(Long.MAX_VALUE));
   }
 
   /// When the last of its clients gives up.

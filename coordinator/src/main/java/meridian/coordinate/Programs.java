@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.commit.SequencerMessage;
 import meridian.ledger.ProgramEffects;
 import meridian.log.Decision;
@@ -325,6 +326,7 @@ final class Programs implements TwoPhaseCommit.Owner {
     sequencer.remove(program.txn());
     program.retryMicros = Optional.empty();
     program.handedTo = Optional.empty();
+    program.isAbandoned = false;
     long untilMicros = Math.max(program.dueMicros(), now.monotonicMicros());
     collector.resolve(
         TwoPhaseCommit.ofAnother(this, program.token),
@@ -398,7 +400,15 @@ final class Programs implements TwoPhaseCommit.Owner {
 
   @Override
   public void over(TwoPhaseCommit txn, Now now) {
-    takeBatch(txn);
+    Stream.concat(Stream.of(txn.id()), takeBatch(txn).stream().map(PendingProgram::txn))
+        .flatMap(id -> Optional.ofNullable(pending.get(id)).stream())
+        .forEach(program -> abandon(program));
+  }
+
+  /// The shards have not answered in time, and a client still waits for the outcome (rule Q15).
+  private void abandon(PendingProgram program) {
+    program.isAbandoned = true;
+    alarms.set(program.txn(), program.alarmMicros());
   }
 
   /// The programs of a batch that is no longer under way; none if the transaction is no batch.
@@ -432,7 +442,9 @@ final class Programs implements TwoPhaseCommit.Owner {
       letGo(program);
       return;
     }
-    if (program.retryMicros.filter(due -> due <= now.monotonicMicros()).isPresent()) {
+    if (program.isAbandoned) {
+      resolve(program, now, out);
+    } else if (program.retryMicros.filter(due -> due <= now.monotonicMicros()).isPresent()) {
       order(program, now, out);
     }
     alarms.set(program.txn(), program.alarmMicros());
