@@ -22,7 +22,7 @@ import meridian.storage.StateFlush;
 /// What has arrived is stepped, `finish` is called once, then the writes are made durable in one
 /// sync, then the sends leave. Steps go on while a sync is under way; what they want written waits
 /// for the next one, and what they want sent waits with it. State is flushed beside all that, on
-/// its own.
+/// its own: a flush may become visible in the middle of a step, long before the node is told.
 final class Driver {
   /// Writes that become durable together.
   ///
@@ -33,6 +33,7 @@ final class Driver {
   private static final long STEP_MICROS_MIN = 5;
   private static final long STEP_MICROS_MAX = 60;
   private static final long INPUTS_MAX = 64;
+  private static final int RACE_PERCENT = 15;
   private static final long RETRY_FULL_MICROS = 100_000;
   private static final long REPEAT_ROOM_MICROS = 1_000_000;
 
@@ -40,6 +41,7 @@ final class Driver {
   private final Machine machine;
   private final Node node;
   private final Chance chance;
+  private final Chance races;
   private final long startedMicros;
 
   private final ArrayDeque<Input> inbox = new ArrayDeque<>();
@@ -56,7 +58,12 @@ final class Driver {
   private Optional<Sync> syncing = Optional.empty();
 
   private boolean draining;
+  private boolean stepping;
   private boolean flushing;
+
+  /// Whether the flush under way is already in the store.
+  private boolean isStored;
+
   private boolean tickPending;
 
   /// Whether the last sync found no room, and what the node knows of that.
@@ -73,6 +80,7 @@ final class Driver {
     this.machine = machine;
     this.node = node;
     this.chance = chance;
+    this.races = chance.split("races");
     this.startedMicros = world.nowMicros();
   }
 
@@ -95,7 +103,7 @@ final class Driver {
       commit(syncing.get().writes());
     }
     if (flushing && chance.flip()) {
-      flush(flushes.element());
+      store();
     }
   }
 
@@ -159,6 +167,7 @@ final class Driver {
     Effects out = new Effects();
     Now now = now();
     long most = chance.between(1, INPUTS_MAX);
+    stepping = true;
     for (long i = 0; i < most && !inbox.isEmpty(); i++) {
       Input input = inbox.remove();
       tickPending &= !(input instanceof Input.Tick);
@@ -166,6 +175,7 @@ final class Driver {
       node.step(input, now, out);
     }
     node.finish(now, out);
+    stepping = false;
     world.observers().forEach(observer -> observer.stepped(machine.id(), node));
     emit(out);
     if (!ended && !inbox.isEmpty()) {
@@ -271,22 +281,38 @@ final class Driver {
   }
 
   private void flushed() {
-    if (!flush(flushes.element())) {
+    if (!store()) {
       later(RETRY_FULL_MICROS, this::flushed);
       return;
     }
     StateFlush done = flushes.remove();
     flushing = false;
+    isStored = false;
     arrive(new Input.Flushed(done.shard(), done.tables().slot()));
     startFlush();
   }
 
-  private boolean flush(StateFlush flush) {
+  /// The state is about to be read. Within a step, the flush under way may get ahead of that read.
+  void race() {
+    if (stepping && flushing && !isStored && races.percent(RACE_PERCENT) && store()) {
+      world.tally().count("flushes within a step");
+    }
+  }
+
+  /// Puts the flush under way into the store, once.
+  ///
+  /// @return whether there was room for it
+  private boolean store() {
+    if (isStored) {
+      return true;
+    }
+    StateFlush flush = flushes.element();
     try {
       machine.disk().state().flush(flush);
     } catch (LogStore.NoSpace noSpace) {
       return false;
     }
+    isStored = true;
     world.tally().count("flushes");
     world.observers().forEach(observer -> observer.flushed(machine.id(), flush));
     return true;

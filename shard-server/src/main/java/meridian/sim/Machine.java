@@ -91,7 +91,8 @@ public final class Machine {
       isLogDamaged = false;
       world.observers().forEach(observer -> observer.logDamaged(id, disk.log().recovered()));
     }
-    Node node = program.start(new Boot(id, disk.log(), disk.state(), chance, now, lives));
+    StateStore state = new InterleavedStore(disk.state(), () -> driver.ifPresent(Driver::race));
+    Node node = program.start(new Boot(id, disk.log(), state, chance, now, lives));
     note("boot", lives);
     driver = Optional.of(new Driver(world, this, node, world.chance("driver " + id + " " + lives)));
     driver.get().begin();

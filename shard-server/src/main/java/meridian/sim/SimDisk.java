@@ -82,7 +82,7 @@ public final class SimDisk {
     return log.orElseThrow();
   }
 
-  StateStore state() {
+  public StateStore state() {
     return state.orElseThrow();
   }
 

@@ -120,7 +120,8 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     Chore sync = new MapSync(this, local).chore();
     spawn(() -> repeat(sync, () -> cluster.interference().withholdsMapsFrom(site.id())));
     if (boot.id().isServer()) {
-      var stored = ((CellStateStore) boot.state()).storedBytes();
+      var stored =
+          ((CellStateStore) cluster.world().machine(boot.id()).disk().state()).storedBytes();
       new Stewardship(this, local, stored, traffic)
           .chores()
           .forEach(chore -> spawn(() -> repeat(chore, () -> false)));
