@@ -1,6 +1,7 @@
 package meridian.node;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import meridian.model.Message;
@@ -31,8 +32,13 @@ public sealed interface Input {
   ///
   /// @param leading what operators have said of leaders, in place of the cluster file
   /// @param clocks the same of clocks
+  /// @param configurations the number of each shard's configuration (rule N11)
   record Mapped(
-      ShardMap map, List<NodeId> directory, Optional<Leading> leading, Optional<Clocks> clocks)
+      ShardMap map,
+      List<NodeId> directory,
+      Optional<Leading> leading,
+      Optional<Clocks> clocks,
+      Map<ShardId, Integer> configurations)
       implements Input {
     /// @param followLoad whether leaders move to where their load is
     /// @param pins who is to lead whatever the load
@@ -44,6 +50,13 @@ public sealed interface Input {
 
     public Mapped {
       directory = List.copyOf(directory);
+      configurations = Map.copyOf(configurations);
+    }
+
+    /// Of a map in which no shard was rebuilt.
+    public Mapped(
+        ShardMap map, List<NodeId> directory, Optional<Leading> leading, Optional<Clocks> clocks) {
+      this(map, directory, leading, clocks, Map.of());
     }
 
     /// Where the cluster file counts.

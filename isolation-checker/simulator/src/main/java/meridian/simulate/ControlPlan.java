@@ -183,6 +183,7 @@ record ControlPlan(
         map.shardMap(),
         map.directory(),
         Optional.empty(),
-        Optional.of(clocks).filter(any -> rule.isChanged()));
+        Optional.of(clocks).filter(any -> rule.isChanged()),
+        map.configurations());
   }
 }
