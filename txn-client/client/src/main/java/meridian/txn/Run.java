@@ -193,7 +193,7 @@ final class Run implements Underway {
         };
     if (attempt.whyDoomed().isPresent()) {
       end(attempt, new TxnEnd.Aborted(attempt.whyDoomed().get()));
-    } else if (writes.isEmpty() && readsAreTrue) {
+    } else if (writes.isEmpty() && (readsAreTrue || !options.isolation().validatesReads())) {
       end(
           attempt,
           error.<TxnEnd>map(TxnEnd.Failed::new).orElse(new TxnEnd.Committed(Optional.empty())));

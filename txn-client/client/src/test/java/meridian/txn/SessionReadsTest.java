@@ -108,6 +108,21 @@ class SessionReadsTest extends SessionBench {
     }
   }
 
+  /// S4: read committed validates nothing, whichever replicas have answered the reads.
+  @Test
+  void aReadCommittedTransactionWithoutWritesSendsNoCommit() {
+    store.set("a", "1");
+    for (TxnOptions.Reads reads : TxnOptions.Reads.values()) {
+      transact(
+          TxnOptions.within(10 * SECOND).at(Isolation.READ_COMMITTED).reading(reads),
+          attempt -> attempt.get(A, first -> attempt.get(Z, second -> attempt.commit())));
+      world.run(SECOND);
+
+      assertEquals(new TxnEnd.Committed(Optional.empty()), results.removeLast().end());
+    }
+    assertEquals(List.of(), client.commitsSent());
+  }
+
   /// A session's snapshots lie a little in the past, but never before what it has seen.
   @Test
   void aSnapshotOfASessionShowsWhatTheSessionHasSeen() {
