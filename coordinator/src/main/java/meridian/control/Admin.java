@@ -2,6 +2,7 @@ package meridian.control;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -210,7 +211,25 @@ public final class Admin {
   }
 
   private Map<NodeId, Holding> census(ShardId id, boolean isClaim) throws Refused {
+    if (id.equals(ShardId.DIRECTORY)) {
+      checkAllAreKnown();
+    }
     return host.census().take(host, id, List.copyOf(local.map().nodes().keySet()), isClaim);
+  }
+
+  /// The census reaches only the servers in this node's map, which cannot be refreshed without the
+  /// directory. A server that has joined since may have the newest replica (rule N15).
+  private void checkAllAreKnown() throws Refused {
+    ClusterMap map = local.map();
+    Optional<NodeId> newest =
+        host.roundTripMicros().keySet().stream()
+            .filter(server -> host.isUp(server) && map.node(server).isEmpty())
+            .max(Comparator.naturalOrder());
+    if (newest.isPresent()) {
+      throw new Refused(
+          "this node's map is too old to list %1$s, which is running: give this command --at %1$s"
+              .formatted(newest.get()));
+    }
   }
 
   private Rebuild planRebuild(ShardId id, ClusterMap read, Map<NodeId, Holding> census)

@@ -3,6 +3,7 @@ package meridian.simulate;
 import static meridian.simulate.Operator.SECONDS;
 import static meridian.simulate.StalledChangeTest.choose;
 import static meridian.simulate.StalledChangeTest.join;
+import static meridian.simulate.StalledChangeTest.move;
 import static meridian.simulate.StalledChangeTest.play;
 import static meridian.simulate.StalledChangeTest.rebuild;
 import static meridian.simulate.StalledChangeTest.restartIntoStall;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class RebuildRacesTest {
   private static final ShardId S0 = ShardId.DIRECTORY;
   private static final ShardId S1 = new ShardId(1);
+  private static final ShardId S2 = new ShardId(2);
   private static final NodeId N1 = new NodeId(1);
   private static final NodeId N2 = new NodeId(2);
   private static final NodeId N3 = new NodeId(3);
@@ -39,7 +41,10 @@ class RebuildRacesTest {
           cluster.interference().hold(List.of(N3), List.of(N5), 3 * SECONDS);
           List<ClusterMap.Shard> done = new ArrayList<>();
           List.of(N4, N5).forEach(at -> startRebuild(cluster, at, done));
-          operator.pause(5 * SECONDS);
+          operator.pause(SECONDS);
+          // Their announcements would cross.
+          cluster.interference().hold(List.of(N4, N5), List.of(N4, N5), 2 * SECONDS);
+          operator.pause(4 * SECONDS);
           cluster.interference().end();
           assertTrue(done.size() <= 1, done.toString());
           assertEquals(done.isEmpty(), rebuild(operator, N2, S0).isPresent());
@@ -85,6 +90,29 @@ class RebuildRacesTest {
         });
   }
 
+  /// n3 was down while n4 joined and became a member. Only n4 has the directory's later commits.
+  @Test
+  void aServerWhoseMapLacksARunningServerDoesNotRebuildTheDirectory() {
+    play(
+        (cluster, operator) -> {
+          operator.finishUpgrade();
+          cluster.world().machine(N3).crash();
+          List<NodeId> next = join(operator, 2);
+          for (ShardId id : List.of(S1, S2)) {
+            move(operator, id, List.of(N4));
+          }
+          move(operator, S0, next);
+          operator.pause(2 * SECONDS);
+          List<NodeId> lost = List.of(N1, N2, N5);
+          lost.forEach(cluster::remove);
+          cluster.world().machine(N3).boot();
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), rebuild(operator, N3, S0));
+          assertEquals(List.of(N4), rebuild(operator, N4, S0).orElseThrow().shard().members());
+          lost.forEach(id -> operator.set(id, ClusterMap.State.RETIRED));
+        });
+  }
+
   @Test
   void aCoordinatorRebuildsAnyShardButTheDirectory() {
     play(
@@ -97,7 +125,7 @@ class RebuildRacesTest {
           assertEquals(List.of(), done);
           assertTrue(rebuild(operator, N1, S0).isPresent());
           operator.pause(4 * SECONDS);
-          for (ShardId id : List.of(S1, new ShardId(2))) {
+          for (ShardId id : List.of(S1, S2)) {
             assertEquals(
                 List.of(N1),
                 rebuild(operator, ControlCluster.COORDINATOR, id).orElseThrow().shard().members());
@@ -111,7 +139,7 @@ class RebuildRacesTest {
         (cluster, operator) -> {
           List.of(N2, N3).forEach(cluster::remove);
           operator.pause(2 * SECONDS);
-          for (ShardId id : List.of(S0, S1, new ShardId(2))) {
+          for (ShardId id : List.of(S0, S1, S2)) {
             assertTrue(rebuild(operator, N1, id).isPresent());
             operator.pause(3 * SECONDS);
           }
