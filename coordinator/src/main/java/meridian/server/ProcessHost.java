@@ -196,7 +196,8 @@ final class ProcessHost implements Host {
             now.shardMap(),
             now.directory(),
             Optional.of(new Input.Mapped.Leading(leaders.followLoad(), leaders.pins())),
-            clocksOf(now)));
+            clocksOf(now),
+            now.configurations()));
   }
 
   private Optional<Input.Mapped.Clocks> clocksOf(ClusterMap now) {

@@ -87,6 +87,9 @@ public interface Group {
   /// The newest map that this node has read from the directory.
   ShardMap recordedMap();
 
+  /// The number of this group's configuration in that map.
+  int recordedConfiguration();
+
   /// The newest configuration that this replica knows.
   Configuration configuration();
 

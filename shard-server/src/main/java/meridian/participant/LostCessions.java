@@ -2,7 +2,6 @@ package meridian.participant;
 
 import java.util.Optional;
 import meridian.ledger.Ledger;
-import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -62,14 +61,10 @@ final class LostCessions {
     return !isVerified;
   }
 
-  /// A map that shows the rebuild also shows every cession that was recorded before it.
+  /// A map that shows the rebuild also shows every cession that was recorded before it. The members
+  /// do not tell: an old map may have the same ones.
   private boolean isMapCurrent() {
-    Configuration present = group.configuration();
-    return group
-        .recordedMap()
-        .find(ledger.shard())
-        .filter(shard -> shard.replicas().equals(present.members()))
-        .isPresent();
+    return group.recordedConfiguration() == group.configuration().number();
   }
 
   private boolean isPlannedToCede() {

@@ -1,6 +1,7 @@
 package meridian.shard;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +21,7 @@ final class LiveLayout {
   private final Layout first;
   private Layout present;
   private ShardMap recorded;
+  private Map<ShardId, Integer> configurations = new TreeMap<>();
   private Settings closing;
 
   /// Empty if all features are in use.
@@ -56,10 +58,16 @@ final class LiveLayout {
     return recorded;
   }
 
+  /// The number of a shard's configuration in that map.
+  int recordedConfiguration(ShardId shard) {
+    return configurations.getOrDefault(shard, 0);
+  }
+
   /// Takes a later map for the present one.
   void learn(Input.Mapped mapped) {
     present = present.and(mapped.map(), mapped.directory());
     recorded = recorded.and(mapped.map());
+    configurations = mapped.configurations();
     leading = mapped.leading();
     mapped
         .clocks()

@@ -136,6 +136,11 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
+  public int recordedConfiguration() {
+    return layout.recordedConfiguration(here.ledger().shard());
+  }
+
+  @Override
   public Configuration configuration() {
     return here.replica().membership().newest();
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
@@ -15,6 +16,7 @@ import meridian.commit.TxnStatus;
 import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Command;
+import meridian.log.Configuration;
 import meridian.log.Decision;
 import meridian.log.Electorate;
 import meridian.log.LogEntry;
@@ -289,6 +291,12 @@ public final class LeaderBench {
   /// The directory tells of a map.
   public void learn(ShardMap map) {
     step(new Input.Mapped(map, REPLICAS));
+  }
+
+  /// The same for a map that has recorded the first rebuild of the shard.
+  void learnRebuilt(ShardMap map) {
+    var configurations = Map.of(SHARD, Configuration.REBUILD_STEP);
+    step(new Input.Mapped(map, REPLICAS, Optional.empty(), Optional.empty(), configurations));
   }
 
   private void step(Input input) {

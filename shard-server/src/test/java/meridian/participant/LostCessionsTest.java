@@ -55,11 +55,14 @@ class LostCessionsTest {
 
   /// The directory's map once it has recorded the rebuild.
   private void record(ShardMap map, long epoch) {
-    bench.learn(
-        ShardMap.of(
-            epoch,
-            map.all().stream().map(s -> s.id().equals(SHARD) ? s.with(List.of(SELF)) : s).toList(),
-            map.cessions()));
+    bench.learnRebuilt(alone(map, epoch));
+  }
+
+  private static ShardMap alone(ShardMap map, long epoch) {
+    return ShardMap.of(
+        epoch,
+        map.all().stream().map(s -> s.id().equals(SHARD) ? s.with(List.of(SELF)) : s).toList(),
+        map.cessions());
   }
 
   private void logPlan() {
@@ -101,6 +104,18 @@ class LostCessionsTest {
     record(LAYOUT.map(), 5);
     assertTrue(accepts("h"));
     assertTrue(reads("i"));
+  }
+
+  /// The shard had this sole member before, and may have ceded keys with other members since.
+  @Test
+  void anOldMapWithTheSameMembersDoesNotShowTheRebuild() {
+    bench.learn(alone(LAYOUT.map(), 4));
+    rebuild();
+    assertFalse(accepts("h"));
+    assertFalse(reads("i"));
+
+    record(LAYOUT.map(), 5);
+    assertTrue(accepts("h"));
   }
 
   @Test

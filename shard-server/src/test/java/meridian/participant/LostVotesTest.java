@@ -53,7 +53,7 @@ class LostVotesTest {
         PEER, new PaxosMessage.Members(SHARD, KeyRange.NONE, 3, alone, PaxosMessage.Wish.KNOW));
     bench.pass(2_000_000);
     ShardMap first = LAYOUT.map();
-    bench.learn(
+    bench.learnRebuilt(
         ShardMap.of(
             5, first.all().stream().map(s -> s.with(List.of(SELF))).toList(), first.cessions()));
   }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import meridian.ledger.StateMessage;
@@ -47,7 +48,11 @@ class RebuildTest {
   /// The sole survivor reads the rebuild from the directory.
   private void record(NodeId survivor) {
     ShardMap.Shard shard = TransferBench.LAYOUT.map().shards().getFirst().with(List.of(survivor));
-    bench.step(survivor, new Input.Mapped(new ShardMap(2, List.of(shard)), List.of(A)));
+    var map = new ShardMap(2, List.of(shard));
+    var configurations = Map.of(SHARD, Configuration.REBUILD_STEP);
+    bench.step(
+        survivor,
+        new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), configurations));
   }
 
   private ShardReplica replica(NodeId node) {
