@@ -278,7 +278,8 @@ class ServersComeAndGoTest {
     assertEquals(2, attemptsAcrossRebuild(server, 2 * Configuration.REBUILD_STEP));
   }
 
-  private int attemptsAcrossRebuild(HostedNode server, int number) {
+  private int attemptsAcrossRebuild(HostedNode server, int number) throws Exception {
+    server.map().use(Feature.CONFIGURATIONS); // The directory then records the rebuild (rule N11).
     ShardMap.Shard shard = server.map().map().shardMap().owner(KEY);
     var rebuilt = new Configuration(number, shard.replicas(), List.of());
     AtomicInteger attempts = new AtomicInteger();

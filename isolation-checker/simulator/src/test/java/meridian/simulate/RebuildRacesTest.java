@@ -10,11 +10,17 @@ import static meridian.simulate.StalledChangeTest.restartIntoStall;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import meridian.control.Host;
+import meridian.control.LocalMap;
 import meridian.directory.ClusterMap;
+import meridian.directory.ClusterMap.State;
 import meridian.directory.Refused;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -109,7 +115,7 @@ class RebuildRacesTest {
           operator.pause(3 * SECONDS);
           assertEquals(Optional.empty(), rebuild(operator, N3, S0));
           assertEquals(List.of(N4), rebuild(operator, N4, S0).orElseThrow().shard().members());
-          lost.forEach(id -> operator.set(id, ClusterMap.State.RETIRED));
+          lost.forEach(id -> operator.set(id, State.RETIRED));
         });
   }
 
@@ -143,7 +149,7 @@ class RebuildRacesTest {
             assertTrue(rebuild(operator, N1, id).isPresent());
             operator.pause(3 * SECONDS);
           }
-          List.of(N2, N3).forEach(id -> operator.set(id, ClusterMap.State.RETIRED));
+          List.of(N2, N3).forEach(id -> operator.set(id, State.RETIRED));
           for (ShardId id : List.of(S0, S1)) {
             List<NodeId> next = join(operator, 2);
             choose(cluster, operator, id, List.of(N1, next.get(0), next.get(1)));
@@ -159,6 +165,45 @@ class RebuildRacesTest {
         });
   }
 
+  /// A node that first sees a rebuilt directory in its own change needs a second transaction to
+  /// adopt the map (rule C12).
+  @Test
+  void aChangeSucceedsIfTheRebuiltDirectoryStopsBeforeItsMapIsAdopted() {
+    playWithStalledDirectory(
+        (cluster, operator) -> {
+          ClusterMap old = operator.map();
+          List<NodeId> survivors = rebuild(operator, N1, S0).orElseThrow().shard().members();
+          operator.await("the rebuild", () -> operator.map().directory().equals(survivors));
+          operator.pause(3 * SECONDS);
+          Runnable stop =
+              () -> survivors.forEach(id -> cluster.site(id).setWithheld(Optional.of(S0)));
+          Operator.Command<ClusterMap> drain =
+              server -> {
+                LocalMap local = new LocalMap(beforeSecondTransaction(server, stop), old);
+                ClusterMap changed =
+                    local.change(map -> map.with(map.node(N5).orElseThrow().in(State.DRAINING)));
+                assertEquals(old, local.map(), "the map is not adopted");
+                return changed;
+              };
+          ClusterMap changed = operator.ask(N4, drain).orElseThrow();
+          assertEquals(State.DRAINING, changed.node(N5).orElseThrow().state());
+          survivors.forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+        });
+  }
+
+  private static Host beforeSecondTransaction(Host host, Runnable fault) {
+    AtomicInteger transactions = new AtomicInteger();
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("directory") && transactions.incrementAndGet() == 2) {
+            fault.run();
+          }
+          return method.invoke(host, arguments);
+        };
+    return (Host)
+        Proxy.newProxyInstance(Host.class.getClassLoader(), new Class<?>[] {Host.class}, handler);
+  }
+
   /// The next member of the directory is lost. n4 and n5 have no replica.
   private static void playWithStalledDirectory(BiConsumer<ControlCluster, Operator> schedule) {
     play(
@@ -168,7 +213,7 @@ class RebuildRacesTest {
           cluster.remove(lost);
           restartIntoStall(cluster, operator, S0);
           schedule.accept(cluster, operator);
-          operator.set(lost, ClusterMap.State.RETIRED);
+          operator.set(lost, State.RETIRED);
         });
   }
 
