@@ -1,9 +1,11 @@
 package meridian.node;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -50,13 +52,13 @@ public sealed interface Input {
 
     public Mapped {
       directory = List.copyOf(directory);
-      configurations = Map.copyOf(configurations);
+      configurations = Collections.unmodifiableSortedMap(new TreeMap<>(configurations));
     }
 
     /// Of a map in which no shard was rebuilt.
     public Mapped(
         ShardMap map, List<NodeId> directory, Optional<Leading> leading, Optional<Clocks> clocks) {
-      this(map, directory, leading, clocks, Map.of());
+      this(map, directory, leading, clocks, Collections.emptySortedMap());
     }
 
     /// Where the cluster file counts.
