@@ -166,6 +166,11 @@ final class Replicas implements Observer {
     }
   }
 
+  /// Whether no replica is in the middle of a state transfer.
+  boolean areWhole() {
+    return all().stream().allMatch(replica -> replica.ledger().isWhole());
+  }
+
   /// Replicas whose shard was not seen level, for people.
   String notLevel() {
     return all().stream()

@@ -293,11 +293,14 @@ public final class Simulation {
     Replicas replicas = oracles.replicas();
     long settledAt = world.nowMicros() + SETTLE;
     long scrubbedAtMost = world.nowMicros() + SCRUB_AT_MOST;
+    // A returning replica gets as long for its state transfers as a new member does.
+    long transferredAtMost = world.nowMicros() + CHANGES_AT_MOST;
     boolean level = replicas.look();
     while (world.nowMicros() < settledAt && !(level && replicas.undecided().isEmpty())) {
       runFor(20 * MILLIS);
       level = replicas.look();
-      if (world.nowMicros() < scrubbedAtMost && !replicas.areScrubbed()) {
+      if ((world.nowMicros() < scrubbedAtMost && !replicas.areScrubbed())
+          || (world.nowMicros() < transferredAtMost && !replicas.areWhole())) {
         settledAt = world.nowMicros() + SETTLE;
       }
     }
