@@ -29,6 +29,9 @@ final class Endpoints {
 
     private long heardAtMicros = -1;
 
+    /// Streams in a row that were replaced because they did not answer their greeting.
+    private int silentGreetings;
+
     /// Whether what was sent there still waits on this machine, and until when it did.
     private boolean isHeldUp;
 
@@ -49,6 +52,12 @@ final class Endpoints {
 
   /// After so many silences in a row a stream is taken for dead, though nobody has said so.
   private static final int SILENCES_MAX = 2;
+
+  /// How long a new stream may leave its greeting unanswered. The limit doubles with each such
+  /// stream, so that a slow login still ends.
+  private static final long GREETING_MICROS = 10_000_000;
+
+  private static final long GREETING_MICROS_MAX = 60_000_000;
 
   private enum Phase {
     /// There is no stream.
@@ -120,6 +129,7 @@ final class Endpoints {
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
+      endpoint.silentGreetings = 0;
     }
     onHeard(index, nowMicros);
     return isNews;
@@ -164,6 +174,18 @@ final class Endpoints {
           .forEach(silent -> enter(silent, Phase.CLOSED, nowMicros));
     } else if (isLongSilent) {
       enter(endpoint, Phase.CLOSED, nowMicros);
+    }
+  }
+
+  /// Replaces a stream whose greeting is overdue. Its connection may be dead without an error, and
+  /// no request is sent on it that could find that out (rule C13).
+  void reopenIfSilent(int index, long nowMicros) {
+    Endpoint endpoint = endpoints.get(index);
+    long limitMicros =
+        SessionConfig.doubled(GREETING_MICROS, endpoint.silentGreetings, GREETING_MICROS_MAX);
+    if (endpoint.phase == Phase.GREETING && nowMicros >= endpoint.sinceMicros + limitMicros) {
+      endpoint.silentGreetings++;
+      open(index, nowMicros);
     }
   }
 
@@ -219,11 +241,15 @@ final class Endpoints {
   private boolean isWorthWaitingFor(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     if (endpoint.phase == Phase.CLOSED && nowMicros >= endpoint.avoidUntilMicros) {
-      enter(endpoint, Phase.OPENING, nowMicros);
-      outputs.accept(new Output.Open(index));
+      open(index, nowMicros);
     }
     return endpoint.phase != Phase.CLOSED
         && nowMicros < endpoint.sinceMicros + config.connectMicros();
+  }
+
+  private void open(int index, long nowMicros) {
+    enter(endpoints.get(index), Phase.OPENING, nowMicros);
+    outputs.accept(new Output.Open(index));
   }
 
   private boolean noneReadyAfter(int index) {

@@ -406,8 +406,9 @@ public final class Session {
     }
   }
 
-  /// Says Hello until it is answered.
+  /// Says Hello until it is answered, or the stream is replaced.
   private void greet(int endpoint) {
+    requests.endpoints().reopenIfSilent(endpoint, timers.nowMicros());
     if (requests.endpoints().isGreeting(endpoint)) {
       requests.send(endpoint, new ClientMessage.Hello(requests.nextNumber()));
       timers.after(config.resendMicros(), () -> greet(endpoint));

@@ -1,0 +1,72 @@
+package meridian.txn;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Random;
+import java.util.function.IntToLongFunction;
+import meridian.model.RegionId;
+import meridian.model.Timestamp;
+import org.junit.jupiter.api.Test;
+
+/// A stream that opens and never answers its greeting is replaced (rule C13).
+class SilentStreamTest {
+  private static final long SECOND = 1_000_000;
+  private static final long NEVER = 3_600 * SECOND;
+
+  private final Session session = new Session(SessionConfig.of(1), 4_711_000_000L, new Random(1));
+  private long micros = 1_000_000_000_000L;
+  private long answersFromMicros;
+  private int streams;
+  private boolean isConnected;
+
+  /// Connects to one address, whose streams are never reported as lost.
+  ///
+  /// @param silenceMicros how long each stream, counted from 1, answers nothing
+  private void connectFor(int seconds, IntToLongFunction silenceMicros) {
+    session.tick(micros);
+    session.connect(seconds * SECOND, () -> isConnected = true);
+    for (long due = micros + seconds * SECOND; micros < due; micros += SECOND / 10) {
+      session.tick(micros);
+      for (Output output : session.takeOutputs()) {
+        switch (output) {
+          case Output.Open(int endpoint) -> {
+            answersFromMicros = micros + silenceMicros.applyAsLong(++streams);
+            session.onUp(endpoint);
+          }
+          case Output.Send send -> answer(send);
+        }
+      }
+    }
+  }
+
+  private void answer(Output.Send hello) {
+    if (micros >= answersFromMicros) {
+      Timestamp clock = Timestamp.ofMicros(micros);
+      session.onReply(
+          hello.endpoint(),
+          new ClientMessage.Welcome(
+              hello.request().id(), clock, new RegionId("r"), 1, true, true, true, true));
+    }
+  }
+
+  @Test
+  void aStreamThatNeverAnswersItsGreetingIsReplaced() {
+    connectFor(300, stream -> stream == 1 ? NEVER : 0);
+    assertTrue(isConnected, "the client still waits on its first stream");
+    assertEquals(2, streams);
+  }
+
+  @Test
+  void aLoginThatIsSlowOnEveryStreamStillEnds() {
+    connectFor(300, stream -> 30 * SECOND);
+    assertTrue(isConnected);
+  }
+
+  @Test
+  void aStreamThatAnswersWithinSecondsIsKept() {
+    connectFor(300, stream -> 5 * SECOND);
+    assertTrue(isConnected);
+    assertEquals(1, streams);
+  }
+}
