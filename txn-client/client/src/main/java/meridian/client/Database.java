@@ -20,6 +20,7 @@ import meridian.model.Value;
 import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.Syntax;
+import meridian.txn.ClientMessage;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Memory;
 import meridian.txn.Session;
@@ -219,6 +220,7 @@ public final class Database implements AutoCloseable {
   public List<Access> changeAccess(String name, List<AccessChange> changes) {
     long micros = micros(options.timeout());
     return driver.await(
+        new ClientMessage.ChangeAccess(0, name, changes).isChange(),
         done -> driver.enter(session -> session.changeAccess(name, changes, micros, done)));
   }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.model.AbortReason;
 import meridian.model.Timestamp;
 import meridian.txn.Answer;
@@ -65,9 +66,17 @@ final class Driver implements AutoCloseable {
   ///
   /// @throws PermanentException if the thread is interrupted
   <T> T await(Consumer<Consumer<Answer<T>>> operation) {
+    return await(false, operation);
+  }
+
+  /// The same for what may be a change of rights, procedures or metadata.
+  ///
+  /// @throws UnknownOutcomeException if the thread is interrupted while it waits for a change,
+  ///   which may still take effect (rule C12)
+  <T> T await(boolean isChange, Consumer<Consumer<Answer<T>>> operation) {
     var waiting = new CompletableFuture<Answer<T>>();
     enter(any -> operation.accept(waiting::complete));
-    return answer(waiting);
+    return answer(waiting, isChange ? Driver::interruptedChange : Driver::interrupted);
   }
 
   /// Waits for what the session calls back with.
@@ -86,14 +95,15 @@ final class Driver implements AutoCloseable {
     return answers.take();
   }
 
-  private <T> T answer(CompletableFuture<Answer<T>> waiting) {
+  private <T> T answer(
+      CompletableFuture<Answer<T>> waiting, Supplier<MeridianException> whenInterrupted) {
     try {
       return switch (get(waiting)) {
         case Answer.Ok<T>(T value) -> value;
         case Answer.Failed<T>(RuntimeException why) -> throw translated(why);
       };
     } catch (InterruptedException interrupted) {
-      throw interrupted();
+      throw whenInterrupted.get();
     }
   }
 
@@ -105,7 +115,7 @@ final class Driver implements AutoCloseable {
       waiting.add(one);
       enter(any -> operation.accept(one::complete));
     }
-    waiting.forEach(this::answer);
+    waiting.forEach(one -> answer(one, Driver::interrupted));
   }
 
   /// What an interrupted thread throws, which stays interrupted.
@@ -113,6 +123,11 @@ final class Driver implements AutoCloseable {
     Thread.currentThread().interrupt();
     String message = "interrupted while waiting for the store";
     return new PermanentException(message, AbortReason.of(AbortReason.Kind.CANCELLED, message));
+  }
+
+  private static UnknownOutcomeException interruptedChange() {
+    Thread.currentThread().interrupt();
+    return new UnknownOutcomeException(new UnconfirmedChange("the thread was interrupted"));
   }
 
   /// What the application is told of an error of the session's.

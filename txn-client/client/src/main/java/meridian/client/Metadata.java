@@ -84,6 +84,7 @@ public final class Metadata {
   }
 
   private List<MetadataRow> ask(LongFunction<OfMetadata> request) {
-    return driver.await(done -> session.askMetadata(request, timeoutMicros, done));
+    return driver.await(
+        request.apply(0).isChange(), done -> session.askMetadata(request, timeoutMicros, done));
   }
 }

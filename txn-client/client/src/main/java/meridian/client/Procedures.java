@@ -44,7 +44,7 @@ public final class Procedures {
             what -> {
               throw new PermanentException(what);
             });
-    return driver.await(done -> stored.create(procedure, timeoutMicros, done));
+    return driver.await(true, done -> stored.create(procedure, timeoutMicros, done));
   }
 
   private static Optional<String> complaint(Procedure procedure) {
@@ -93,6 +93,6 @@ public final class Procedures {
   }
 
   private List<Signature> take(String name, int version) {
-    return driver.await(done -> stored.remove(name, version, timeoutMicros, done));
+    return driver.await(true, done -> stored.remove(name, version, timeoutMicros, done));
   }
 }

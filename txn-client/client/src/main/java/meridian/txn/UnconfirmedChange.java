@@ -4,7 +4,7 @@ package meridian.txn;
 public final class UnconfirmedChange extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  UnconfirmedChange(String cause) {
+  public UnconfirmedChange(String cause) {
     super("the outcome of the change is unknown: check it, or do it again (" + cause + ")");
   }
 }
