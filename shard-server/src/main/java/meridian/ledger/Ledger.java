@@ -123,12 +123,21 @@ public final class Ledger {
   ///
   /// @param ran what the programs come to that it runs, if they were run before
   public void apply(LogEntry entry, Optional<ProgramEffects> ran) {
-    ensureReadable(entry);
     Invariant.check(
         entry.slot() == slot + 1, "%s: applying slot %s after %s", shard, entry.slot(), slot);
     slot = entry.slot();
+    try {
+      execute(entry.command(), ran);
+    } catch (CorruptRecord damaged) {
+      slot--;
+      throw damaged;
+    }
     origin = entry.origin();
-    switch (entry.command()) {
+  }
+
+  /// Only `putAll` can meet damage, so each command calls it before it changes anything else.
+  private void execute(Command command, Optional<ProgramEffects> ran) {
+    switch (command) {
       case Command.Barrier b -> {
         barrier = b.ballot();
         electorate = b.electorate();
@@ -147,7 +156,8 @@ public final class Ledger {
       case Command.Collect c -> collect(c);
       case Command.Remap r -> ownership = Ownership.of(shard, Optional.of(r.map()));
       case Command.Import i -> {
-        i.rows().forEach(this::put);
+        versions.putAll(i.rows(), Command.Import.Row::key, this::versionOf);
+        i.rows().forEach(row -> ctsMax = Timestamp.max(ctsMax, row.ts()));
         lose(i.horizon());
       }
       case Command.Configure c -> {} // The replica keeps it, with its ballots.
@@ -166,40 +176,14 @@ public final class Ledger {
     };
   }
 
-  /// Reads every stored version that applying an entry depends on before anything is changed.
-  private void ensureReadable(LogEntry entry) {
-    boolean isReplayed = entry.slot() <= wholeFromSlot;
-    if (entry.command() instanceof Command.Import piece) {
-      for (Command.Import.Row row : piece.rows()) {
-        var _ =
-            isReplayed ? replay.of(row, entry.slot()) : versions.latestSince(row.key(), row.ts());
-      }
-    }
-    Optional<Timestamp> replayedAt = isReplayed ? commitTs(entry.command()) : Optional.empty();
-    for (Write write : settledBy(entry.command()).map(TxnPart::writes).orElse(List.of())) {
-      if (replayedAt.isPresent()) {
-        replay.ensureReadable(write, replayedAt.get());
-      } else if (!isReplayed && write instanceof Write.Add) {
-        var _ = versions.latest(write.key());
-      }
-    }
-  }
-
-  private static Optional<Timestamp> commitTs(Command command) {
-    if (command instanceof Command.Decide d && d.decision() instanceof Decision.Commit commit) {
-      return Optional.of(commit.ts());
-    }
-    return command instanceof Command.OnePhase o ? Optional.of(o.ts()) : Optional.empty();
-  }
-
   /// A version may come again, from the next leader of the shard that cedes (rule H3).
-  private void put(Command.Import.Row row) {
-    ctsMax = Timestamp.max(ctsMax, row.ts());
+  private Optional<Version> versionOf(Command.Import.Row row) {
     if (slot <= wholeFromSlot) {
-      replay.of(row, slot).ifPresent(version -> versions.put(row.key(), version));
-    } else if (versions.latestSince(row.key(), row.ts()).isEmpty()) {
-      versions.put(row.key(), new Version(row.ts(), slot, row.value()));
+      return replay.of(row, slot);
     }
+    return versions.latestSince(row.key(), row.ts()).isEmpty()
+        ? Optional.of(new Version(row.ts(), slot, row.value()))
+        : Optional.empty();
   }
 
   private void prepare(Command.Prepare p) {
@@ -212,7 +196,7 @@ public final class Ledger {
   private void decide(Command.Decide d, Optional<ProgramEffects> ran) {
     Tables.Prepared p =
         Invariant.present(
-            prepared.remove(d.txn()),
+            prepared.get(d.txn()),
             "%s: decided at slot %s and not prepared: %s",
             shard,
             slot,
@@ -229,6 +213,7 @@ public final class Ledger {
     } else {
       versions.remember(new TxnRecord(d.txn(), d.decision(), p.part().participants()));
     }
+    prepared.remove(d.txn());
   }
 
   private void commit(TxnPart part, Decision.Commit commit, Optional<ProgramEffects> ran) {
@@ -250,29 +235,25 @@ public final class Ledger {
   }
 
   private void install(TxnPart part, List<Write> writes, Timestamp ts) {
+    versions.putAll(writes, Write::key, write -> versionOf(write, ts, part.txn()));
     ctsMax = Timestamp.max(ctsMax, ts);
-    for (Write write : writes) {
-      if (slot <= wholeFromSlot) {
-        replay.of(write, ts, slot).ifPresent(version -> versions.put(write.key(), version));
-        continue;
-      }
-      Optional<Value> before = Optional.empty();
-      if (write instanceof Write.Add add) {
-        before = versions.latest(write.key()).flatMap(Version::value);
-        Invariant.check(
-            sum(before, add.delta()).isPresent(),
-            "%s: %s adds %s to %s",
-            shard,
-            part.txn(),
-            add,
-            before);
-      }
-      checkOrder(write.key(), ts, part.txn());
-      versions.put(write.key(), new Version(ts, slot, result(write, before)));
-    }
     for (Observed read : part.reads()) {
       floors.raise(read.range(), ts);
     }
+  }
+
+  private Optional<Version> versionOf(Write write, Timestamp ts, TxnId txn) {
+    if (slot <= wholeFromSlot) {
+      return replay.of(write, ts, slot);
+    }
+    Optional<Value> before = Optional.empty();
+    if (write instanceof Write.Add add) {
+      before = versions.latest(write.key()).flatMap(Version::value);
+      Invariant.check(
+          sum(before, add.delta()).isPresent(), "%s: %s adds %s to %s", shard, txn, add, before);
+    }
+    checkOrder(write.key(), ts, txn);
+    return Optional.of(new Version(ts, slot, result(write, before)));
   }
 
   /// The order of a key's versions is that of their slots. One that is stored damaged cannot be

@@ -23,15 +23,6 @@ final class Replay {
     this.versions = versions;
   }
 
-  /// Reads all that `of` will read for a write. The write may be one that a program has yet to
-  /// compute.
-  ///
-  /// @throws meridian.storage.CorruptRecord if some of it is stored damaged
-  void ensureReadable(Write write, Timestamp ts) {
-    // Where nothing is stored at the timestamp, this reads the version that an addition adds to.
-    var _ = versions.flushedAsOf(write.key(), ts);
-  }
-
   /// The version that a write of a slot adds, if any.
   ///
   /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged

@@ -11,12 +11,14 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
@@ -75,6 +77,16 @@ public final class VersionStore {
         unsorted.add(key);
       }
       known.addFirst(version);
+    }
+
+    /// Undoes the last `put`, which no scan has followed.
+    Version takeBack(Key key) {
+      List<Version> known = versions.getOrDefault(key, List.of());
+      if (known.size() == 1) {
+        versions.remove(key);
+        unsorted.removeLast();
+      }
+      return known.removeFirst();
     }
 
     /// In the order of keys.
@@ -162,10 +174,34 @@ public final class VersionStore {
   /// Adds a version. It is not older than any other of its key.
   public void put(Key key, Version version) {
     fresh.put(key, version);
+    count(key, version, 1);
+  }
+
+  /// Adds the version that each item comes to, in order, or none of them. Reading ahead would not
+  /// ensure that: a cache can answer one read of a damaged version, and drop it before the next.
+  ///
+  /// @throws CorruptRecord if `versionOf` meets a damaged version
+  <T> void putAll(List<T> items, Function<T, Key> keyOf, Function<T, Optional<Version>> versionOf) {
+    List<Key> added = new ArrayList<>(items.size());
+    try {
+      for (T item : items) {
+        Optional<Version> version = versionOf.apply(item);
+        if (version.isPresent()) {
+          added.add(keyOf.apply(item));
+          put(added.getLast(), version.get());
+        }
+      }
+    } catch (CorruptRecord damaged) {
+      added.reversed().forEach(key -> count(key, fresh.takeBack(key), -1));
+      throw damaged;
+    }
+  }
+
+  private void count(Key key, Version version, long times) {
     int bytes = key.size() + version.value().map(v -> v.size()).orElse(0);
-    fresh.bytes += bytes + ROW_OVERHEAD_BYTES;
-    fresh.versionBytes += bytes;
-    writtenBytes += bytes;
+    fresh.bytes += times * (bytes + ROW_OVERHEAD_BYTES);
+    fresh.versionBytes += times * bytes;
+    writtenBytes += times * bytes;
   }
 
   /// The newest version of a key, a deletion being one too.

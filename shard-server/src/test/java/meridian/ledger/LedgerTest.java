@@ -27,6 +27,7 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Now;
+import meridian.storage.CorruptRecord;
 import meridian.storage.RacingFlush;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
@@ -458,5 +459,51 @@ class LedgerTest {
       racing.end();
       assertEquals(Optional.of(sum), copy.ledger.latest(B), reads + " reads");
     }
+  }
+
+  /// A cache may answer one read of a damaged version, and drop it before the next. A flush that
+  /// follows must not store half of the entry.
+  @Test
+  void anEntryIsAppliedWhollyOrNotAtAllWhicheverReadMeetsDamage() {
+    Key c = Key.utf8("c");
+    TxnPart adds = part(2, List.of(), put(c, "x"), new Write.Add(A, 1), new Write.Add(B, 1));
+    List<Command.Import.Row> rows =
+        List.of(
+            new Command.Import.Row(c, ts(900), Optional.of(Value.number(1))),
+            new Command.Import.Row(c, ts(901), Optional.of(Value.number(2))),
+            new Command.Import.Row(A, ts(902), Optional.of(Value.number(3))));
+    for (Command command : List.of(commit(2, 1_005), new Command.Import(rows, Timestamp.ZERO))) {
+      for (long wholeFrom : List.of(0L, 3L)) {
+        for (int reads = 0; reads < 12; reads++) {
+          applyWithDamagedRead(adds, command, wholeFrom, reads);
+        }
+      }
+    }
+  }
+
+  private static void applyWithDamagedRead(
+      TxnPart prepared, Command command, long wholeFrom, int reads) {
+    Replica healthy = new Replica();
+    Replica damaged = new Replica();
+    RacingFlush racing = new RacingFlush(damaged.store);
+    damaged.versions = new VersionStore(SHARD, racing.reader());
+    damaged.ledger = new Ledger(SHARD, damaged.versions, Tables.empty());
+    for (Replica replica : List.of(healthy, damaged)) {
+      replica.apply(at(1, 1_000, new Write.Add(A, 10), new Write.Add(B, 20)));
+      replica.apply(new Command.Prepare(prepared, ts(1_001)));
+      replica.flush();
+      replica.ledger.pieceTogether(wholeFrom);
+    }
+    racing.failAfter(reads, new CorruptRecord(SHARD, A, "a version is damaged"));
+    try {
+      damaged.apply(command);
+      racing.end();
+    } catch (CorruptRecord met) {
+      assertEquals(healthy.ledger.tables(), damaged.ledger.tables(), reads + " reads");
+      assertEquals(healthy.ledger.digest(), damaged.ledger.digest(), reads + " reads");
+      damaged.apply(command);
+    }
+    healthy.apply(command);
+    assertEquals(healthy.ledger.digest(), damaged.ledger.digest(), reads + " reads");
   }
 }

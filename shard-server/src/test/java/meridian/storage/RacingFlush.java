@@ -7,6 +7,7 @@ import java.util.Optional;
 public final class RacingFlush {
   private final StateStore store;
   private Optional<StateFlush> pending = Optional.empty();
+  private Optional<CorruptRecord> damage = Optional.empty();
   private int readsLeft;
 
   public RacingFlush(StateStore store) {
@@ -21,6 +22,9 @@ public final class RacingFlush {
             new Class<?>[] {StateReader.class},
             (proxy, method, arguments) -> {
               if (readsLeft-- == 0) {
+                if (damage.isPresent()) {
+                  throw damage.get();
+                }
                 end();
               }
               return method.invoke(store, arguments);
@@ -33,8 +37,15 @@ public final class RacingFlush {
     readsLeft = reads;
   }
 
-  /// Ends the flush now, unless it has ended.
+  /// Fails one read after a number of others, as when the cache has dropped a damaged version.
+  public void failAfter(int reads, CorruptRecord met) {
+    damage = Optional.of(met);
+    readsLeft = reads;
+  }
+
+  /// Ends the flush now, unless it has ended. No read fails after that.
   public void end() {
+    damage = Optional.empty();
     pending.ifPresent(store::flush);
     pending = Optional.empty();
   }
