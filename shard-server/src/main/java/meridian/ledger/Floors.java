@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.storage.Tables;
 
@@ -17,6 +18,9 @@ public final class Floors {
   static final int MANY = 20_000;
 
   static final long MANY_BYTES = 1024 * 1024;
+
+  /// The timestamp and the field headers of an encoded floor.
+  private static final long FLOOR_OVERHEAD_BYTES = 16;
 
   private final Map<Key, Timestamp> points = new LinkedHashMap<>();
   private final List<Tables.Floor> ranges = new ArrayList<>();
@@ -64,6 +68,20 @@ public final class Floors {
       max = Timestamp.max(max, range.ts());
     }
     return max;
+  }
+
+  /// About how many bytes the floors take in the tables.
+  long sizeBytes() {
+    return bytes + FLOOR_OVERHEAD_BYTES * (points.size() + ranges.size());
+  }
+
+  /// The most that the reads of a part add to `sizeBytes` when it commits.
+  public static long sizeBytes(List<Observed> reads) {
+    long bytes = FLOOR_OVERHEAD_BYTES * reads.size();
+    for (Observed read : reads) {
+      bytes += read.range().isPoint() ? read.range().start().size() : bytesOf(read.range());
+    }
+    return bytes;
   }
 
   public boolean areMany() {

@@ -196,11 +196,7 @@ public final class Ledger {
   private void decide(Command.Decide d, Optional<ProgramEffects> ran) {
     Tables.Prepared p =
         Invariant.present(
-            prepared.get(d.txn()),
-            "%s: decided at slot %s and not prepared: %s",
-            shard,
-            slot,
-            d);
+            prepared.get(d.txn()), "%s: decided at slot %s and not prepared: %s", shard, slot, d);
     if (d.decision() instanceof Decision.Commit commit) {
       Invariant.check(
           !commit.ts().isBefore(p.ts()),
@@ -384,6 +380,11 @@ public final class Ledger {
 
   public boolean hasManyFloors() {
     return floors.areMany();
+  }
+
+  /// About how many bytes the floors take in the tables.
+  public long floorBytes() {
+    return floors.sizeBytes();
   }
 
   public long horizonSlot() {

@@ -2,6 +2,7 @@ package meridian.storage.lmdb;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import meridian.model.Invariant;
 import meridian.storage.cells.Cells;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -112,14 +113,14 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
 
   @Override
   public void put(byte[] name, byte[] content) {
-    dbi.reserve(txn, in(name), content.length).put(content);
+    dbi.reserve(txn, in(name), length(content)).put(content);
   }
 
   @Override
   public boolean putIfAbsent(byte[] name, byte[] content) {
     try {
       // By the cursor, which looks at its own page first: a flush comes in the order of names.
-      cursor.reserve(in(name), content.length, PutFlags.MDB_NOOVERWRITE).put(content);
+      cursor.reserve(in(name), length(content), PutFlags.MDB_NOOVERWRITE).put(content);
       return true;
     } catch (Dbi.KeyExistsException there) {
       var _ = cursor.seek(SeekOp.MDB_GET_CURRENT);
@@ -129,7 +130,7 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
 
   @Override
   public void append(byte[] name, byte[] content) {
-    dbi.reserve(txn, in(name), content.length, PutFlags.MDB_APPEND).put(content);
+    dbi.reserve(txn, in(name), length(content), PutFlags.MDB_APPEND).put(content);
   }
 
   @Override
@@ -145,6 +146,16 @@ final class LmdbView implements Cells.Writer, AutoCloseable {
   @Override
   public void close() {
     cursor.close();
+  }
+
+  /// A longer content would read back as damage, and the node would give up a healthy store.
+  private static int length(byte[] content) {
+    Invariant.check(
+        content.length <= CONTENT_BYTES_MAX,
+        "a record has %s bytes, and the store takes at most %s",
+        content.length,
+        CONTENT_BYTES_MAX);
+    return content.length;
   }
 
   private ByteBuffer in(byte[] name) {

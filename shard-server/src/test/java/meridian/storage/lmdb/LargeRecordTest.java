@@ -1,0 +1,41 @@
+package meridian.storage.lmdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StateFlush;
+import meridian.storage.StateStore;
+import meridian.storage.Tables;
+import meridian.storage.Version;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A store writes no record that it would take for damaged when it reads it.
+class LargeRecordTest {
+  private static final ShardId SHARD = new ShardId(1);
+
+  @Test
+  void aRecordBeyondTheLimitIsRefusedAndTheStoreStaysUsable(@TempDir Path folder) {
+    var huge = new Version(new Timestamp(1), 1, Optional.of(Value.wrap(new byte[64 << 20])));
+    var row = new SnapshotRow(Key.utf8("k"), List.of(huge));
+    var flush = new StateFlush(SHARD, List.of(row), List.of(), List.of(), Tables.empty());
+    try (DataDirectory directory = DataDirectory.open(folder, LmdbStoresTest.NODE)) {
+      try (StateStore store = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
+        Throwable refused = assertThrows(Throwable.class, () -> store.flush(flush));
+        assertTrue(String.valueOf(refused.getMessage()).contains("at most"), refused::toString);
+      }
+      try (StateStore store = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
+        assertEquals(Optional.empty(), store.tables(SHARD));
+      }
+    }
+  }
+}
