@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -17,14 +20,15 @@ import meridian.storage.StateStore;
 import meridian.storage.Tables;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A store writes no record that it would take for damaged when it reads it.
 class LargeRecordTest {
   private static final ShardId SHARD = new ShardId(1);
 
   @Test
-  void aRecordBeyondTheLimitIsRefusedAndTheStoreStaysUsable(@TempDir Path folder) {
+  void aRecordBeyondTheLimitIsRefusedAndTheStoreStaysUsable() throws IOException {
+    // The mutant runner does not inject a @TempDir.
+    Path folder = Files.createTempDirectory("meridian-large");
     var huge = new Version(new Timestamp(1), 1, Optional.of(Value.wrap(new byte[64 << 20])));
     var row = new SnapshotRow(Key.utf8("k"), List.of(huge));
     var flush = new StateFlush(SHARD, List.of(row), List.of(), List.of(), Tables.empty());
@@ -35,6 +39,12 @@ class LargeRecordTest {
       }
       try (StateStore store = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
         assertEquals(Optional.empty(), store.tables(SHARD));
+      }
+    } finally {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.toList().reversed()) {
+          Files.delete(file);
+        }
       }
     }
   }
