@@ -63,6 +63,7 @@ class DumpTest {
         "create table t(id int primary key, n numeric, j jsonb)",
         "insert into t values (2, 10, '[1]')",
         "create view quotients as select n / 3 q, interval '1 year' / id i from t",
+        "create view sorted as select -id n from t where j::text ilike id || '.' order by +n",
         "create view kinds as select j from t where j in ('[1]', '[2]') group by j");
     try (var other = new Local(2);
         Connection c = other.connect()) {

@@ -20,7 +20,21 @@ final class Calls {
 
   /// The fields that include both the seconds and their fraction, with their units per second.
   private static final Map<String, Integer> SECONDS =
-      Map.of("SECOND", 1, "SECONDS", 1, "MILLISECONDS", 1_000, "MICROSECONDS", 1_000_000);
+      Map.of(
+          "SECOND",
+          1,
+          "SECONDS",
+          1,
+          "MILLISECOND",
+          1_000,
+          "MILLISECONDS",
+          1_000,
+          "MS",
+          1_000,
+          "MICROSECOND",
+          1_000_000,
+          "MICROSECONDS",
+          1_000_000);
 
   private static final Set<String> SHORT_PERIODS =
       Set.of("HOUR", "DAY", "ISO_WEEK", "MONTH", "QUARTER", "YEAR", "DECADE");

@@ -120,7 +120,7 @@ public final class Dialect {
             statement,
             level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types));
     statement = Node.everywhere(statement, level -> JsonKeys.compared(level, types));
-    statement = Node.everywhere(statement, Patterns::withoutComparisons);
+    statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     return Pushdown.fenced(Node.everywhere(statement, Series::withVisibleBounds));
   }
 

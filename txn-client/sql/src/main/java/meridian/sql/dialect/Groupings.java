@@ -10,7 +10,7 @@ import java.util.Set;
 
 /// Keys of GROUP BY that H2 would mistake for an output column: an input column with the name of an
 /// alias, and an expression that is not selected. H2 compares that with the output columns by its
-/// generated name, such as `?column?` or `lower`.
+/// generated name, such as `?column?` or `lower`, or reduces it to a name, as with `+a`.
 final class Groupings {
   private static final Set<String> QUERIES = Set.of("SELECT", "WITH");
   private static final Set<String> ENDS_OF_VALUES =
@@ -71,6 +71,12 @@ final class Groupings {
     if (key.size() == 1 && first.is("(") && !Node.at(first.children(), 0).isAny(QUERIES)) {
       return List.of(first.with(keys(first.children(), select)));
     }
+    if (!isColumn(key)
+        && isReducible(key)
+        && Node.any(key, node -> node.isName() && isHidden(node.key(), select))
+        && select.items().stream().noneMatch(one -> shape(valueOf(one)).equals(shape(key)))) {
+      return Node.sql("NULLIF(#, NULL)", key); // as in ORDER BY
+    }
     List<List<Node>> outputs = new ArrayList<>(select.items());
     outputs.addAll(select.sortKeys());
     boolean isMistaken =
@@ -95,6 +101,14 @@ final class Groupings {
     return value.size() < 2
         ? !Node.at(value, 0).is("(")
         : value.get(1).is(".") && isColumn(Node.from(value, 2));
+  }
+
+  /// Whether H2 might reduce an expression to a name within it. It keeps calls and casts.
+  static boolean isReducible(List<Node> value) {
+    int cast = Node.find(value, 0, "::");
+    boolean isCall =
+        value.size() == 2 && Terms.isFunction(value.getFirst()) && value.getLast().is("(");
+    return !isCall && (cast == value.size() || Node.at(value, cast - 1).kind() == Node.Kind.STRING);
   }
 
   private static boolean isUnnamed(List<Node> item) {

@@ -27,10 +27,13 @@ final class Orderings {
     if (!selects.isEmpty()) {
       orderByAliases(level, selects.getFirst());
     }
+    if (selects.size() == 1) {
+      orderByExpressions(level, selects.getFirst());
+    }
     for (Select select : selects) {
       if (Node.startsWith(level, select.start() + 1, "DISTINCT", "ON", "(")) {
         Node keys = level.get(select.start() + 3);
-        level.set(select.start() + 3, keys.with(distinctKeys(keys.children(), select.items())));
+        level.set(select.start() + 3, keys.with(distinctKeys(keys.children(), select)));
       }
     }
     return level;
@@ -46,11 +49,11 @@ final class Orderings {
   }
 
   /// H2 would take a position for a constant, and mistake an alias as in ORDER BY.
-  private static List<Node> distinctKeys(List<Node> list, List<List<Node>> items)
-      throws SQLException {
+  private static List<Node> distinctKeys(List<Node> list, Select select) throws SQLException {
+    List<List<Node>> items = select.items();
     var keys = new ArrayList<Node>();
     for (List<Node> written : Node.split(list, ",")) {
-      List<Node> key = written;
+      List<Node> key = unfolded(written, select);
       Node first = Node.at(key, 0).isName() ? sortKey(key.getFirst(), items) : Node.at(key, 0);
       if (key.size() == 1 && first.kind() == Node.Kind.NUMBER) {
         int position = first.text().matches("\\d{1,5}") ? Integer.parseInt(first.text()) : 0;
@@ -80,6 +83,53 @@ final class Orderings {
         level.set(i, sortKey(level.get(i), select.items()));
       }
     }
+  }
+
+  private static void orderByExpressions(List<Node> level, Select select) throws SQLException {
+    int end = select.end();
+    int first = Node.find(level, select.afterFrom(), "ORDER", "BY") + 2;
+    for (int start = end - 1; start >= first; start--) {
+      if (start == first || level.get(start - 1).is(",")) {
+        int after = start;
+        while (after < end
+            && !level.get(after).isAny(AFTER_KEY)
+            && !Node.startsWith(level, after, "WITH", "DATA")
+            && !Node.startsWith(level, after, "WITH", "NO", "DATA")) {
+          after++;
+        }
+        List<Node> old = level.subList(start, after);
+        List<Node> key = unfolded(List.copyOf(old), select);
+        old.clear();
+        old.addAll(key);
+        end = start - 1;
+      }
+    }
+  }
+
+  /// H2 reduces keys such as `+a` and `a || ''` to the name, which then means an alias `a`.
+  private static List<Node> unfolded(List<Node> key, Select select) throws SQLException {
+    List<String> shape = Groupings.shape(key);
+    if (shape.size() < 2 || !Groupings.isReducible(key) || isGroupKey(shape, select)) {
+      return key;
+    }
+    boolean readsAlias = false;
+    for (List<Node> item : select.items()) {
+      List<Node> value = Groupings.valueOf(item);
+      if (Groupings.shape(value).equals(shape)) {
+        return key; // H2 sorts by the position
+      }
+      readsAlias |= value.size() < item.size() && shape.contains(item.getLast().key());
+    }
+    return readsAlias ? Node.sql("NULLIF(#, NULL)", key) : key;
+  }
+
+  private static boolean isGroupKey(List<String> shape, Select select) {
+    List<Node> clauses = select.level().subList(select.afterFrom(), select.end());
+    List<Node> keys =
+        Node.from(clauses, Node.find(clauses, 0, "GROUP", "BY") + 2).stream()
+            .takeWhile(node -> !node.isAny(Joins.AFTER_FROM))
+            .toList();
+    return Node.split(keys, ",").stream().map(Groupings::shape).anyMatch(shape::equals);
   }
 
   private static Node sortKey(Node name, List<List<Node>> items) throws SQLException {

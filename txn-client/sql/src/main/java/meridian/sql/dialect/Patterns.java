@@ -12,28 +12,42 @@ final class Patterns {
   private Patterns() {}
 
   /// @param level whose operators have been translated
-  static List<Node> withoutComparisons(List<Node> level) throws SQLException {
+  static List<Node> withoutComparisons(List<Node> level, ColumnTypes types) throws SQLException {
     var out = new ArrayList<>(level);
-    for (int i = level.size() - 2; i > 0; i--) {
-      Node pattern = level.get(i + 1);
-      if (!level.get(i).is("ILIKE") || Node.at(level, i + 2).is("||")) {
+    for (int i = out.size() - 2; i > 0; i--) {
+      if (!out.get(i).is("ILIKE")) {
         continue;
       }
-      boolean hasEscape = Node.at(level, i + 2).is("ESCAPE");
-      Node escape = hasEscape ? Node.at(level, i + 3) : Node.string("\\");
-      if (pattern.kind() == Node.Kind.PARAMETER) {
+      Node pattern = out.get(i + 1);
+      int end = Terms.afterConcatenation(out, i + 1, types);
+      boolean hasEscape = Node.at(out, end).is("ESCAPE");
+      Node escape = hasEscape ? Node.at(out, end + 1) : Node.string("\\");
+      boolean isLiteralEscape = escape.kind() == Node.Kind.STRING;
+      if (end == i + 2 && pattern.kind() == Node.Kind.PARAMETER) {
         out.remove(i + 1);
         out.addAll(i + 1, Node.sql("CAST(# AS VARCHAR)", pattern));
-      } else if (pattern.kind() == Node.Kind.STRING && escape.kind() == Node.Kind.STRING) {
+      } else if (end == i + 2 && pattern.kind() == Node.Kind.STRING && isLiteralEscape) {
         Optional<String> text = plainText(pattern.value(), escape.value());
         if (text.isPresent()) {
-          out.subList(i, i + (hasEscape ? 4 : 2)).clear();
+          out.subList(i, hasEscape ? end + 2 : end).clear();
           String regex = "(?iu)\\A" + Pattern.quote(text.get()) + "\\z";
           out.addAll(i, Node.sql("REGEXP #", Node.string(regex)));
         }
+      } else if (isLiteralEscape && !endsWithWildcard(out.subList(i + 1, end), escape.value())) {
+        // One more character on both sides gives a computed pattern a wildcard.
+        out.addAll(end, Node.sql(escape.value().equals("_") ? "|| '.'" : "|| '_'"));
+        out.addAll(out.get(i - 1).is("NOT") ? i - 1 : i, Node.sql("|| '.'"));
       }
     }
     return out;
+  }
+
+  private static boolean endsWithWildcard(List<Node> pattern, String escape) {
+    Node last = pattern.getLast();
+    if (pattern.size() == 1 && last.is("(") && !last.children().isEmpty()) {
+      return endsWithWildcard(last.children(), escape);
+    }
+    return last.kind() == Node.Kind.STRING && plainText(last.value(), escape).isEmpty();
   }
 
   /// The one text that a pattern matches, unless it has a wildcard or is invalid.

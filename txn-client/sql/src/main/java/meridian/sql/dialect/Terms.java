@@ -78,6 +78,17 @@ final class Terms {
     return new Term(expression, () -> new Terms(expression, columns, true).typeOf(expression));
   }
 
+  /// The position after the operands that `||` joins from a position of a translated level.
+  static int afterConcatenation(List<Node> level, int start, ColumnTypes columns)
+      throws SQLException {
+    var terms = new Terms(level, columns, true);
+    terms.at = start;
+    do {
+      terms.term();
+    } while (terms.at + 1 < level.size() && terms.take("||"));
+    return terms.at;
+  }
+
   /// Whether parentheses after a node would hold arguments.
   static boolean isFunction(Node node) {
     return node.isName() && !node.isAny(KEYWORDS);

@@ -14,6 +14,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
+import java.util.Locale;
+import java.util.Map;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.TimeZoneOperation;
 import org.h2.expression.ValueExpression;
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// SQL functions on dates and times. They use ISO weeks in every locale, and read a TIMESTAMPTZ in
 /// the session's time zone. H2 passes its connection to those that take one.
 public final class DateFunctions {
+  /// PostgreSQL reads these as abbreviations of standard time, and Java as zones with summer time.
+  private static final Map<String, Integer> STANDARD_HOURS =
+      Map.of("WET", 0, "CET", 1, "MET", 1, "EET", 2);
+
   private DateFunctions() {}
 
   public static @Nullable Integer week(@Nullable LocalDate date) {
@@ -155,6 +161,10 @@ public final class DateFunctions {
 
   /// Offsets are refused: PostgreSQL reads their sign the other way round than ISO 8601 and H2.
   private static ZoneId zone(String name) {
+    Integer hours = STANDARD_HOURS.get(name.toUpperCase(Locale.ROOT));
+    if (hours != null) {
+      return ZoneOffset.ofHours(hours);
+    }
     try {
       if (name.contains("/") || !name.matches(".*[+-].*")) {
         return ZoneId.of(name.equalsIgnoreCase("UTC") ? "UTC" : name);

@@ -7,6 +7,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoField;
+import java.time.temporal.IsoFields;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -31,13 +32,19 @@ public final class FormatFunctions {
   /// In the order in which they are tried.
   private static final Pattern FIELD =
       Pattern.compile(
-          "(?is)\"[^\"]*\"|FM|FF\\d?|Y,YYY|IYYY|YYYY|RRRR|I?YYY?|RR|MONTH|MON|MM|MI|MS|US|IDDD|ID"
-              + "|IW|DDD|DD|DAY|DY|HH24|HH12|HH|SSSSS|SS|[AP]\\.?M\\.?|TZ[HMRD]|.");
+          "(?is)\"[^\"]*\"|FM|FF\\d?|Y,YYY|IYYY|YYYY|RRRR|I?YYY?|IY|RR|RM|MONTH|MON|MM|MI|MS|US|IDDD|ID"
+              + "|IW|WW|DDD|DD|DAY|DY|HH24|HH12|HH|SSSSS?|SS|[AP]\\.?M\\.?|TZ[HMRD]|.");
+
+  private static final Pattern PADDED =
+      Pattern.compile("[IY]Y+|MONTH|MM|RM|[IW]W|I?DDD|DD|DAY|HH\\d*|MI|SS");
+
+  private static final Pattern PADDING = Pattern.compile("^0+(?=\\d)| +$");
 
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-  /// H2 would skip these fields of a text. The single letters are parts of WW, OF and TZ.
-  private static final Set<String> UNREADABLE = Set.of("IYYY", "IW", "ID", "IDDD", "W", "O", "Z");
+  /// H2 would skip these fields of a text. The single letters are W and parts of OF and TZ.
+  private static final Set<String> UNREADABLE =
+      Set.of("IYYY", "IW", "ID", "IDDD", "WW", "W", "O", "Z");
 
   private FormatFunctions() {}
 
@@ -53,29 +60,47 @@ public final class FormatFunctions {
     Value local = DateFunctions.local(session, value);
     String format = options.length > 0 ? options[0].getString() : null;
     if (format != null && DataType.isDateTimeType(value.getValueType())) {
-      LocalDateTime time = JSR310Utils.valueToLocalDateTime(local, session);
-      boolean isFilled = !format.toUpperCase(Locale.ROOT).contains("FM");
-      format =
-          FIELD
-              .matcher(format)
-              .replaceAll(one -> Matcher.quoteReplacement(printed(one.group(), time, isFilled)));
+      return printed(session, local, format);
     }
-    return new ToCharFunction(ValueExpression.get(local), null, null)
-        .getValue(
-            session,
-            local,
-            format == null ? null : ValueVarchar.get(format),
-            options.length > 1 ? options[1] : null)
+    return byH2(session, local, format, options.length > 1 ? options[1] : null);
+  }
+
+  private static String byH2(
+      SessionLocal session, Value value, @Nullable String format, @Nullable Value parameters) {
+    return new ToCharFunction(ValueExpression.get(value), null, null)
+        .getValue(session, value, format == null ? null : ValueVarchar.get(format), parameters)
         .getString();
   }
 
+  /// FM removes the padding of the next field. To H2 it is a switch, and only for names.
+  private static String printed(SessionLocal session, Value value, String format) {
+    LocalDateTime time = JSR310Utils.valueToLocalDateTime(value, session);
+    var corrected = new StringBuilder();
+    boolean isPadded = true;
+    for (Matcher fields = FIELD.matcher(format); fields.find(); ) {
+      String name = fields.group().toUpperCase(Locale.ROOT);
+      String field = corrected(fields.group(), time);
+      if (PADDED.matcher(name).matches() && !isPadded) {
+        field = '"' + PADDING.matcher(byH2(session, value, field, null)).replaceAll("") + '"';
+      } else if (name.equals("RM")) {
+        field = "\"%-4s\"".formatted(byH2(session, value, field, null));
+      }
+      isPadded = !name.equals("FM");
+      corrected.append(isPadded ? field : "\"\"");
+    }
+    return byH2(session, value, corrected.toString(), null);
+  }
+
   /// A field that H2 lacks or prints differently, as a literal; any other as it is.
-  private static String printed(String field, LocalDateTime time, boolean isFilled) {
+  private static String corrected(String field, LocalDateTime time) {
+    int weekday = time.getDayOfWeek().getValue();
     return switch (field.toUpperCase(Locale.ROOT)) {
       case "MS" -> literal(time.get(ChronoField.MILLI_OF_SECOND), 3);
       case "US" -> literal(time.get(ChronoField.MICRO_OF_SECOND), 6);
-      case "ID" -> literal(time.getDayOfWeek().getValue(), 1);
-      case "DDD" -> literal(time.getDayOfYear(), isFilled ? 3 : 1);
+      case "SSSS" -> literal(time.get(ChronoField.SECOND_OF_DAY), 1);
+      case "ID" -> literal(weekday, 1);
+      case "IDDD" -> literal(7 * (time.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR) - 1) + weekday, 3);
+      case "DDD" -> literal(time.getDayOfYear(), 3);
       default -> field;
     };
   }
@@ -107,6 +132,7 @@ public final class FormatFunctions {
     }
     pattern =
         FIELD.matcher(pattern).replaceAll(one -> one.group().matches("(?i)MS|US") ? "FF" : "$0");
+    pattern = FIELD.matcher(pattern).replaceAll(one -> one.group().matches("(?i)FM") ? "" : "$0");
     String text = value.getString();
     if (Collections.disjoint(fields, Set.of("MM", "MON", "MONTH", "DDD", "J"))) {
       // H2 would take the current month.
