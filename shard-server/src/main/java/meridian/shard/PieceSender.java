@@ -14,6 +14,7 @@ import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.participant.Settings;
 import meridian.paxos.Log;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StatePiece;
@@ -38,6 +39,12 @@ final class PieceSender {
   /// To read more for one request would hold up the node's clients.
   private static final int PIECES_PER_FETCH_MAX = 2;
 
+  /// Offers with smaller tables are repeated whenever a follower shows that it needs one.
+  private static final long LARGE_OFFER_BYTES = 64 * 1024;
+
+  /// Offers take at most one in so many bytes of a slow link.
+  private static final long LINK_SHARES = 3;
+
   /// A follower's transfer.
   ///
   /// @param slot that it started from
@@ -53,6 +60,11 @@ final class PieceSender {
   private final StateReader state;
   private final long pieceBytes;
   private final SortedMap<NodeId, Outgoing> outgoing = new TreeMap<>();
+
+  /// The followers that got a large offer, and from when on each may get the next.
+  private final SortedMap<NodeId, Long> nextOfferMicros = new TreeMap<>();
+
+  private long tickMicros;
 
   PieceSender(ShardId shard, StateReader state, long pieceBytes) {
     this.shard = shard;
@@ -71,10 +83,23 @@ final class PieceSender {
     return outgoing.values().stream().mapToLong(Outgoing::slot).min().orElse(Long.MAX_VALUE);
   }
 
-  /// Offers the last flushed state to a follower that wants what was cut.
+  void tick(Now now) {
+    tickMicros = now.monotonicMicros();
+    nextOfferMicros.values().removeIf(micros -> micros <= tickMicros);
+  }
+
+  /// Offers the last flushed state to a follower that wants what was cut. The follower keeps asking
+  /// during its transfer, and large offers would leave no room for the pieces (rule P10).
   ///
   /// @param newest the configuration that this replica knows of
   void offer(NodeId follower, Ballot ballot, Tables flushed, Configuration newest, Effects out) {
+    long bytes = flushed.sizeBytes();
+    if (bytes > LARGE_OFFER_BYTES) {
+      long pauseMicros = LINK_SHARES * bytes / Settings.SLOW_LINK_BYTES_PER_MICRO;
+      if (nextOfferMicros.putIfAbsent(follower, tickMicros + pauseMicros) != null) {
+        return;
+      }
+    }
     Optional<Configuration> told = Optional.of(newest).filter(any -> any.number() > 0);
     out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, flushed, told));
   }

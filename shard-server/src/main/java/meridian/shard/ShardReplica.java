@@ -294,6 +294,7 @@ public final class ShardReplica implements StateMachine {
   }
 
   void tick(Now now, Effects out) {
+    sender.tick(now);
     replica.tick(now, out);
     participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out);
     orRepair(() -> participant.forget(now), now, out);

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -47,6 +48,16 @@ public record Tables(
     prepared = List.copyOf(prepared);
     floors = List.copyOf(floors);
     resolved = java.util.Collections.unmodifiableSortedMap(new java.util.TreeMap<>(resolved));
+  }
+
+  /// About how many bytes the undecided transactions and the floors take. The rest is small.
+  public long sizeBytes() {
+    long bytes = prepared.stream().mapToLong(one -> one.part().sizeBytes()).sum();
+    for (Floor floor : floors) {
+      KeyRange range = floor.range();
+      bytes += (long) Long.BYTES + range.start().size() + range.end().map(Key::size).orElse(0);
+    }
+    return bytes;
   }
 
   /// Whether the stored rows show this slot and no later one.
