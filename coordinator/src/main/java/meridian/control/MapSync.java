@@ -51,7 +51,7 @@ public final class MapSync {
       if (replica.isSettled()) {
         announceRebuiltDirectory(replica);
         recordMembers(replica);
-        cancelCopyToRetired(replica);
+        cancelCopyToLeaving(replica);
       }
       if (replica.serves()) {
         recordCessions(replica);
@@ -167,13 +167,14 @@ public final class MapSync {
     }
   }
 
-  /// A server of an earlier release records no orders, so their target may have been retired.
-  private void cancelCopyToRetired(LocalReplica replica) {
-    boolean isToRetired =
+  /// The sender of an order may be gone, and a copy keeps its target from being retired (rule N10).
+  /// A server of an earlier release records no orders, so their target may even be retired already.
+  private void cancelCopyToLeaving(LocalReplica replica) {
+    boolean isToLeaving =
         replica.copies().keySet().stream()
             .flatMap(copy -> local.map().node(copy).stream())
-            .anyMatch(node -> node.state() == ClusterMap.State.RETIRED);
-    if (isToRetired) {
+            .anyMatch(node -> node.state() != ClusterMap.State.IN);
+    if (isToLeaving) {
       Configuration present = replica.configuration();
       local.order(new Planner.Order(replica.shard(), present.number(), present.members()));
     }

@@ -28,6 +28,9 @@ public final class Mover {
   private static final long COPIED_BYTES_PER_MILLI = 1_000;
   private static final int DOUBLINGS_MAX = 6;
 
+  /// One failure may be the fault of its target.
+  private static final int FAILURES_TO_YIELD = 2;
+
   /// For how long a server that stalled gets no replica of that shard.
   static final long REST_MILLIS = 30_000;
 
@@ -45,13 +48,7 @@ public final class Mover {
   public Optional<Action> next(
       ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
     failures.removeIf(failure -> !isOpen(failure.order(), map));
-    Optional<Step> planned =
-        steward.next(
-            allowingBalance(map, reports),
-            isUp,
-            reports,
-            nowMillis,
-            (cause, shard, target) -> isResting(cause, shard, target, nowMillis));
+    Optional<Step> planned = plan(allowingBalance(map, reports), isUp, reports, nowMillis);
     Optional<Attempt> open = attempt.filter(last -> isOpen(last.step().order(), map));
     if (open.isEmpty()) {
       attempt = planned.map(step -> new Attempt(step, Long.MAX_VALUE, nowMillis));
@@ -70,6 +67,29 @@ public final class Mover {
         obstacle
             .map(why -> withdraw(shard, why))
             .orElse(new Action(step.order(), Optional.empty())));
+  }
+
+  /// A shard that keeps stalling yields to shards that are as urgent and have stalled less. With
+  /// several targets it would otherwise always come first.
+  private Optional<Step> plan(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
+    Steward.Avoided resting = (cause, shard, target) -> isResting(cause, shard, target, nowMillis);
+    Optional<Step> first = steward.next(map, isUp, reports, nowMillis, resting);
+    long failed = first.map(step -> failuresOf(step.order().shard())).orElse(0L);
+    if (failed < FAILURES_TO_YIELD) {
+      return first;
+    }
+    Steward.Avoided yielding =
+        (cause, shard, target) ->
+            failuresOf(shard) >= failed || resting.contains(cause, shard, target);
+    return steward
+        .next(map, isUp, reports, nowMillis, yielding)
+        .filter(other -> other.cause() == first.orElseThrow().cause())
+        .or(() -> first);
+  }
+
+  private long failuresOf(ShardId shard) {
+    return failures.stream().filter(any -> any.order().shard().equals(shard)).count();
   }
 
   /// Balance waits for the copies of others, and leaves a cluster alone that is as its file says.
@@ -107,8 +127,7 @@ public final class Mover {
   private long patience(Shard shard, Reports reports) {
     long bytes =
         reports.of(shard.shard()).map(one -> one.bytes().total() + one.uncountedBytes()).orElse(0L);
-    long failed =
-        failures.stream().filter(any -> any.order().shard().equals(shard.shard().id())).count();
+    long failed = failuresOf(shard.shard().id());
     return (PATIENCE_MILLIS + bytes / COPIED_BYTES_PER_MILLI) << Math.min(failed, DOUBLINGS_MAX);
   }
 

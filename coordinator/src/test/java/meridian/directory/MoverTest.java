@@ -77,6 +77,18 @@ class MoverTest {
     assertEquals(DRAIN, next(again + 2 * PATIENCE_MILLIS), "the second attempt has more time");
   }
 
+  /// One of the two targets has always rested long enough.
+  @Test
+  void aShardThatStallsOnSeveralServersYieldsToTheOthers() {
+    assertEquals(DRAIN, next(0));
+    assertEquals(WITHDRAWAL, next(PATIENCE_MILLIS + 1));
+    assertEquals(S0, next(PATIENCE_MILLIS + 2).shard());
+    assertEquals(WITHDRAWAL, next(4 * PATIENCE_MILLIS));
+    assertEquals(S1, next(4 * PATIENCE_MILLIS + 1).shard());
+    map = map.with(S1, configuration(1, 1, 4, 3)).with(S2, configuration(1, 1, 4, 3));
+    assertEquals(DRAIN, next(4 * PATIENCE_MILLIS + 2));
+  }
+
   @Test
   void anOrderIsKeptWhileItsCopyGainsOrALargeStateIsUnderWay() {
     for (long round = 0; round < 10; round++) {

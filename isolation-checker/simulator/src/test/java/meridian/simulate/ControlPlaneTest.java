@@ -448,6 +448,54 @@ class ControlPlaneTest {
         });
   }
 
+  /// N10: the command that gave the order has ended, so the steward does not know of it.
+  @Test
+  void aServerThatIsLostWhileItCopiesIsRetiredOnceItIsReplaced() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          NodeId target = operator.join(region(1));
+          cluster.site(target).setWithheld(Optional.of(S1));
+          operator.insist("a move", Operator.ordering(planner -> planner.move(S1, n(1), target)));
+          operator.pause(2 * SECONDS);
+          cluster.remove(target);
+          operator.joinInPlaceOf(target);
+          operator.await(
+              "the retirement",
+              () -> operator.map().node(target).orElseThrow().state() == State.RETIRED);
+        });
+  }
+
+  /// N9: only n4 and n5 know of n6, a member of their shard. They are down during the join.
+  @Test
+  void aNewServerDoesNotGetANumberThatOnlyServersThatAreDownKnow() {
+    play(
+        5,
+        3,
+        (cluster, operator) -> {
+          cluster.remove(ControlCluster.COORDINATOR);
+          cluster.world().machine(n(3)).crash();
+          NodeId forgotten = operator.join(region(3));
+          operator.repeat(
+              "s2 on n6",
+              Operator.ordering(planner -> planner.move(S2, n(3), forgotten)),
+              map -> map.replicasOf(forgotten) == 1);
+          lose(cluster, operator, nodes(1, 2, 6));
+          nodes(4, 5).forEach(id -> cluster.world().machine(id).crash());
+          cluster.world().machine(n(3)).boot();
+          rebuild(operator, S0);
+          assertEquals(Optional.empty(), operator.map().node(forgotten));
+          assertEquals(n(105), operator.joinInPlaceOf(n(1)));
+
+          nodes(4, 5).forEach(id -> cluster.world().machine(id).boot());
+          operator.await("the merge", () -> operator.map().node(forgotten).isPresent());
+          operator.joinInPlaceOf(forgotten);
+          new Episodes(cluster, operator, new ControlFaults(cluster, operator)).replace(n(2));
+          operator.startClients();
+        });
+  }
+
   @Test
   void noSplitIsPlannedWithoutDiskSpace() {
     play(
