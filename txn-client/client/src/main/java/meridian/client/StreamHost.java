@@ -6,6 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.Output;
 import meridian.txn.Session;
@@ -13,6 +15,8 @@ import meridian.txn.Session;
 /// Lets threads, streams and the clock at one session: one at a time, under one lock, which nobody
 /// holds while waiting.
 final class StreamHost implements SessionHost, Transport.Events {
+  private static final Logger LOG = Logger.getLogger(StreamHost.class.getName());
+
   private final Session session;
   private final Transport transport;
   private final ReentrantLock lock = new ReentrantLock();
@@ -115,14 +119,18 @@ final class StreamHost implements SessionHost, Transport.Events {
     }
   }
 
-  /// Sending may throw too, as for lack of memory, and must not leave the lock held.
   private void stepAndSend(Consumer<Session> action) {
     try {
-      session.tick(nowMicros());
+      runTimers();
       action.accept(session);
     } finally {
       carryOut();
     }
+  }
+
+  /// After a failure, the timer thread runs the remaining actions that are due.
+  private void runTimers() {
+    isolated("a timer action", () -> session.tick(nowMicros()));
   }
 
   private void carryOut() {
@@ -131,10 +139,25 @@ final class StreamHost implements SessionHost, Transport.Events {
       return; // and so is the transport, or about to be
     }
     for (Output output : outputs) {
-      switch (output) {
-        case Output.Open(int endpoint) -> transport.open(endpoint);
-        case Output.Send(int endpoint, var request) -> transport.send(endpoint, request);
-      }
+      isolated("a call of the transport", () -> carryOut(output));
+    }
+  }
+
+  private void carryOut(Output output) {
+    switch (output) {
+      case Output.Open(int endpoint) -> transport.open(endpoint);
+      case Output.Send(int endpoint, var request) -> transport.send(endpoint, request);
+    }
+  }
+
+  /// Runs work that may belong to any call. Its failure, such as a lack of memory, must neither end
+  /// the timer thread nor reach an unrelated caller (rule C15). A request that was not sent is
+  /// handled like a lost one.
+  private static void isolated(String what, Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException | Error failure) {
+      LOG.log(Level.SEVERE, what + " failed in the Meridian client", failure);
     }
   }
 
@@ -143,7 +166,7 @@ final class StreamHost implements SessionHost, Transport.Events {
     lock.lock();
     try {
       while (true) {
-        session.tick(nowMicros());
+        runTimers();
         carryOut();
         Optional<Long> next = session.nextTickMicros().stream().boxed().findFirst();
         if (next.isEmpty() && isClosed) {

@@ -86,6 +86,7 @@ final class Exchange {
   private boolean inDoubt;
 
   private Timer again = Timer.NONE;
+  private boolean isClosed;
 
   /// @param deadlineMicros told to the coordinator; where it would be sent again after that, its
   ///   time is up
@@ -100,6 +101,10 @@ final class Exchange {
 
   /// Sends it to the best endpoint there is, or else as soon as there is one.
   void send() {
+    // When all requests are sent again, one that ends may close those behind it (rule C14).
+    if (isClosed) {
+      return;
+    }
     Timers timers = requests.timers();
     timers.cancel(again);
     long nowMicros = timers.nowMicros();
@@ -174,6 +179,7 @@ final class Exchange {
 
   /// Forgets about it: nobody wants the answer any more.
   void close() {
+    isClosed = true;
     requests.timers().cancel(again);
     requests.timers().cancel(expiry);
     requests.leave(number);
