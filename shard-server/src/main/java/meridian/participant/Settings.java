@@ -33,6 +33,9 @@ public record Settings(
   /// the tables, which are sent as one message.
   static final long UNDECIDED_BYTES_MAX = 12L * 1024 * 1024;
 
+  /// With more bytes of floors in the tables, votes wait until a TsLimit drops them (rule M8).
+  static final long FLOOR_BYTES_MAX = 12L * 1024 * 1024;
+
   /// The link speed that a shard assumes while it waits for large parts (rule R4).
   public static final int SLOW_LINK_BYTES_PER_MICRO = 2;
 

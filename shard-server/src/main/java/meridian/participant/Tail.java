@@ -3,9 +3,11 @@ package meridian.participant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.ledger.Floors;
 import meridian.ledger.Ledger;
 import meridian.ledger.Ownership;
 import meridian.ledger.ProgramEffects;
@@ -48,6 +50,11 @@ final class Tail {
   /// Transactions that have ended in the log, and their end is not applied: whatever conflicts with
   /// them may not be voted for on the fast path yet (rule L3). Kept where there is a fast path.
   private final Optional<LockTable> ending;
+
+  /// What the commits in the unapplied part of the log will add to the floors: by slot, and in all.
+  private final NavigableMap<Long, Long> floorBytesBySlot = new TreeMap<>();
+
+  private long floorBytesUnapplied;
 
   private final Ledger ledger;
 
@@ -130,6 +137,9 @@ final class Tail {
   private void write(TxnPart part, Decision.Commit commit, long slot) {
     Timestamp ts = commit.ts();
     tsMax = Timestamp.max(tsMax, ts);
+    long floorBytes = Floors.sizeBytes(part.reads());
+    floorBytesBySlot.put(slot, floorBytes);
+    floorBytesUnapplied += floorBytes;
     part.programs().forEach(program -> ranPrograms.put(program.txn(), slot));
     ProgramEffects all = ProgramEffects.of(part, commit.inputs());
     if (part.hasPrograms()) {
@@ -181,6 +191,7 @@ final class Tail {
   /// The writes of an applied part are in the ledger.
   void settled(TxnPart part, long slot) {
     effects.remove(slot);
+    floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
     part.programs().forEach(program -> ranPrograms.remove(program.txn(), slot));
     for (Write write : part.writes()) {
       Version pending = writes.get(write.key());
@@ -341,6 +352,11 @@ final class Tail {
   /// What is logged, and what this replica has lost beyond that, which others may not have.
   Timestamp horizon() {
     return Timestamp.max(horizon, ledger.horizon());
+  }
+
+  /// The most bytes that the floors take in the tables of any slot of this log.
+  long floorBytes() {
+    return ledger.floorBytes() + floorBytesUnapplied;
   }
 
   LockTable locks() {

@@ -35,7 +35,7 @@ final class Voter {
     VOTED,
     /// It waits for a lock, or for the next step of its validation.
     WAITING,
-    /// Too many wait, or too much is undecided.
+    /// Too many wait, or the tables have no room (rule M8).
     FULL
   }
 
@@ -193,6 +193,9 @@ final class Voter {
     }
     if (!tail.locks().isEmpty()
         && tail.locks().bytes() + part.sizeBytes() > Settings.UNDECIDED_BYTES_MAX) {
+      return Answer.FULL;
+    }
+    if (tail.floorBytes() > Settings.FLOOR_BYTES_MAX) {
       return Answer.FULL;
     }
     Optional<Inputs> inputs = VoteReads.inputs(part, tail);

@@ -163,7 +163,10 @@ public record TxnPart(
   public long sizeBytes() {
     long bytes = 0;
     for (Observed read : reads) {
-      bytes += 2L * read.range().start().size() + Long.BYTES;
+      KeyRange range = read.range();
+      int start = range.start().size();
+      int end = range.isPoint() ? start : range.end().map(Key::size).orElse(0);
+      bytes += (long) start + Math.max(start, end) + Long.BYTES;
     }
     for (Write write : writes) {
       bytes += write.sizeBytes();
