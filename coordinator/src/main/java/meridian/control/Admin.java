@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.Node;
@@ -220,15 +221,36 @@ public final class Admin {
   /// The census reaches only the servers in this node's map, which cannot be refreshed without the
   /// directory. A server that has joined since may have the newest replica (rule N15).
   private void checkAllAreKnown() throws Refused {
-    ClusterMap map = local.map();
-    Optional<NodeId> newest =
-        host.roundTripMicros().keySet().stream()
-            .filter(server -> host.isUp(server) && map.node(server).isEmpty())
-            .max(Comparator.naturalOrder());
+    Optional<NodeId> newest = unlisted(local.map()).max(Comparator.naturalOrder());
     if (newest.isPresent()) {
       throw new Refused(
           "this node's map is too old to list %1$s, which is running: give this command --at %1$s"
               .formatted(newest.get()));
+    }
+  }
+
+  /// The running servers that a map lacks.
+  private Stream<NodeId> unlisted(ClusterMap map) {
+    return host.roundTripMicros().keySet().stream()
+        .filter(server -> host.isUp(server) && map.node(server).isEmpty());
+  }
+
+  /// A running server that has yet to tell a rebuilt directory what it knows.
+  private Optional<NodeId> unreported(ClusterMap map) {
+    return Stream.concat(unlisted(map), Rebuilds.awaitedServers(map).stream().filter(host::isUp))
+        .findFirst();
+  }
+
+  /// Such a server may know of a cession that the shard has lost (rule N11), or have its newest
+  /// replica (rule N15).
+  private void checkAllHaveReported(ShardId id, ClusterMap map) throws Refused {
+    Optional<NodeId> late = unreported(map);
+    if (late.isPresent()) {
+      throw new Refused(
+          ("%1$s is running, and has not told the directory yet what it knows of %2$s: repeat this"
+                  + " command in a few seconds. If that does not help, upgrade %1$s, or stop it"
+                  + " and never start it again")
+              .formatted(late.get(), id));
     }
   }
 
@@ -336,12 +358,24 @@ public final class Admin {
     if (id.equals(ShardId.DIRECTORY)) {
       return rebuildDirectory();
     }
-    awaitMergedServers(); // They may know of a cession that the shard has lost (rule N11).
+    refreshBeforeRebuild(id);
+    await(() -> unreported(local.map()).isEmpty());
+    checkAllHaveReported(id, local.map());
     Map<NodeId, Holding> census = census(id, false);
     Rebuild planned = prepareRebuild(id, census);
     ClusterMap.Shard next = local.change(map -> rebuilt(id, map, census)).shard(id).orElseThrow();
     host.tellAll(MapSync.announcement(next));
     return new Rebuild(next, planned.lost());
+  }
+
+  /// A map from before the directory's rebuild awaits no server.
+  private void refreshBeforeRebuild(ShardId id) throws Refused {
+    try {
+      local.refresh();
+    } catch (MeridianException unreachable) {
+      var _ = planRebuild(id); // Its refusal names the remedy.
+      throw unreachable;
+    }
   }
 
   /// Rule N17.
@@ -373,6 +407,7 @@ public final class Admin {
 
   private ClusterMap rebuilt(ShardId id, ClusterMap map, Map<NodeId, Holding> census)
       throws Refused {
+    checkAllHaveReported(id, map);
     return map.with(id, configuration(planRebuild(id, map, census).shard()));
   }
 

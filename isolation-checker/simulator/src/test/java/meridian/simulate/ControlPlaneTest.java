@@ -346,6 +346,38 @@ class ControlPlaneTest {
         });
   }
 
+  /// N11: n4 has joined without the survivor's knowledge, and holds the heir of s2. It needs some
+  /// seconds after its start to find the directory.
+  @Test
+  void noShardIsRebuiltBeforeAServerThatHasJustStartedHasReported() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          cluster.remove(ControlCluster.COORDINATOR);
+          operator.stopClients();
+          cluster.world().machine(n(3)).crash();
+          operator.join(region(1));
+          split(operator, S2, "n");
+          operator.repeat(
+              "the heir on n4",
+              Operator.ordering(planner -> List.of(new Planner.Order(S3, 1, nodes(4)))),
+              map -> map.shard(S3).orElseThrow().members().equals(nodes(4)));
+          lose(cluster, operator, nodes(1, 2));
+          cluster.world().machine(n(4)).crash();
+          cluster.world().machine(n(3)).boot();
+          rebuild(operator, S0);
+
+          cluster.world().machine(n(4)).boot();
+          operator.await("a connection", () -> cluster.admits(n(3), n(4)));
+          var rebuilt = operator.ask(n(3), server -> server.admin().rebuild(S2)).orElseThrow();
+          assertEquals(Optional.of(Key.utf8("n")), rebuilt.shard().shard().range().end());
+          rebuild(operator, S1);
+          nodes(1, 2).forEach(id -> operator.set(id, State.RETIRED));
+          operator.startClients();
+        });
+  }
+
   /// n4 and n5 survive. The second command comes before the replica on n4 has heard of the first,
   /// and n5 is then lost.
   @Test
