@@ -67,8 +67,9 @@ public final class RecordCodec {
     return encode(tables, RecordCodec::tables);
   }
 
+  /// An earlier release may have stored more list elements than a message may have (rule M8).
   public static Tables decodeTables(byte[] bytes) throws BadMessage {
-    return WireReader.readAll(bytes, RecordCodec::tables);
+    return WireReader.readStored(bytes, RecordCodec::tables);
   }
 
   public static byte[] encode(TxnRecord txnRecord) {

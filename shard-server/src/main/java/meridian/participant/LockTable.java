@@ -16,6 +16,7 @@ import meridian.model.Observed;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.storage.Tables;
 
 /// Who holds what: every transaction of the table reads its ranges shared and writes its keys
 /// alone. Used twice by a leader, for the transactions that are prepared and for those that wait.
@@ -41,7 +42,7 @@ final class LockTable {
   void add(TxnPart part) {
     Invariant.check(!parts.containsKey(part.txn()), "%s holds locks already", part.txn());
     parts.put(part.txn(), part);
-    bytes += part.sizeBytes();
+    bytes += Tables.sizeBytes(part);
     for (Write write : part.writes()) {
       writers.computeIfAbsent(write.key(), k -> new TreeSet<>()).add(part.txn());
     }
@@ -62,7 +63,7 @@ final class LockTable {
     if (part == null) {
       return;
     }
-    bytes -= part.sizeBytes();
+    bytes -= Tables.sizeBytes(part);
     for (Write write : part.writes()) {
       drop(writers, write.key(), txn);
     }
@@ -105,7 +106,7 @@ final class LockTable {
     return parts.size();
   }
 
-  /// How many bytes of keys and values the parts read and write.
+  /// The most bytes that the parts take in a record or a message.
   long bytes() {
     return bytes;
   }

@@ -12,6 +12,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.storage.Tables;
 
 /// Keys that a leader keeps from changing for a while, for somebody who would read them in vain
 /// otherwise (rule L6): a strict read that waits here, or the next attempt of a transaction that
@@ -66,7 +67,7 @@ final class Reservations {
             List.of(shard),
             ranges.stream().distinct().map(range -> new Observed(range, 0)).toList(),
             List.of());
-    if (table.bytes() + part.sizeBytes() <= Settings.UNDECIDED_BYTES_MAX) {
+    if (table.bytes() + Tables.sizeBytes(part) <= Settings.UNDECIDED_BYTES_MAX) {
       table.add(part);
     }
   }

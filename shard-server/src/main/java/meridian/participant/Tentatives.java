@@ -13,6 +13,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.storage.LogWrite;
+import meridian.storage.Tables;
 
 /// The votes on the fast path that this replica has cast as a member of an electorate (rules E3,
 /// E4). A member promises two things only: that it keeps the part, and that no two votes it holds
@@ -62,7 +63,8 @@ public final class Tentatives {
   /// @return whether the vote is cast; it may be shown once it is durable (rule E4)
   boolean vote(Ballot logBallot, TxnPart part, Effects out) {
     boolean hasRoom =
-        locks.isEmpty() || (votes.size() < MANY && locks.bytes() + part.sizeBytes() <= BYTES_MAX);
+        locks.isEmpty()
+            || (votes.size() < MANY && locks.bytes() + Tables.sizeBytes(part) <= BYTES_MAX);
     if (!hasRoom || !locks.conflicts(part).isEmpty()) {
       return false;
     }

@@ -24,6 +24,7 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.program.Inputs;
+import meridian.storage.Tables;
 import meridian.storage.Version;
 
 /// How a leader votes on transactions (rules L1, L5). Everything here is volatile and lasts for one
@@ -192,7 +193,7 @@ final class Voter {
       return refuse(part, invalid.get(), out);
     }
     if (!tail.locks().isEmpty()
-        && tail.locks().bytes() + part.sizeBytes() > Settings.UNDECIDED_BYTES_MAX) {
+        && tail.locks().bytes() + Tables.sizeBytes(part) > Settings.UNDECIDED_BYTES_MAX) {
       return Answer.FULL;
     }
     if (tail.floorBytes() > Settings.FLOOR_BYTES_MAX) {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
+import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -38,6 +39,12 @@ public record Tables(
     Timestamp horizon,
     long wholeFromSlot,
     Optional<ShardMap> map) {
+  /// The field headers of an encoded read, write or participant.
+  private static final long ELEMENT_OVERHEAD_BYTES = 16;
+
+  /// The id, timestamps and hash of an encoded part. A program needs less.
+  private static final long HEADER_BYTES = 128;
+
   /// A transaction that has voted YES and waits for its decision.
   public record Prepared(long slot, TxnPart part, Timestamp ts) {}
 
@@ -52,12 +59,25 @@ public record Tables(
 
   /// About how many bytes the undecided transactions and the floors take. The rest is small.
   public long sizeBytes() {
-    long bytes = prepared.stream().mapToLong(one -> one.part().sizeBytes()).sum();
+    long bytes = prepared.stream().mapToLong(one -> sizeBytes(one.part())).sum();
     for (Floor floor : floors) {
       KeyRange range = floor.range();
       bytes += (long) Long.BYTES + range.start().size() + range.end().map(Key::size).orElse(0);
     }
     return bytes;
+  }
+
+  /// The most that an undecided part takes. Each list element counts with its framing, so a bound
+  /// on bytes also keeps a message within the number of elements that its receiver accepts (rule
+  /// M8).
+  public static long sizeBytes(TxnPart part) {
+    long elements = (long) part.participants().size() + part.reads().size() + part.writes().size();
+    for (BatchedProgram program : part.programs()) {
+      elements += program.participants().size();
+    }
+    return part.sizeBytes()
+        + ELEMENT_OVERHEAD_BYTES * elements
+        + HEADER_BYTES * (1 + part.programs().size());
   }
 
   /// Whether the stored rows show this slot and no later one.

@@ -7,11 +7,19 @@ import static meridian.shard.TransferBench.SHARD;
 import static meridian.shard.TransferBench.among;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import meridian.codec.MessageCodec;
 import meridian.codec.RecordCodec;
 import meridian.commit.ParticipantMessage;
+import meridian.ledger.Ledger;
+import meridian.ledger.StateMessage;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.LogEntry;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -24,6 +32,10 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
+import meridian.storage.Tables;
+import meridian.wire.BadMessage;
+import meridian.wire.WireReader;
+import meridian.wire.WireWriter;
 import org.junit.jupiter.api.Test;
 
 /// The tables of a shard are one stored record and one message, so their size is bounded, whatever
@@ -95,5 +107,63 @@ class TablesSizeTest {
             name -> KeyRange.of(Key.utf8(name), Key.utf8(name + PADDING)))
         .forEach(this::send);
     assertTablesFitAMessage();
+  }
+
+  /// Sends parts that stay undecided, and reads the tables back from an offer and from the disk.
+  private void assertTablesAreReadable(
+      int parts, List<ShardId> participants, IntFunction<List<Write>> writes) throws BadMessage {
+    bench.run(1_000_000, A, B, C);
+    Timestamp ts = Timestamp.ofMicros(bench.now().wallMicros());
+    for (int i = 0; i < parts; i++) {
+      TxnId txn = new TxnId(ts, 1, i, 0);
+      Timestamp deadline = ts.plusMillis(10_000);
+      send(
+          TxnPart.of(
+              txn, SHARD, ts, deadline, COORDINATOR, participants, List.of(), writes.apply(i)));
+    }
+    bench.run(50_000, A, B);
+    bench.restart(B);
+    Tables stored = bench.machines.get(B).replica().ledger().tables();
+    assertTrue(stored.prepared().size() > 1, "several parts are undecided");
+
+    var offer = new StateMessage.SnapshotOffer(SHARD, stored.barrier(), stored);
+    WireWriter out = new WireWriter();
+    MessageCodec.write(out, offer);
+    assertTrue(offer.equals(WireReader.readAll(out.toByteArray(), MessageCodec::read)));
+  }
+
+  private static List<Write> deletions(int from, int count) {
+    return IntStream.range(from, from + count)
+        .<Write>mapToObj(
+            key -> new Write.Delete(Key.wrap(ByteBuffer.allocate(4).putInt(key).array())))
+        .toList();
+  }
+
+  /// The keys have 8.4 MB in all, but no message may have that many list elements.
+  @Test
+  void manyShortKeysCountWithTheirFraming() throws BadMessage {
+    int keys = Limits.TXN_KEYS_MAX - 1;
+    assertTablesAreReadable(21, List.of(SHARD, new ShardId(2)), i -> deletions(i * keys, keys));
+  }
+
+  /// An earlier release took any number of such parts, and may still lead.
+  @Test
+  void storedTablesOpenWithMoreElementsThanAMessageMayHave() throws BadMessage {
+    List<ShardId> all = IntStream.rangeClosed(1, 1_000).mapToObj(ShardId::new).toList();
+    Timestamp ts = Timestamp.ofMicros(1);
+    Ledger ledger = bench.machines.get(A).replica().ledger();
+    for (int i = 1; i <= 2_001; i++) {
+      TxnId txn = new TxnId(ts, 1, i, 0);
+      TxnPart part = TxnPart.of(txn, SHARD, ts, ts, COORDINATOR, all, List.of(), deletions(i, 1));
+      ledger.apply(new LogEntry(i, Ballot.ZERO, new Command.Prepare(part, ts)));
+    }
+    Tables tables = ledger.tables();
+    assertTrue(tables.equals(RecordCodec.decodeTables(RecordCodec.encode(tables))));
+  }
+
+  @Test
+  void participantsCountAsUndecidedBytes() throws BadMessage {
+    List<ShardId> all = IntStream.rangeClosed(1, 1_000).mapToObj(ShardId::new).toList();
+    assertTablesAreReadable(2_001, all, i -> deletions(i, 1));
   }
 }

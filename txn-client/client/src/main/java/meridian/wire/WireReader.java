@@ -44,7 +44,8 @@ public final class WireReader {
   /// it unread, and would take what was sent for nothing.
   private int asked;
 
-  private int things;
+  /// How many more list elements are accepted.
+  private int thingsLeft = THINGS_MAX;
 
   public WireReader(byte[] bytes) {
     this(bytes, 0, bytes.length);
@@ -58,9 +59,19 @@ public final class WireReader {
 
   /// Reads bytes that are one thing and nothing else.
   public static <T> T readAll(byte[] bytes, Body<T> body) throws BadMessage {
+    return new WireReader(bytes).all(body);
+  }
+
+  /// Reads a record that this process has stored itself, however many list elements it has.
+  public static <T> T readStored(byte[] bytes, Body<T> body) throws BadMessage {
     WireReader in = new WireReader(bytes);
-    T thing = body.read(in);
-    in.skipRest();
+    in.thingsLeft = Integer.MAX_VALUE;
+    return in.all(body);
+  }
+
+  private <T> T all(Body<T> body) throws BadMessage {
+    T thing = body.read(this);
+    skipRest();
     return thing;
   }
 
@@ -234,7 +245,7 @@ public final class WireReader {
   }
 
   private void countThing(int field) throws BadMessage {
-    if (++things > THINGS_MAX) {
+    if (--thingsLeft < 0) {
       throw new BadMessage("more than " + THINGS_MAX + " things in one message").inField(field);
     }
   }
