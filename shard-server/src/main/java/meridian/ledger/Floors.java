@@ -23,7 +23,10 @@ public final class Floors {
   private static final long FLOOR_OVERHEAD_BYTES = 16;
 
   private final Map<Key, Timestamp> points = new LinkedHashMap<>();
-  private final List<Tables.Floor> ranges = new ArrayList<>();
+  private final Map<KeyRange, Timestamp> ranges = new LinkedHashMap<>();
+
+  /// An index of `ranges`.
+  private final RangeMaxima<Timestamp> maxima = new RangeMaxima<>(Timestamp.ZERO);
 
   /// Bytes of keys in both.
   private long bytes;
@@ -36,10 +39,11 @@ public final class Floors {
         bytes += range.start().size();
       }
     } else {
-      if (!ranges.removeIf(floor -> floor.range().equals(range) && !floor.ts().isAfter(ts))) {
+      if (!ranges.containsKey(range)) {
         bytes += bytesOf(range);
       }
-      ranges.add(new Tables.Floor(range, ts));
+      ranges.merge(range, ts, Timestamp::max);
+      maxima.raise(range, ts);
     }
   }
 
@@ -49,13 +53,7 @@ public final class Floors {
 
   /// The largest floor of any range that holds this key.
   public Timestamp at(Key key) {
-    Timestamp floor = points.getOrDefault(key, Timestamp.ZERO);
-    for (Tables.Floor range : ranges) {
-      if (range.ts().isAfter(floor) && range.range().contains(key)) {
-        floor = range.ts();
-      }
-    }
-    return floor;
+    return Timestamp.max(points.getOrDefault(key, Timestamp.ZERO), maxima.at(key));
   }
 
   /// The largest of all floors.
@@ -64,8 +62,8 @@ public final class Floors {
     for (Timestamp ts : points.values()) {
       max = Timestamp.max(max, ts);
     }
-    for (Tables.Floor range : ranges) {
-      max = Timestamp.max(max, range.ts());
+    for (Timestamp ts : ranges.values()) {
+      max = Timestamp.max(max, ts);
     }
     return max;
   }
@@ -91,14 +89,18 @@ public final class Floors {
   /// Drops what a limit, that every write must exceed anyway, covers.
   public void dropThrough(Timestamp limit) {
     points.values().removeIf(ts -> !ts.isAfter(limit));
-    ranges.removeIf(floor -> !floor.ts().isAfter(limit));
+    if (ranges.values().removeIf(ts -> !ts.isAfter(limit))) {
+      maxima.clear();
+      ranges.forEach(maxima::raise);
+    }
     bytes = 0;
     points.keySet().forEach(key -> bytes += key.size());
-    ranges.forEach(floor -> bytes += bytesOf(floor.range()));
+    ranges.keySet().forEach(range -> bytes += bytesOf(range));
   }
 
   public List<Tables.Floor> toList() {
-    List<Tables.Floor> all = new ArrayList<>(ranges);
+    List<Tables.Floor> all = new ArrayList<>();
+    ranges.forEach((range, ts) -> all.add(new Tables.Floor(range, ts)));
     points.forEach((key, ts) -> all.add(new Tables.Floor(KeyRange.point(key), ts)));
     return all;
   }

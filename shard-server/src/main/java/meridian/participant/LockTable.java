@@ -1,6 +1,5 @@
 package meridian.participant;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import meridian.ledger.RangeMaxima;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
@@ -33,7 +33,7 @@ final class LockTable {
   /// Who reads exactly one key, by that key; and who reads more, by transaction.
   private final NavigableMap<Key, SortedSet<TxnId>> pointReaders = new TreeMap<>();
 
-  private final NavigableMap<TxnId, List<KeyRange>> rangeReaders = new TreeMap<>();
+  private final NavigableMap<TxnId, RangeMaxima<Boolean>> rangeReaders = new TreeMap<>();
 
   /// Which transactions have a program among theirs. A program is locked like a key (rule Q5): no
   /// two that are undecided have it.
@@ -50,7 +50,9 @@ final class LockTable {
       if (read.range().isPoint()) {
         pointReaders.computeIfAbsent(read.range().start(), k -> new TreeSet<>()).add(part.txn());
       } else {
-        rangeReaders.computeIfAbsent(part.txn(), t -> new ArrayList<>()).add(read.range());
+        rangeReaders
+            .computeIfAbsent(part.txn(), t -> new RangeMaxima<>(false))
+            .raise(read.range(), true);
       }
     }
     for (BatchedProgram program : part.programs()) {
@@ -123,8 +125,8 @@ final class LockTable {
       Key key = write.key();
       note(writers.get(key), key, found);
       note(pointReaders.get(key), key, found);
-      for (Map.Entry<TxnId, List<KeyRange>> reader : rangeReaders.entrySet()) {
-        if (reader.getValue().stream().anyMatch(range -> range.contains(key))) {
+      for (Map.Entry<TxnId, RangeMaxima<Boolean>> reader : rangeReaders.entrySet()) {
+        if (reader.getValue().at(key)) {
           found.putIfAbsent(reader.getKey(), key);
         }
       }

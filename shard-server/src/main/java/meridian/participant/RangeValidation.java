@@ -2,6 +2,8 @@ package meridian.participant;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.ledger.RangeMaxima;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -20,6 +22,9 @@ final class RangeValidation {
   private int current;
 
   private Optional<Key> resumeAt = Optional.empty();
+
+  /// Which keys the ranges contain. Most validations end in one step, and never need it.
+  private Optional<Predicate<Key>> covered = Optional.empty();
 
   private Timestamp above = Timestamp.ZERO;
   private Optional<AbortReason> conflict = Optional.empty();
@@ -49,6 +54,12 @@ final class RangeValidation {
 
   /// Checks a version that was logged after the first step: the scan may have passed its key.
   void written(Key key, Version version) {
+    if (covered.isEmpty()) {
+      covered = Optional.of(RangeMaxima.union(ranges.stream().map(Observed::range)));
+    }
+    if (conflict.isPresent() || !covered.get().test(key)) {
+      return;
+    }
     for (Observed read : ranges) {
       if (read.range().contains(key)) {
         check(read, key, version);

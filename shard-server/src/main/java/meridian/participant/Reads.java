@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
+import meridian.ledger.RangeMaxima;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -15,6 +16,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.storage.CorruptRecord;
@@ -293,7 +295,8 @@ final class Reads {
         && ledger.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= slotLast || !prepared.ts().isAfter(read.begin))
             .flatMap(prepared -> prepared.part().writes().stream())
-            .noneMatch(write -> ranges.stream().anyMatch(range -> range.contains(write.key())));
+            .map(Write::key)
+            .noneMatch(RangeMaxima.union(ranges.stream()));
   }
 
   private static boolean isOfOneKey(ParticipantMessage.ReadRequest request) {

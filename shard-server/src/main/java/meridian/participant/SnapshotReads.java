@@ -3,9 +3,11 @@ package meridian.participant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
+import meridian.ledger.RangeMaxima;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.Limits;
@@ -143,10 +145,11 @@ final class SnapshotReads {
 
   /// Whether something that may yet commit at or below the read's timestamp writes what it reads.
   private boolean isAnyUndecided(ParticipantMessage.ReadRequest request) {
+    Predicate<Key> isRead = RangeMaxima.union(request.ranges().stream().map(range -> range.keys()));
     for (Tables.Prepared prepared : ledger.prepared().values()) {
       if (!prepared.ts().isAfter(request.at())) {
         for (Write write : prepared.part().writes()) {
-          if (request.ranges().stream().anyMatch(range -> range.keys().contains(write.key()))) {
+          if (isRead.test(write.key())) {
             return true;
           }
         }

@@ -33,6 +33,16 @@ class FloorsTest {
     assertEquals(Timestamp.ZERO, floors.at(Key.utf8("bb")));
   }
 
+  @Test
+  void aRangeKeepsItsFloorWhenAnOverlappingOneIsDropped() {
+    floors.raise(KeyRange.of(Key.utf8("b"), Key.utf8("d")), ts(9));
+    floors.raise(KeyRange.of(Key.utf8("b"), Key.utf8("d")), ts(3));
+    floors.raise(KeyRange.of(Key.utf8("a"), Key.utf8("c")), ts(4));
+    floors.dropThrough(ts(4));
+    assertEquals(Timestamp.ZERO, floors.at(Key.utf8("a")));
+    assertEquals(ts(9), floors.at(Key.utf8("b")));
+  }
+
   /// Floors are sent with the tables in one message: a few long keys count like many short ones.
   @Test
   void longKeysAreManySoonerThanShortOnes() {

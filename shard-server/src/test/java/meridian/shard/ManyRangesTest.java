@@ -1,0 +1,117 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static meridian.shard.TransferBench.among;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.Ledger;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.Observed;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Write;
+import meridian.node.Input;
+import org.junit.jupiter.api.Test;
+
+/// The work of a transaction does not grow with the square of its ranges, nor with the product of
+/// its writes and another's ranges (rule S12). Each test takes seconds, and took many minutes.
+class ManyRangesTest {
+  private static final NodeId COORDINATOR = new NodeId(70_000);
+  private static final int MANY = Limits.TXN_KEYS_MAX - 1;
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+  private final TransferBench bench = new TransferBench();
+
+  private Ledger ledger(NodeId node) {
+    return bench.machines.get(node).replica().ledger();
+  }
+
+  private void send(int txn, List<ShardId> shards, List<Observed> reads, List<Write> writes) {
+    Timestamp ts = Timestamp.ofMicros(bench.now().wallMicros());
+    TxnId id = new TxnId(ts, 1, txn, 0);
+    TxnPart part =
+        TxnPart.of(id, SHARD, ts, ts.plusMillis(10_000), COORDINATOR, shards, reads, writes);
+    bench.step(A, new Input.Deliver(COORDINATOR, ts, new ParticipantMessage.PrepareTxn(part)));
+    bench.deliver(among(A, B));
+  }
+
+  private void scanMany(List<ShardId> shards) {
+    bench.run(1_000_000, A, B, C);
+    List<Observed> reads =
+        IntStream.range(0, MANY)
+            .mapToObj(i -> "index/" + (1_000_000 + i))
+            .map(prefix -> KeyRange.of(Key.utf8(prefix), Key.utf8(prefix + "~")))
+            .map(range -> new Observed(range, bench.slot(A)))
+            .toList();
+    send(1, shards, reads, List.of(new Write.Delete(Key.utf8("a"))));
+  }
+
+  /// Lets a validation take one step each time, while no TsLimit becomes due.
+  private void tick(int times) {
+    for (int i = 0; i < times; i++) {
+      bench.micros += 10_000;
+      bench.step(A, new Input.Tick());
+      bench.deliver(among(A, B));
+    }
+  }
+
+  private void writeMany() {
+    List<Write> writes =
+        IntStream.range(0, MANY)
+            .<Write>mapToObj(i -> new Write.Delete(Key.utf8("rows/" + (1_000_000 + i))))
+            .toList();
+    send(2, List.of(SHARD), List.of(), writes);
+    assertTrue(ledger(A).latest(writes.getLast().key()).isPresent());
+  }
+
+  @Test
+  void manyFloorsAreRaisedSearchedAndRecovered() {
+    assertTimeoutPreemptively(
+        PATIENCE,
+        () -> {
+          scanMany(List.of(SHARD));
+          tick(15);
+          assertEquals(MANY, ledger(A).tables().floors().size());
+          writeMany();
+          bench.restart(A);
+          assertEquals(MANY, ledger(A).tables().floors().size());
+        });
+  }
+
+  @Test
+  void manyWritesPassTheRangeLocksOfAnUndecidedPart() {
+    assertTimeoutPreemptively(
+        PATIENCE,
+        () -> {
+          scanMany(List.of(SHARD, new ShardId(2)));
+          tick(15);
+          assertEquals(1, ledger(A).prepared().size());
+          writeMany();
+        });
+  }
+
+  @Test
+  void manyWritesPassAnUnfinishedValidation() {
+    assertTimeoutPreemptively(
+        PATIENCE,
+        () -> {
+          scanMany(List.of(SHARD, new ShardId(2)));
+          writeMany();
+          assertEquals(0, ledger(A).prepared().size());
+        });
+  }
+}
