@@ -54,8 +54,9 @@ final class Losses {
     return !unknown.isEmpty() && unknown.stream().anyMatch(range -> range.contains(key));
   }
 
-  /// Whether an attempt that began at a time may have read a version of a key that is gone.
+  /// Whether an attempt that began at a time may have read a version of a key that is gone. See
+  /// also [Versions#isUnknown].
   boolean mayHaveSeenLost(long invokedMicros, Key key) {
-    return invokedMicros <= lastMicros ? isTorn(key) : isUnknown(key);
+    return invokedMicros <= lastMicros && isTorn(key);
   }
 }

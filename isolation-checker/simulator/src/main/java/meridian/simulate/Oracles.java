@@ -86,6 +86,7 @@ final class Oracles {
         piece.rows().forEach(row -> losses.forget(KeyRange.point(row.key())));
       }
     }
+    versions.rebuilt();
     if (!lost.isEmpty()) {
       world.tally().count("fault: lost end of a log");
       conflicts.clear();

@@ -80,8 +80,8 @@ final class Promises {
         : uncommitted(attempt);
   }
 
-  private boolean isExcused(Attempt attempt, Key key) {
-    return losses.mayHaveSeenLost(attempt.invokedMicros(), key);
+  private boolean isExcused(Attempt attempt, Key key, Timestamp at) {
+    return losses.mayHaveSeenLost(attempt.invokedMicros(), key) || versions.isUnknown(key, at);
   }
 
   private Optional<String> differs(Attempt attempt, Timestamp at) {
@@ -89,8 +89,8 @@ final class Promises {
       NavigableMap<Key, Row> rows = new TreeMap<>();
       seen.rows().forEach(row -> rows.put(row.key(), row));
       NavigableMap<Key, Row> held = versions.asOf(seen.range(), at);
-      rows.keySet().removeIf(key -> isExcused(attempt, key));
-      held.keySet().removeIf(key -> isExcused(attempt, key));
+      rows.keySet().removeIf(key -> isExcused(attempt, key, at));
+      held.keySet().removeIf(key -> isExcused(attempt, key, at));
       if (!rows.equals(held)) {
         return Optional.of(
             attempt.txn()
@@ -116,7 +116,7 @@ final class Promises {
     }
     for (Write write : attempt.writes()) {
       Optional<Timestamp> written = versions.writtenAfter(write.key(), attempt.snapshot());
-      if (!isExcused(attempt, write.key())
+      if (!isExcused(attempt, write.key(), attempt.snapshot())
           && written.filter(ts -> ts.isBefore(attempt.ts().get())).isPresent()) {
         return Optional.of(
             "%s of level %s read as of %s and committed at %s, though %s was written at %s"
@@ -135,7 +135,7 @@ final class Promises {
   private Optional<String> uncommitted(Attempt attempt) {
     return attempt.seen().stream()
         .flatMap(seen -> seen.rows().stream())
-        .filter(row -> !isExcused(attempt, row.key()))
+        .filter(row -> !isExcused(attempt, row.key(), row.version()))
         .filter(
             row -> !versions.has(row) || attempt.ts().filter(row.version()::isAfter).isPresent())
         .findFirst()

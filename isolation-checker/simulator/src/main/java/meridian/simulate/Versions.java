@@ -35,6 +35,14 @@ final class Versions {
 
   private final Losses losses;
 
+  /// The newest timestamp of any version, lost ones too, and what that was at the last rebuild.
+  private Timestamp newest = Timestamp.ZERO;
+
+  private Timestamp newestAtRebuild = Timestamp.ZERO;
+
+  /// When each key was first overwritten after the last rebuild.
+  private final SortedMap<Key, Timestamp> overwritten = new TreeMap<>();
+
   Versions(Losses losses) {
     this.losses = losses;
   }
@@ -43,6 +51,19 @@ final class Versions {
   void clear() {
     versions.clear();
     prepared.clear();
+  }
+
+  /// A shard was rebuilt, and may have lost any version so far.
+  void rebuilt() {
+    newestAtRebuild = newest;
+    overwritten.clear();
+  }
+
+  /// Whether the logs do not say what a key holds as of a timestamp. They say it again from the
+  /// first write after the rebuild that does not depend on the old value.
+  boolean isUnknown(Key key, Timestamp at) {
+    return losses.isUnknown(key)
+        && (!overwritten.containsKey(key) || overwritten.get(key).isAfter(at));
   }
 
   /// Takes note of an entry that was just chosen; in the order of slots.
@@ -73,6 +94,12 @@ final class Versions {
           versions.computeIfAbsent(write.key(), k -> new TreeMap<>());
       Optional<Value> before = all.isEmpty() ? Optional.empty() : all.lastEntry().getValue();
       all.put(ts, Ledger.result(write, before));
+      newest = Timestamp.max(newest, ts);
+      if (ts.isAfter(newestAtRebuild)
+          && !(write instanceof Write.Add)
+          && !losses.isAffected(part.txn())) {
+        overwritten.putIfAbsent(write.key(), ts);
+      }
     }
   }
 
@@ -82,7 +109,7 @@ final class Versions {
         Optional.ofNullable(versions.get(key)).flatMap(all -> all.lastEntry().getValue());
     Optional<Optional<Value>> input = Optional.ofNullable(inputs.values().get(key));
     Invariant.check(
-        input.equals(Optional.of(held)) || losses.isUnknown(key),
+        input.equals(Optional.of(held)) || isUnknown(key, Timestamp.MAX),
         "%s runs on %s of %s, which holds %s",
         part.txn(),
         input,
@@ -128,7 +155,7 @@ final class Versions {
             .flatMap(version -> version.value().map(value -> new Row(key, value, version.ts())));
     Optional<Row> written = asOf(key, at);
     Invariant.check(
-        shown.equals(written) || losses.isUnknown(key),
+        shown.equals(written) || isUnknown(key, at),
         "%s shows %s of %s in %s as of %s, and the logs say %s",
         machine,
         shown,

@@ -12,12 +12,17 @@ import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.AbortReason;
 import meridian.model.Invariant;
+import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.txn.TxnBuffer.Seen;
 import org.junit.jupiter.api.Test;
 
 /// The checks allow what a rebuild has lost, and nothing else.
@@ -62,6 +67,46 @@ class LossesTest {
     assertTrue(losses.mayHaveSeenLost(99, A));
     assertFalse(losses.mayHaveSeenLost(99, B));
     assertFalse(losses.mayHaveSeenLost(101, A));
+  }
+
+  @Test
+  void aWriteAfterTheRebuildMustBeReadEvenIfItsKeyWasMoving() {
+    Versions versions = new Versions(losses);
+    write(versions, 10, new Write.Put(A, Value.number(1)));
+    losses.forget(KeyRange.point(A));
+    losses.rebuiltAt(100);
+    versions.rebuilt();
+    write(versions, 20, new Write.Add(A, 1));
+    write(versions, 30, new Write.Put(A, Value.number(7)));
+    assertTrue(mayBeAbsent(versions, 25), "the sum depends on a version that may be lost");
+    assertFalse(mayBeAbsent(versions, 35));
+    versions.rebuilt();
+    assertTrue(mayBeAbsent(versions, 35), "a second rebuild may lose it");
+  }
+
+  private static void write(Versions versions, long at, Write write) {
+    Timestamp ts = new Timestamp(at);
+    TxnPart part =
+        TxnPart.of(
+            txn(at), S1, ts, Timestamp.MAX, NodeId.NONE, List.of(S1), List.of(), List.of(write));
+    versions.chosen(S1, new LogEntry(at, Ballot.ZERO, new Command.OnePhase(part, ts)));
+  }
+
+  /// Whether a snapshot that begins after the rebuild may find no value of `A`.
+  private boolean mayBeAbsent(Versions versions, long at) {
+    Promises promises = new Promises(versions, losses);
+    List<Seen> nothing = List.of(new Seen(KeyRange.point(A), List.of()));
+    promises.add(
+        new Promises.Attempt(
+            txn(at),
+            101,
+            Isolation.SNAPSHOT,
+            false,
+            new Timestamp(at),
+            Optional.empty(),
+            nothing,
+            List.of()));
+    return promises.complaint().isEmpty();
   }
 
   @Test
