@@ -19,6 +19,7 @@ import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
+import meridian.directory.Succession;
 import meridian.directory.Survivors;
 import meridian.directory.Watched;
 import meridian.ledger.StateMessage.Holding;
@@ -197,7 +198,7 @@ public final class Admin {
       throw new Refused(
           "%s is retired, which is final: start a new server with --join".formatted(id));
     }
-    return map.with(node.in(state));
+    return state == State.IN ? Succession.undrained(map, node) : map.with(node.in(state));
   }
 
   private static Node known(NodeId id, ClusterMap map) throws Refused {
@@ -294,7 +295,7 @@ public final class Admin {
     return down;
   }
 
-  private boolean hasMajority(List<NodeId> members) {
+  boolean hasMajority(List<NodeId> members) {
     return members.stream().filter(host::isUp).count() >= Configuration.majority(members);
   }
 

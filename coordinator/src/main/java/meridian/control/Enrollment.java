@@ -1,5 +1,6 @@
 package meridian.control;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.directory.ClusterMap;
@@ -16,12 +17,12 @@ public record Enrollment(Host host, LocalMap local) {
   /// @param replaces finds the server that it replaces, if any
   public ClusterMap.Node admit(Candidate candidate, Function<ClusterMap, Optional<NodeId>> replaces)
       throws Refused {
+    Admin admin = new Admin(host, local);
     if (!host.isInUse(Feature.CONFIGURATIONS)) {
       // A refused request must not be the cluster's first change.
       var _ = joined(local.map(), candidate, replaces);
-      host.begin(Feature.CONFIGURATIONS, replaces.apply(local.map()).stream().toList());
+      beginChanges(admin, replaces.apply(local.map()).stream().toList());
     }
-    Admin admin = new Admin(host, local);
     local.refresh();
     Optional<NodeId> awaited = starting(local.map(), candidate, replaces);
     admin.await(() -> awaited.stream().allMatch(host::isUp));
@@ -37,6 +38,24 @@ public record Enrollment(Host host, LocalMap local) {
           }
           return joined(map, candidate, replaces);
         });
+  }
+
+  /// Makes the cluster's first change. A replacement does not wait for other servers that are down,
+  /// since they may be lost too, unless a shard needs them. One that returns must be upgraded.
+  private void beginChanges(Admin admin, List<NodeId> replaced) throws Refused {
+    try {
+      host.begin(Feature.CONFIGURATIONS, replaced);
+    } catch (Refused unsupported) {
+      ClusterMap map = local.map();
+      boolean isServing =
+          map.shards().values().stream().allMatch(shard -> admin.hasMajority(shard.members()));
+      if (replaced.isEmpty() || !isServing) {
+        throw unsupported;
+      }
+      host.begin(
+          Feature.CONFIGURATIONS,
+          map.nodes().keySet().stream().filter(server -> !host.isUp(server)).toList());
+    }
   }
 
   /// The replacement whose place the candidate would take, if that has no replica yet. It gets time

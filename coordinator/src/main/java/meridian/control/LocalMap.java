@@ -38,6 +38,10 @@ public final class LocalMap {
   /// The map on disk. It is older than `map` while writes fail.
   private volatile ClusterMap stored;
 
+  /// The last map that a leader of the directory has confirmed. A standalone coordinator may route
+  /// by a later one, and must still report what a rebuild has lost of this one.
+  private volatile ClusterMap adopted;
+
   private boolean isStoreFailing;
 
   /// @param stored the map on disk, or else the first map
@@ -45,6 +49,7 @@ public final class LocalMap {
     this.host = host;
     this.map = stored;
     this.stored = stored;
+    this.adopted = stored;
     this.directory =
         new Watch<>(
             MapRows.CHANGES,
@@ -173,7 +178,9 @@ public final class LocalMap {
             .map(replica -> Rebuilds.begun(read, replica.configuration(), host::isUp))
             .orElse(read);
     if (Rebuilds.generation(begun) > Rebuilds.generation(known)) {
-      return Rebuilds.merged(begun, known);
+      return host.self().isPresent()
+          ? Rebuilds.awaitingAbsent(Rebuilds.merged(begun, known), known, host::isUp)
+          : Rebuilds.mergedFromCoordinator(begun, known);
     }
     if (read.changes() < known.changes()) {
       throw new Refused("the directory has an older map than this node: wait for its rebuild");
@@ -183,10 +190,11 @@ public final class LocalMap {
 
   /// Takes a map from the directory, which first gets what only this node remembers.
   private ClusterMap adopt(ClusterMap read) throws Refused {
-    ClusterMap known = map;
+    ClusterMap known = host.self().isPresent() ? map : adopted;
     boolean isNewGeneration = Rebuilds.generation(read) > Rebuilds.generation(known);
     ClusterMap now = isNewGeneration ? directory.change(before -> recovered(before, known)) : read;
     take(now);
+    adopted = now;
     return now;
   }
 

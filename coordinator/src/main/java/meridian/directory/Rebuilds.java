@@ -180,11 +180,32 @@ public final class Rebuilds {
   /// and which are retired, cessions, configurations, and the clock rule. Lost drains, policies and
   /// settings stay lost, since an operator may have changed them again.
   public static ClusterMap merged(ClusterMap map, ClusterMap earlier) {
-    ClusterMap all = withShards(withNodes(map, earlier), earlier);
+    return withClockRule(withShards(withNodes(map, earlier), earlier), earlier);
+  }
+
+  /// The same from a standalone coordinator, without its cessions. No rebuild waits for it, so the
+  /// ceding shard may have taken writes to those keys since. Their heirs count as lost: its
+  /// transactions may name them, and end only when they are dissolved.
+  public static ClusterMap mergedFromCoordinator(ClusterMap map, ClusterMap earlier) {
+    ShardId lastUsed = new ShardId(earlier.shardMap().nextId().number() - 1);
+    return withReplicaOf(withClockRule(withNodes(map, earlier), earlier), lastUsed);
+  }
+
+  /// The map that awaits each server that is down and that an earlier map has outside the
+  /// directory. The directory's survivor may have missed that it left, and taken it for lost.
+  public static ClusterMap awaitingAbsent(
+      ClusterMap map, ClusterMap earlier, Predicate<NodeId> isUp) {
+    return awaiting(
+        map,
+        earlier.nodes().keySet().stream()
+            .filter(node -> !isUp.test(node) && !earlier.directory().contains(node)));
+  }
+
+  private static ClusterMap withClockRule(ClusterMap map, ClusterMap earlier) {
     ClockRule rule = ClockRows.rule(earlier, ClockBound.NONE);
-    return rule.version() > ClockRows.rule(all, ClockBound.NONE).version()
-        ? ClockRows.with(all, rule)
-        : all;
+    return rule.version() > ClockRows.rule(map, ClockBound.NONE).version()
+        ? ClockRows.with(map, rule)
+        : map;
   }
 
   private static ClusterMap withNodes(ClusterMap map, ClusterMap earlier) {
@@ -192,7 +213,9 @@ public final class Rebuilds {
     for (Node node : earlier.nodes().values()) {
       if (map.node(node.id()).isEmpty()) {
         all = awaiting(all.with(node), Stream.of(node.id()));
-      } else if (node.state() == State.RETIRED) {
+      } else if (node.state() == State.RETIRED
+          && map.node(node.id()).orElseThrow().disk() == node.disk()) {
+        // A number that only a coordinator remembers may belong to another server by now.
         all = all.with(node);
       }
     }

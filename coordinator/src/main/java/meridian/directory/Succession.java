@@ -60,7 +60,22 @@ public final class Succession {
     return successor(map, server).map(next -> holder(map, next)).orElse(server);
   }
 
-  /// `admin undrain` ends a replacement.
+  /// The map in which a server is back in service. That ends its replacement, so that a later drain
+  /// does not retire it.
+  public static ClusterMap undrained(ClusterMap map, Node server) {
+    ClusterMap after = map.with(server.in(State.IN));
+    for (Node next : map.nodes().values()) {
+      if (next.replaces().equals(server.id())) {
+        after =
+            after.with(
+                new Node(next.id(), next.region(), next.address(), next.disk(), next.state()));
+      }
+    }
+    return after;
+  }
+
+  /// A server that is in service has no successor, although an earlier release or a rebuild of the
+  /// directory may leave a record of one.
   private static Optional<NodeId> successor(ClusterMap map, NodeId server) {
     if (map.node(server).filter(node -> node.state() != State.IN).isEmpty()) {
       return Optional.empty();

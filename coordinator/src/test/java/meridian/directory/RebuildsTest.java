@@ -15,9 +15,11 @@ import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
+import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,15 @@ class RebuildsTest {
     assertEquals(List.of("n3", "n5", "s1", "s2", "s3"), Rebuilds.awaited(merged));
     assertEquals(merged, Rebuilds.merged(merged, earlier));
     assertEquals(merged, Rebuilds.merged(merged, Maps.ofServers(4)), "an older map adds nothing");
+  }
+
+  @Test
+  void aLostRetirementDoesNotApplyToAnotherServerWithThatNumber() throws Refused {
+    RegionId region = new RegionId("oregon");
+    HostPort address = new HostPort("new", 1);
+    ClusterMap earlier = in(State.RETIRED, 5, Maps.ofServers(4).joined(region, address, 50));
+    ClusterMap now = rebuilt.joined(region, address, 51, n(5));
+    assertEquals(now.nodes(), Rebuilds.mergedFromCoordinator(now, earlier).nodes());
   }
 
   @Test

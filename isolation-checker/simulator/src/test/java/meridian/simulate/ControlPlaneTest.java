@@ -14,14 +14,18 @@ import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
+import meridian.directory.Succession;
 import meridian.directory.Watch;
+import meridian.identity.Memory;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Value;
+import meridian.runtime.NodeAdmission.Replaces;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
+import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
 /// Schedules for the production control plane, in virtual time.
@@ -378,6 +382,87 @@ class ControlPlaneTest {
         });
   }
 
+  /// Of the nodes that are left, only the standalone coordinator knows of a cession. It is cut off
+  /// until the rebuilt shards have taken writes.
+  private static void loseCession(Operator.Command<ClusterMap> cession) {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          operator.stopClients();
+          cluster.world().machine(n(3)).crash();
+          operator.insist("a cession", cession);
+          operator.await("its end", () -> !operator.map().cuts().isChanging());
+          ShardId unused = operator.map().shardMap().nextId();
+          lose(cluster, operator, nodes(1, 2));
+          new ControlFaults(cluster, operator).isolate(ControlCluster.COORDINATOR, 12 * SECONDS);
+          cluster.world().machine(n(3)).boot();
+          recover(operator, nodes(1, 2));
+          var rebuilt = operator.map().shardMap().shards();
+          var coordinator = cluster.process(ControlCluster.COORDINATOR).orElseThrow();
+          assertEquals(0, Rebuilds.generation(coordinator.followed()));
+          operator.await("its return", () -> Rebuilds.generation(coordinator.followed()) > 0);
+          assertEquals(rebuilt, operator.map().shardMap().shards());
+          operator.await(
+              "the end of new heirs", () -> operator.map().shardMap().nextId().equals(unused));
+        });
+  }
+
+  /// N11.
+  @Test
+  void aCoordinatorBringsNoLostSplitBack() {
+    loseCession(splitting(S2, "n"));
+  }
+
+  /// N11: n2 has left the directory, which its survivor has missed. The command does not name n2 as
+  /// lost, so it may return with a cession.
+  @Test
+  void noShardIsRebuiltWhileAFormerMemberOfTheDirectoryIsDown() {
+    play(
+        5,
+        3,
+        (cluster, operator) -> {
+          cluster.remove(ControlCluster.COORDINATOR);
+          operator.stopClients();
+          cluster.world().machine(n(3)).crash();
+          operator.repeat(
+              "s0 off n2",
+              Operator.ordering(planner -> List.of(new Planner.Order(S0, 0, nodes(1, 4, 3)))),
+              map -> map.directory().contains(n(4)));
+          lose(cluster, operator, nodes(1, 4));
+          cluster.world().machine(n(2)).crash();
+          cluster.world().machine(n(3)).boot();
+          operator.pause(3 * SECONDS);
+          var rebuilt = operator.ask(n(5), server -> server.admin().rebuild(S0)).orElseThrow();
+          assertEquals(nodes(1, 4), rebuilt.lost());
+          operator.pause(4 * SECONDS);
+          assertTrue(Rebuilds.awaitedServers(operator.map()).contains(n(2)));
+          cluster.world().machine(n(2)).boot();
+          Episodes episodes = new Episodes(cluster, operator, new ControlFaults(cluster, operator));
+          nodes(1, 4).forEach(operator::joinInPlaceOf);
+          nodes(1, 4).forEach(episodes::replace);
+          operator.startClients();
+        });
+  }
+
+  @Test
+  void aDrainAfterAnUndrainDoesNotRetireAServerThatWasOnceReplaced() {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          cluster.world().machine(n(3)).crash();
+          operator.pause(SECONDS);
+          NodeId next = operator.joinInPlaceOf(n(3));
+          operator.set(n(3), State.IN);
+          cluster.world().machine(n(3)).boot();
+          operator.set(n(3), State.DRAINING);
+          operator.await("the drain", () -> operator.map().replicasOf(next) == 3);
+          operator.pause(3 * SECONDS);
+          assertEquals(State.DRAINING, operator.map().node(n(3)).orElseThrow().state());
+        });
+  }
+
   /// n4 and n5 survive. The second command comes before the replica on n4 has heard of the first,
   /// and n5 is then lost.
   @Test
@@ -526,6 +611,38 @@ class ControlPlaneTest {
           new Episodes(cluster, operator, new ControlFaults(cluster, operator)).replace(n(2));
           operator.startClients();
         });
+  }
+
+  /// The others have been upgraded since, from a release that keeps no record of its peers.
+  @Test
+  void twoServersThatWereLostBeforeTheFirstChangeAreReplaced() {
+    ControlCluster cluster =
+        new ControlCluster(1, ControlPlan.of(5, 5, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      Operator operator = new Operator(cluster, 25 * SECONDS);
+      operator.awaitSetup();
+      nodes(1, 2).forEach(cluster::remove);
+      for (NodeId id : nodes(3, 4, 5)) {
+        cluster.world().machine(id).crash();
+        Volume volume = cluster.site(id).volume();
+        volume.keep(new Memory(volume.identity().orElseThrow()));
+      }
+      cluster.world().machine(n(3)).boot();
+      var early = new Succession.Candidate(region(1), ControlPlan.address(9), 9, NodeId.NONE);
+      assertEquals(
+          Optional.empty(),
+          operator.ask(n(3), server -> server.enroll(early, new Replaces.Server(n(1)))));
+      assertFalse(cluster.process(n(3)).orElseThrow().isInUse(Feature.CONFIGURATIONS));
+
+      nodes(4, 5).forEach(id -> cluster.world().machine(id).boot());
+      nodes(1, 2).forEach(operator::joinInPlaceOf);
+      operator.await(
+          "n2 to be retired",
+          () -> operator.map().node(n(2)).orElseThrow().state() == State.RETIRED);
+      ControlSimulation.judge(cluster, operator);
+    } finally {
+      cluster.close();
+    }
   }
 
   @Test
