@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -75,8 +76,20 @@ public final class Errors {
         cause);
   }
 
-  /// The same error, unless it is H2's internal one for an inexact quotient of an interval.
+  /// The same error, unless it is an internal one of H2 for a statement that it cannot execute.
   static SQLException explained(SQLException error) {
+    if (isInternal(error, "ValueNull") && isInternal(error, "WindowFunction")) {
+      return new SQLFeatureNotSupportedException(
+          "NULL as the offset or count of a window function is not supported: use COALESCE",
+          "0A000",
+          error);
+    }
+    if (error.getCause() instanceof NullPointerException && isInternal(error, "WindowFrame")) {
+      return new SQLFeatureNotSupportedException(
+          "EXCLUDE GROUP or TIES without ORDER BY is not supported: add ORDER BY to the window",
+          "0A000",
+          error);
+    }
     return error.getCause() instanceof ArithmeticException cause
             && String.valueOf(cause.getMessage()).startsWith("Non-terminating")
         ? new SQLFeatureNotSupportedException(
@@ -85,6 +98,14 @@ public final class Errors {
             "0A000",
             error)
         : error;
+  }
+
+  /// Whether an internal error of H2 arose within one of its classes.
+  private static boolean isInternal(SQLException error, String simpleName) {
+    return "HY000".equals(error.getSQLState())
+        && error.getCause() != null
+        && Arrays.stream(error.getCause().getStackTrace())
+            .anyMatch(frame -> frame.getClassName().endsWith("." + simpleName));
   }
 
   /// A statement wants to write where only reads are possible.

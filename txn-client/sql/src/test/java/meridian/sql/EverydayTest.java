@@ -52,6 +52,26 @@ class EverydayTest extends Cases {
   }
 
   @Test
+  void ambiguousOrEndlessExpressionsAreRefused() throws SQLException {
+    run(
+        "create table t(a int primary key, b int, z timestamptz)",
+        "insert into t(a) values (1), (2)");
+    fails("0A000", "MINUTE", "select extract(mm from z) from t");
+    fails("0A000", "IST", "update t set z = ?", "2024-07-15 12:00:00 IST");
+    for (String call : List.of("ntile(null)", "lead(a, b)", "nth_value(a, b)")) {
+      fails("0A000", "COALESCE", "select " + call + " over (order by a) from t");
+    }
+    fails("0A000", "ORDER BY", "select sum(a) over (rows unbounded preceding exclude ties) from t");
+    String recursive =
+        "with recursive r(n) as (select 1 union all select %s) select count(*) from r";
+    for (String term :
+        List.of("max(n) from r", "r.n from r, r s", "a from t left join r on n = a")) {
+      fails("42P19", "would not end", recursive.formatted(term));
+    }
+    gives("2", recursive.formatted("a from r join t on a = n + 1"));
+  }
+
+  @Test
   void aVolatileQueryThatWouldBeEvaluatedRepeatedlyIsRefused() throws SQLException {
     run("create table t(id int primary key)", "create sequence s");
     String with = "with r as (select random() as x) ";

@@ -170,9 +170,12 @@ abstract sealed class Arithmetic permits Operators {
   void multiply(Term operator) throws SQLException {
     Optional<List<Node>> left = Intervals.wholeUnits(last(1));
     Optional<List<Node>> right = Intervals.wholeUnits(next(0));
-    if (left.isPresent() && mayHaveFraction(next(0))) {
+    int signs = next(0).isAny(SUMS) ? 1 : 0;
+    if (left.isPresent() && mayHaveFraction(next(signs))) {
+      int start = at;
+      at += signs + 1;
       out.add(operator);
-      emit(SqlType.INTEGER, "MERIDIAN_FACTOR(#, #)", in.get(at++).nodes(), left.get());
+      emit(SqlType.INTEGER, "MERIDIAN_FACTOR(#, #)", Term.nodes(in.subList(start, at)), left.get());
       return;
     }
     if (right.isPresent() && operandSoFar(PRODUCTS).stream().anyMatch(this::mayHaveFraction)) {
@@ -206,7 +209,8 @@ abstract sealed class Arithmetic permits Operators {
   }
 
   private boolean mayHaveFraction(Term factor) {
-    return factor.type() == SqlType.NUMERIC || columns.readsFloat(factor.nodes());
+    return factor.type() == SqlType.NUMERIC
+        || (!factor.first().is("MERIDIAN_FACTOR") && Calls.hasFloat(factor, columns));
   }
 
   void add(Term operator) throws SQLException {
@@ -216,6 +220,9 @@ abstract sealed class Arithmetic permits Operators {
       // After a timestamp, a literal is an interval to add, or a timestamp to subtract.
       String type = operator.is("+") ? "INTERVAL" : last(1).type().name();
       in.set(at, Terms.of(Node.sql(type + " #", next(0).nodes()), columns).getFirst());
+    }
+    if (operator.is("+") && Intervals.givesTimestamp(last(1)) && next(0).type() == SqlType.DATE) {
+      in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", next(0).nodes()), SqlType.TIMESTAMP));
     }
     Term right = next(0);
     boolean isScaled = next(1).isAny(PRODUCTS);

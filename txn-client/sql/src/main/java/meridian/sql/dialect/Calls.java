@@ -25,6 +25,8 @@ final class Calls {
           1,
           "SECONDS",
           1,
+          "S",
+          1,
           "MILLISECOND",
           1_000,
           "MILLISECONDS",
@@ -37,7 +39,13 @@ final class Calls {
           1_000_000);
 
   private static final Set<String> SHORT_PERIODS =
-      Set.of("HOUR", "DAY", "ISO_WEEK", "MONTH", "QUARTER", "YEAR", "DECADE");
+      Set.of("HOUR", "DAY", "D", "ISO_WEEK", "MONTH", "QUARTER", "YEAR", "DECADE", "CENTURY");
+
+  /// Exact for quotients and floats, and wide enough for any amount.
+  private static final String WIDE = "NUMERIC(140, 60)";
+
+  private static final Set<String> FLOAT_TYPES =
+      Set.of("REAL", "DOUBLE", "FLOAT", "FLOAT4", "FLOAT8");
 
   /// Formats without names, separators or symbols of a locale.
   private static final Pattern NEUTRAL_FORMAT =
@@ -84,6 +92,8 @@ final class Calls {
       case "TO_TIMESTAMP" ->
           arguments.size() == 1 ? Node.sql("MERIDIAN_FROM_EPOCH(#)", all) : checkFormat();
       case "MOD" -> hasTwo ? remainder(arguments.getFirst(), arguments.getLast()) : List.of();
+      case "ROUND", "TRUNC" ->
+          hasTwo ? scaled(arguments.getFirst(), arguments.getLast()) : List.of();
       case "SUBSTRING", "SUBSTR" -> substring();
       case "LEFT", "RIGHT" -> hasTwo ? end(arguments.getFirst(), arguments.getLast()) : List.of();
       case "POSITION" -> position();
@@ -149,7 +159,10 @@ final class Calls {
   private List<Node> truncate(Term value) throws SQLException {
     Node field = field();
     // To H2, now() is a TIMESTAMP in the session's time zone.
-    boolean isLocal = Node.at(value.nodes(), 0).is("NOW") || !SHORT_PERIODS.contains(field.key());
+    boolean isZoned =
+        SHORT_PERIODS.contains(field.key())
+            || (field.key().equals("MILLENNIUM") && value.type() == SqlType.TIMESTAMPTZ);
+    boolean isLocal = Node.at(value.nodes(), 0).is("NOW") || !isZoned;
     SqlType type = isLocal ? SqlType.TIMESTAMP : value.type();
     if (type == SqlType.TIMESTAMPTZ && field.key().equals("HOUR")) {
       // A local hour can occur twice, so this must keep the offset.
@@ -179,6 +192,10 @@ final class Calls {
     if (field.kind() == Node.Kind.PARAMETER) {
       throw Node.unsupported("a parameter as the field of " + name.word(), "write a literal");
     }
+    if (Set.of("M", "MM").contains(field.key()) && !name.word().endsWith("DIFF")) {
+      // A month to H2, and a minute to PostgreSQL.
+      throw Node.unsupported("the field " + field.key(), "write MONTH or MINUTE");
+    }
     if (WEEK.contains(field.key())) {
       return Node.sql("ISO_WEEK").getFirst();
     }
@@ -202,6 +219,34 @@ final class Calls {
   }
 
   // --- numbers, texts and JSON ---
+
+  /// H2 never adds decimal places, so the value gets more than it needs. A float stays a float.
+  private List<Node> scaled(Term value, Term places) throws SQLException {
+    String digits = Node.written(places.nodes());
+    if (columns.definesTable() || !digits.matches("[1-9]|[1-4]\\d")) {
+      return List.of();
+    }
+    String zero = "0." + "0".repeat(Integer.parseInt(digits));
+    String written = Node.written(value.nodes());
+    if (written.endsWith(" AS " + WIDE + ")") || written.endsWith("+ " + zero)) {
+      return List.of(); // a dump has it already
+    }
+    boolean isUnlimited =
+        Numbers.isUnlimited(value.nodes(), columns)
+            || Numbers.isFloating(value.nodes())
+            || Node.any(value.nodes(), node -> node.is("DECFLOAT"));
+    if (!isUnlimited && value.type() != SqlType.UNKNOWN) {
+      return Node.sql("#((#) + " + zero + ", #)", name, value.nodes(), places.nodes());
+    }
+    return !isUnlimited && (value.is(Node.Kind.PARAMETER) || hasFloat(value, columns))
+        ? List.of()
+        : Node.sql("#(CAST(# AS " + WIDE + "), #)", name, value.nodes(), places.nodes());
+  }
+
+  static boolean hasFloat(Term value, ColumnTypes columns) {
+    return columns.readsFloat(value.nodes())
+        || Node.any(value.nodes(), node -> node.isAny(FLOAT_TYPES));
+  }
 
   private List<Node> remainder(Term dividend, Term divisor) throws SQLException {
     return Node.sql("#(#, #)", name, dividend.nodes(), divisor(dividend, divisor));
@@ -229,8 +274,12 @@ final class Calls {
     List<Node> pattern = parts.getLast();
     boolean isSearch =
         parts.size() == 2
-            && Node.at(pattern, 0).kind() == Node.Kind.STRING
-            && (pattern.size() == 1 || (pattern.size() == 3 && pattern.getLast().is("TEXT")));
+            && ((pattern.size() == 1 && pattern.getFirst().kind() == Node.Kind.STRING)
+                || Node.written(pattern).matches("(?i)CAST ?\\('[^']*' AS TEXT\\)")
+                || (pattern.size() == 3
+                    && pattern.getFirst().kind() == Node.Kind.STRING
+                    && pattern.getLast().is("TEXT"))
+                || (!columns.definesTable() && columns.isText(pattern)));
     if (isSearch && name.is("SUBSTRING")) {
       return Node.sql("MERIDIAN_SUBSTRING(#, #)", parts.getFirst(), pattern);
     }
@@ -294,7 +343,10 @@ final class Calls {
   private List<Node> concat() throws SQLException {
     var texts = new ArrayList<Term>();
     for (Term one : arguments) {
-      boolean isFloat = columns.readsFloat(one.nodes()) && !columns.definesTable();
+      boolean isFloat =
+          hasFloat(one, columns)
+              && !columns.definesTable()
+              && !Node.at(one.nodes(), 0).is("MERIDIAN_TEXT");
       boolean isBoolean = one.type() == SqlType.BOOLEAN || one.is("TRUE") || one.is("FALSE");
       if (isBoolean && !columns.definesTable()) {
         texts.add(

@@ -28,7 +28,10 @@ final class Casts {
     SqlType type = SqlType.named(Node.written(typeName).toUpperCase(Locale.ROOT));
     boolean isLiteral = value.is(Node.Kind.STRING);
     if (isLiteral && type.isPoint()) {
-      Literals.checkYear(value.first().value());
+      Term exact = coerced(value, type);
+      if (!exact.first().value().equals(value.first().value())) {
+        return Term.of(Node.sql("CAST(# AS #)", exact.nodes(), typeName), type);
+      }
     }
     boolean isTypedLiteral = asWritten.getLast().kind() == Node.Kind.STRING;
     if (typeName.getFirst().is("TIME") && Clauses.lacksPrecision(typeName, 0) && !isTypedLiteral) {
@@ -53,6 +56,11 @@ final class Casts {
 
   /// The operand of a cast. If the cast is to a text, H2 would write `TRUE`, `5.0` or `1E+2`.
   static Term operand(Term value, List<Node> typeName, ColumnTypes columns) throws SQLException {
+    if (Node.at(typeName, 0).isAny(Set.of("TIMESTAMP", "TIMESTAMPTZ"))
+        && !columns.definesTable()
+        && columns.isText(value.nodes())) {
+      return Term.of(Node.sql("MERIDIAN_WITH_OFFSET(#)", value.nodes()), SqlType.UNKNOWN);
+    }
     boolean isToText = Node.at(typeName, 0).isAny(Set.of("TEXT", "VARCHAR", "CHAR", "CHARACTER"));
     List<Node> length = Node.at(typeName, typeName.size() - 1).children();
     if (isToText
@@ -86,6 +94,10 @@ final class Casts {
     }
     if (term.is(Node.Kind.STRING) && type.isPoint()) {
       Literals.checkYear(term.first().value());
+      String exact = Zones.withOffset(term.first().value());
+      return exact.equals(term.first().value())
+          ? term
+          : Term.of(List.of(Node.string(exact)), SqlType.UNKNOWN);
     }
     if (term.is(Node.Kind.STRING) && type == SqlType.BOOLEAN) {
       return Term.of(Node.sql("CAST(# AS BOOLEAN)", term.nodes()), type);

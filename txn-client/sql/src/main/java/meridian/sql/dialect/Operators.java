@@ -47,6 +47,7 @@ final class Operators extends Arithmetic {
       case "REGEXP" -> regexp(term);
       case "=", "<>", "!=", "<", "<=", ">", ">=" -> compare(term);
       case "IN" -> in(term);
+      case "BETWEEN" -> between(term);
       case "DEFAULT" -> columnDefault(term);
       default -> {
         if (Intervals.isMixed(term)) {
@@ -114,7 +115,7 @@ final class Operators extends Arithmetic {
         && (operand.type() == SqlType.BOOLEAN
             || operand.is("TRUE")
             || operand.is("FALSE")
-            || columns.readsFloat(operand.nodes()));
+            || Calls.hasFloat(operand, columns));
   }
 
   private static boolean isJson(Term operand, Term other) {
@@ -282,6 +283,17 @@ final class Operators extends Arithmetic {
     return false;
   }
 
+  private void between(Term operator) throws SQLException {
+    if (next(0).is(Node.Kind.STRING) || next(2).is(Node.Kind.STRING)) {
+      SqlType type = last(last(1).is("NOT") ? 2 : 1).type();
+      if (type.isPoint() && next(1).is("AND") && at + 2 < in.size()) {
+        in.set(at, Casts.coerced(next(0), type));
+        in.set(at + 2, Casts.coerced(next(2), type));
+      }
+    }
+    out.add(operator);
+  }
+
   private void columnDefault(Term word) throws SQLException {
     SqlType type = last(1).is("SET") ? last(2).type() : declaredType();
     out.add(word);
@@ -298,12 +310,13 @@ final class Operators extends Arithmetic {
     }
   }
 
-  /// The type of the column whose definition the output ends with, if that is binary or JSON.
+  /// The type of the column whose definition the output ends with, if that is binary, JSON or a
+  /// time.
   private SqlType declaredType() {
     for (int back = 1; back < out.size() && !last(back).is(","); back++) {
       SqlType type = SqlType.named(last(back).first().word());
       Term name = last(back + 1);
-      if ((type == SqlType.BINARY || type == SqlType.JSON)
+      if ((type == SqlType.BINARY || type == SqlType.JSON || type.isPoint())
           && name.first().isName()
           && !name.isAny(BEFORE_NAME)) {
         return type;

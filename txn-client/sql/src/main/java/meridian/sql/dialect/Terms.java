@@ -268,8 +268,12 @@ final class Terms {
             || Node.startsWith(level, at, "AS", "(")
             || ((peek(-3).is("(") || peek(-3).is("AS")) && isSubquery(peek(-3).is("(") ? -3 : -4))
             || (peek(-3).is("ON") && Node.find(level, 0, "INDEX") < at);
+    // Added digits would only lengthen the quotient.
+    boolean isRoundedOperand =
+        name.isAny(Set.of("ROUND", "TRUNC"))
+            && (peek(0).is("/") || (peek(-3).is("/") && !peek(0).is("::")));
     return new Term(
-        nodes.size() == 2 && !isTable && !isTranslated
+        nodes.size() == 2 && !isTable && !isRoundedOperand && !isTranslated
             ? Calls.translated(name, arguments, columns).orElse(nodes)
             : nodes,
         () ->

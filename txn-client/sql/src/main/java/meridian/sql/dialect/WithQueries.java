@@ -104,6 +104,7 @@ final class WithQueries {
       scope.put(old.key(), fresh);
       if (isNew) {
         check(query, isRecursive && Node.any(query, fresh::equals));
+        checkEnds(query, fresh);
       }
       List<Node> columns =
           level.subList(name + 1, level.get(name + 1).is("(") ? name + 2 : name + 1);
@@ -137,6 +138,35 @@ final class WithQueries {
       names.addAll(Node.sql(names.isEmpty() ? "#" : ", #", name));
     }
     return Node.sql("(#)", names);
+  }
+
+  /// Refuses a recursive term that returns rows for any input. H2 would repeat it for ever.
+  private static void checkEnds(List<Node> query, Node name) throws SQLException {
+    for (Select select : Select.allOf(query)) {
+      List<Node> tables = select.tables();
+      if (!tables.contains(name) || select.afterFrom() < select.end()) {
+        continue;
+      }
+      boolean isAggregated = false;
+      for (int i = select.start(); i < select.from(); i++) {
+        isAggregated |=
+            query.get(i).isAny(OuterAggregates.AGGREGATES)
+                && Node.at(query, i + 1).is("(")
+                && !Node.at(query, i + 2).isAny(Set.of("OVER", "FILTER"));
+      }
+      int at = tables.indexOf(name);
+      boolean hasOneJoin =
+          tables.stream().filter(node -> node.isAny(Set.of("JOIN", ","))).count() == 1;
+      boolean isOptional = hasOneJoin && Node.find(tables, 0, "LEFT") < at;
+      boolean isSquared =
+          tables.lastIndexOf(name) > at && Node.find(tables, 0, "JOIN") == tables.size();
+      if (isAggregated || isOptional || isSquared) {
+        throw new SQLException(
+            "the recursive query would not end: its recursive term must read it once, without an"
+                + " aggregate, and not on the right of a LEFT JOIN",
+            "42P19");
+      }
+    }
   }
 
   private static void check(List<Node> query, boolean isRecursive) throws SQLException {

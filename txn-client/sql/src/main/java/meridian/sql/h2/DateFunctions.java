@@ -4,6 +4,7 @@ import static meridian.sql.h2.Functions.isNull;
 
 import java.math.BigDecimal;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,8 +15,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
+import meridian.sql.dialect.Zones;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.TimeZoneOperation;
 import org.h2.expression.ValueExpression;
@@ -31,10 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// SQL functions on dates and times. They use ISO weeks in every locale, and read a TIMESTAMPTZ in
 /// the session's time zone. H2 passes its connection to those that take one.
 public final class DateFunctions {
-  /// PostgreSQL reads these as abbreviations of standard time, and Java as zones with summer time.
-  private static final Map<String, Integer> STANDARD_HOURS =
-      Map.of("WET", 0, "CET", 1, "MET", 1, "EET", 2);
-
   private DateFunctions() {}
 
   public static @Nullable Integer week(@Nullable LocalDate date) {
@@ -51,10 +48,15 @@ public final class DateFunctions {
   }
 
   public static @Nullable LocalDate makeDate(Value year, Value month, Value day) {
+    if (isNull(year, month, day)) {
+      return null;
+    }
+    if (year.getInt() == 0) {
+      throw DbException.fromUser("22008", "invalid date: there is no year 0; 1 BC is -1");
+    }
     try {
-      return isNull(year, month, day)
-          ? null
-          : LocalDate.of(year.getInt(), month.getInt(), day.getInt());
+      return LocalDate.of(
+          year.getInt() + (year.getInt() < 0 ? 1 : 0), month.getInt(), day.getInt());
     } catch (DateTimeException invalid) {
       throw DbException.fromUser("22008", "invalid date: " + invalid.getMessage());
     }
@@ -140,15 +142,19 @@ public final class DateFunctions {
 
   // --- time zones ---
 
-  /// The instant at which clocks in a zone show a time; the later one if they show it twice.
+  public static @Nullable String withOffset(@Nullable String timestamp) {
+    try {
+      return timestamp == null ? null : Zones.withOffset(timestamp);
+    } catch (SQLException refused) {
+      throw DbException.fromUser(refused.getSQLState(), refused.getMessage());
+    }
+  }
+
   public static @Nullable OffsetDateTime inZone(
       @Nullable LocalDateTime time, @Nullable String zone) {
     return time == null || zone == null
         ? null
-        : time.atZone(zone(zone))
-            .withLaterOffsetAtOverlap()
-            .toOffsetDateTime()
-            .withOffsetSameInstant(ZoneOffset.UTC);
+        : Zones.instant(time, zone(zone)).withOffsetSameInstant(ZoneOffset.UTC);
   }
 
   /// The time that clocks in a zone show at an instant.
@@ -161,13 +167,13 @@ public final class DateFunctions {
 
   /// Offsets are refused: PostgreSQL reads their sign the other way round than ISO 8601 and H2.
   private static ZoneId zone(String name) {
-    Integer hours = STANDARD_HOURS.get(name.toUpperCase(Locale.ROOT));
-    if (hours != null) {
-      return ZoneOffset.ofHours(hours);
+    Optional<ZoneOffset> offset = Zones.abbreviation(name);
+    if (offset.isPresent()) {
+      return offset.get();
     }
     try {
       if (name.contains("/") || !name.matches(".*[+-].*")) {
-        return ZoneId.of(name.equalsIgnoreCase("UTC") ? "UTC" : name);
+        return ZoneId.of(name);
       }
     } catch (DateTimeException unknown) {
       // reported below

@@ -6,14 +6,17 @@ import java.sql.Connection;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.temporal.ChronoField;
 import java.time.temporal.IsoFields;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.sql.dialect.Zones;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.ValueExpression;
 import org.h2.expression.function.ToCharFunction;
@@ -40,11 +43,16 @@ public final class FormatFunctions {
 
   private static final Pattern PADDING = Pattern.compile("^0+(?=\\d)| +$");
 
+  private static final Pattern MERIDIEM = Pattern.compile("[AP]\\.?M\\.?");
+
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-  /// H2 would skip these fields of a text. The single letters are W and parts of OF and TZ.
+  /// H2 would skip or misread these fields of a text. The single letters are W and parts of OF and
+  /// TZ.
   private static final Set<String> UNREADABLE =
-      Set.of("IYYY", "IW", "ID", "IDDD", "WW", "W", "O", "Z");
+      Set.of(
+          "IYYY", "IW", "ID", "IDDD", "WW", "W", "O", "Z", "IYY", "IY", "I", "YYY", "Y", "D",
+          "SSSS");
 
   private FormatFunctions() {}
 
@@ -62,7 +70,9 @@ public final class FormatFunctions {
     if (format != null && DataType.isDateTimeType(value.getValueType())) {
       return printed(session, local, format);
     }
-    return byH2(session, local, format, options.length > 1 ? options[1] : null);
+    return Optional.ofNullable(options.length == 1 ? format : null)
+        .flatMap(picture -> NumberPicture.printed(value, picture))
+        .orElseGet(() -> byH2(session, local, format, options.length > 1 ? options[1] : null));
   }
 
   private static String byH2(
@@ -98,6 +108,7 @@ public final class FormatFunctions {
       case "MS" -> literal(time.get(ChronoField.MILLI_OF_SECOND), 3);
       case "US" -> literal(time.get(ChronoField.MICRO_OF_SECOND), 6);
       case "SSSS" -> literal(time.get(ChronoField.SECOND_OF_DAY), 1);
+      case "Y,YYY" -> literal(time.getYear() / 1000, 1) + "," + literal(time.getYear() % 1000, 3);
       case "ID" -> literal(weekday, 1);
       case "IDDD" -> literal(7 * (time.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR) - 1) + weekday, 3);
       case "DDD" -> literal(time.getDayOfYear(), 3);
@@ -123,12 +134,15 @@ public final class FormatFunctions {
     String pattern = format.getString();
     List<String> fields =
         FIELD.matcher(pattern).results().map(one -> one.group().toUpperCase(Locale.ROOT)).toList();
-    if (!Collections.disjoint(fields, UNREADABLE)) {
+    if (!Collections.disjoint(fields, UNREADABLE)
+        || fields.containsAll(List.of("MS", "US"))
+        || (fields.contains("HH24") && fields.stream().anyMatch(MERIDIEM.asMatchPredicate()))) {
       throw DbException.fromUser(
           "0A000",
-          "weeks, OF and TZ are not supported in the format '"
+          "the format '"
               + pattern
-              + "': use days, and TZH:TZM");
+              + "' is not supported: instead of weeks, D, Y, YYY, SSSS, OF, TZ, MS with US, or"
+              + " HH24 with AM, use DD, YYYY, SSSSS, TZH:TZM, US or HH12");
     }
     pattern =
         FIELD.matcher(pattern).replaceAll(one -> one.group().matches("(?i)MS|US") ? "FF" : "$0");
@@ -145,7 +159,9 @@ public final class FormatFunctions {
       time = time.withYear(1900 + time.getYear() % 100);
     }
     checkRanges(value.getString(), fields, time);
-    return time;
+    return fields.stream().anyMatch(field -> field.startsWith("TZ"))
+        ? time
+        : Zones.instant(time.toLocalDateTime(), ZoneId.of(session.currentTimeZone().getId()));
   }
 
   /// H2 carries an excess into the next field: February 31 becomes a day in March.
@@ -156,6 +172,7 @@ public final class FormatFunctions {
       int digits =
           switch (field) {
             case "YYYY", "RRRR" -> 4;
+            case "DDD" -> 3;
             case "YY", "RR", "MM", "DD", "HH24", "HH12", "HH", "MI", "SS" -> 2;
             default -> 0;
           };
@@ -169,6 +186,7 @@ public final class FormatFunctions {
             switch (field) {
               case "MM" -> given == time.getMonthValue();
               case "DD" -> given == time.getDayOfMonth();
+              case "DDD" -> given == time.getDayOfYear();
               case "HH24" -> given < 24;
               case "HH12", "HH" -> given <= 12;
               case "MI", "SS" -> given < 60;

@@ -16,12 +16,27 @@ public final class RegexFunctions {
   private static final Pattern BACK_REFERENCE = Pattern.compile("(?s)\\\\(.)|[\\\\$]");
 
   private static final Pattern SPECIAL =
-      Pattern.compile("(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[:([a-z]+):]|\\[\\^?]?|[]$]");
+      Pattern.compile(
+          "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\[:[<>]:]]|\\[\\[[.=].[.=]]|\\[:([a-z]+):]|\\[\\^?]?|[]$]");
 
   private static final Pattern MULTILINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
 
   private static final Map<String, String> ANCHORS =
-      Map.of("$", "\\z", "\\y", "\\b", "\\Y", "\\B", "\\m", "\\b(?=\\w)", "\\M", "\\b(?<=\\w)");
+      Map.of(
+          "$",
+          "\\z",
+          "\\y",
+          "\\b",
+          "\\Y",
+          "\\B",
+          "\\m",
+          "\\b(?=\\w)",
+          "\\M",
+          "\\b(?<=\\w)",
+          "[[:<:]]",
+          "\\b(?=\\w)",
+          "[[:>:]]",
+          "\\b(?<=\\w)");
 
   private RegexFunctions() {}
 
@@ -71,7 +86,11 @@ public final class RegexFunctions {
     Matcher matcher = matcher(text, pattern, hasFlags ? options[2].getString() : "");
     int start = options.length > 0 ? options[0].getInt() - 1 : 0;
     int group = options.length > 3 ? options[3].getInt() : 0;
-    boolean isFound = start >= 0 && start <= matcher.regionEnd() && matcher.find(start);
+    String whole = text.getString();
+    boolean isFound =
+        start >= 0
+            && start <= TextFunctions.count(whole)
+            && matcher.find(whole.offsetByCodePoints(0, start));
     for (int left = options.length > 1 ? options[1].getInt() : 1; left > 1 && isFound; left--) {
       isFound = matcher.find();
     }
@@ -99,7 +118,17 @@ public final class RegexFunctions {
       String meant = found;
       if (special.group(1) != null && depth > 0) {
         meant = characterClass(special.group(1));
-      } else if (special.group(1) == null && found.startsWith("[")) {
+      } else if (found.equals("\\v")) {
+        meant = "\\x0B";
+      } else if (found.startsWith("[[") && !ANCHORS.containsKey(found)) {
+        throw DbException.fromUser(
+            "0A000",
+            "[.x.] and [=x=] are not supported in a regular expression: list the characters");
+      } else if (special.group(1) == null && found.startsWith("[") && !found.startsWith("[[")) {
+        meant =
+            depth == 0 && keepsEnd && found.startsWith("[^")
+                ? "[^\\n" + firstOfSet(pattern, special)
+                : found;
         depth++;
       } else if (found.equals("]")) {
         depth = Math.max(0, depth - 1);
@@ -109,6 +138,11 @@ public final class RegexFunctions {
       special.appendReplacement(java, Matcher.quoteReplacement(meant));
     }
     return special.appendTail(java).toString();
+  }
+
+  /// What follows `[^`: a `]` or a `-` there stands for itself.
+  private static String firstOfSet(String pattern, Matcher start) {
+    return start.group().endsWith("]") ? "\\]" : pattern.startsWith("-", start.end()) ? "\\" : "";
   }
 
   private static String characterClass(String name) {
@@ -121,7 +155,9 @@ public final class RegexFunctions {
   }
 
   private static Matcher matcher(Value text, Value pattern, String letters) {
-    int flags = Pattern.UNICODE_CASE | (letters.contains("m") ? 0 : Pattern.DOTALL);
+    boolean isMultiline =
+        letters.contains("m") || MULTILINE.matcher(pattern.getString()).lookingAt();
+    int flags = Pattern.UNICODE_CASE | Pattern.UNIX_LINES | (isMultiline ? 0 : Pattern.DOTALL);
     for (int i = 0; i < letters.length(); i++) {
       flags =
           switch (letters.charAt(i)) {

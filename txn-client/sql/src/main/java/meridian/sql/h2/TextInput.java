@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.Guards;
 import meridian.sql.dialect.Literals;
+import meridian.sql.dialect.Zones;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.ExpressionColumn;
 import org.h2.message.DbException;
@@ -74,7 +75,7 @@ final class TextInput {
   private static Value date(String text) {
     try {
       Literals.checkYear(text);
-      return ValueVarchar.get(SLASHES.matcher(text).replaceFirst("$1-$2-"));
+      return ValueVarchar.get(Zones.withOffset(SLASHES.matcher(text).replaceFirst("$1-$2-")));
     } catch (SQLException invalid) {
       throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
     }

@@ -1,0 +1,71 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.time.DateTimeException;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Time zones as PostgreSQL reads them. To H2, `PST` has summer time, and `BST` is in Bangladesh.
+public final class Zones {
+  private static final Map<String, ZoneOffset> ABBREVIATIONS =
+      offsets(
+          "UTC+00 GMT+00 UCT+00 Z+00 WET+00 BST+01 CET+01 MET+01 CEST+02 EET+02 EEST+03 CAT+02"
+              + " EAT+03 JST+09 KST+09 AEST+10 AEDT+11 NZST+12 NZDT+13 NST-0330 AST-04 EST-05"
+              + " EDT-04 CST-06 CDT-05 MST-07 MDT-06 PST-08 PDT-07 AKST-09 AKDT-08 HST-10");
+
+  private static final Pattern NAMED =
+      Pattern.compile("\\s*([-+\\d]++)[ T]([\\d:.]++) ([A-Za-z][\\w/]*+)\\s*");
+
+  private Zones() {}
+
+  private static Map<String, ZoneOffset> offsets(String list) {
+    var offsets = new HashMap<String, ZoneOffset>();
+    for (String entry : list.split(" ", -1)) {
+      String[] parts = entry.split("(?=[+-])", -1);
+      offsets.put(parts[0], ZoneOffset.of(parts[1]));
+    }
+    return Map.copyOf(offsets);
+  }
+
+  public static Optional<ZoneOffset> abbreviation(String name) {
+    return Optional.ofNullable(ABBREVIATIONS.get(name.toUpperCase(Locale.ROOT)));
+  }
+
+  /// The instant at which clocks in a zone show a time; the later one if they show it twice.
+  public static OffsetDateTime instant(LocalDateTime time, ZoneId zone) {
+    return time.atZone(zone).withLaterOffsetAtOverlap().toOffsetDateTime();
+  }
+
+  /// The text of a timestamp, with an offset in place of a zone that H2 would misread.
+  public static String withOffset(String text) throws SQLException {
+    Matcher named = NAMED.matcher(text);
+    if (!named.matches()) {
+      return text;
+    }
+    String zone = named.group(3);
+    Optional<ZoneOffset> offset = abbreviation(zone);
+    if (offset.isPresent()) {
+      return named.group(1) + " " + named.group(2) + offset.get();
+    }
+    if (ZoneId.SHORT_IDS.containsKey(zone)) {
+      throw Node.unsupported(
+          "the time zone abbreviation " + zone, "write an offset, or a name such as Asia/Kolkata");
+    }
+    try {
+      var time = LocalDateTime.parse(named.group(1) + "T" + named.group(2));
+      return ZoneId.of(zone).getRules().getTransition(time) == null
+          ? text
+          : instant(time, ZoneId.of(zone)).toString();
+    } catch (DateTimeException other) {
+      return text; // H2 reads more forms, and reports invalid ones
+    }
+  }
+}
