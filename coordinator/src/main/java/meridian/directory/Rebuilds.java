@@ -195,6 +195,10 @@ public final class Rebuilds {
   /// directory. The directory's survivor may have missed that it left, and taken it for lost.
   public static ClusterMap awaitingAbsent(
       ClusterMap map, ClusterMap earlier, Predicate<NodeId> isUp) {
+    // Every new server starts with the first map, in which no server has left.
+    if (earlier.shard(ShardId.DIRECTORY).orElseThrow().configuration() == 0) {
+      return map;
+    }
     return awaiting(
         map,
         earlier.nodes().keySet().stream()

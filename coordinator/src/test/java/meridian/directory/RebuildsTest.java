@@ -72,6 +72,15 @@ class RebuildsTest {
   }
 
   @Test
+  void onlyAMapInWhichTheDirectoryHasMovedAddsAServerThatIsDown() {
+    ClusterMap heard = Rebuilds.heard(Rebuilds.heard(rebuilt, n(3)), n(4));
+    assertEquals(heard, Rebuilds.awaitingAbsent(heard, Maps.ofServers(4), n(3)::equals));
+    ClusterMap moved = Maps.ofServers(4).with(S0, configuration(1, 1, 4, 3));
+    assertEquals(
+        nodes(2), Rebuilds.awaitedServers(Rebuilds.awaitingAbsent(heard, moved, n(3)::equals)));
+  }
+
+  @Test
   void aLostRetirementDoesNotApplyToAnotherServerWithThatNumber() throws Refused {
     RegionId region = new RegionId("oregon");
     HostPort address = new HostPort("new", 1);
