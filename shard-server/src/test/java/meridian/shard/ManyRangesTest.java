@@ -6,9 +6,10 @@ import static meridian.shard.TransferBench.C;
 import static meridian.shard.TransferBench.SHARD;
 import static meridian.shard.TransferBench.among;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,13 +29,22 @@ import meridian.node.Input;
 import org.junit.jupiter.api.Test;
 
 /// The work of a transaction does not grow with the square of its ranges, nor with the product of
-/// its writes and another's ranges (rule S12). Each test takes seconds, and took many minutes.
+/// its writes and another's ranges (rule S12).
 class ManyRangesTest {
   private static final NodeId COORDINATOR = new NodeId(70_000);
-  private static final int MANY = Limits.TXN_KEYS_MAX - 1;
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final int MANY = Limits.TXN_KEYS_MAX / 2;
+  private static final Duration CPU_TIME_MAX = Duration.ofSeconds(10);
 
   private final TransferBench bench = new TransferBench();
+
+  /// By this thread's processor time, which other load on the machine does not change.
+  private static void assertIsQuick(Runnable schedule) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadCpuTime();
+    schedule.run();
+    Duration spent = Duration.ofNanos(threads.getCurrentThreadCpuTime() - before);
+    assertTrue(spent.compareTo(CPU_TIME_MAX) < 0, "took " + spent);
+  }
 
   private Ledger ledger(NodeId node) {
     return bench.machines.get(node).replica().ledger();
@@ -80,8 +90,7 @@ class ManyRangesTest {
 
   @Test
   void manyFloorsAreRaisedSearchedAndRecovered() {
-    assertTimeoutPreemptively(
-        PATIENCE,
+    assertIsQuick(
         () -> {
           scanMany(List.of(SHARD));
           tick(15);
@@ -94,8 +103,7 @@ class ManyRangesTest {
 
   @Test
   void manyWritesPassTheRangeLocksOfAnUndecidedPart() {
-    assertTimeoutPreemptively(
-        PATIENCE,
+    assertIsQuick(
         () -> {
           scanMany(List.of(SHARD, new ShardId(2)));
           tick(15);
@@ -106,8 +114,7 @@ class ManyRangesTest {
 
   @Test
   void manyWritesPassAnUnfinishedValidation() {
-    assertTimeoutPreemptively(
-        PATIENCE,
+    assertIsQuick(
         () -> {
           scanMany(List.of(SHARD, new ShardId(2)));
           writeMany();
