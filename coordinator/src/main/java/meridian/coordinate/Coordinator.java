@@ -31,6 +31,7 @@ public final class Coordinator implements Node {
       procedures;
   private final Hlc hlc;
   private final Router router;
+  private final boolean isStandalone;
   private final VoteCollector collector;
   private final Contention contention = new Contention();
   private final Commits commits;
@@ -89,6 +90,7 @@ public final class Coordinator implements Node {
     this.gate = gate;
     this.hlc = hlc;
     this.router = router;
+    this.isStandalone = !self.isServer();
     this.load = new LoadCount(self, router);
     this.keeper = new SnapshotKeeper(router);
     this.search = new DirectorySearch(self, router);
@@ -165,6 +167,9 @@ public final class Coordinator implements Node {
       }
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {
+        if (isStandalone) { // A server gives the directory the cessions that it knows.
+          router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
+        }
         router.learn(mapped.map(), mapped.directory());
         mapped.clocks().ifPresent(clocks -> goBy(clocks.rule(), now, out));
       }

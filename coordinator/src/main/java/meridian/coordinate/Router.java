@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.commit.Participants;
 import meridian.log.Ballot;
+import meridian.log.Configuration;
 import meridian.log.Electorate;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -29,6 +30,7 @@ public final class Router {
   private final Layout first;
 
   private Layout present;
+  private int directoryGeneration;
 
   /// The key space of the directory.
   private final ShardMap directory;
@@ -79,6 +81,18 @@ public final class Router {
   public void learn(ShardMap newer, List<NodeId> directoryMembers) {
     present = present.and(newer, directoryMembers);
     byDistance.clear();
+  }
+
+  /// Forgets all cessions if the directory was rebuilt since the last call, since they may be lost
+  /// (rule N9). The caller then supplies the directory's map.
+  ///
+  /// @param configuration the number of the directory's configuration
+  void forgetIfRebuilt(int configuration) {
+    int generation = configuration / Configuration.REBUILD_STEP;
+    if (generation > directoryGeneration) {
+      directoryGeneration = generation;
+      present = first;
+    }
   }
 
   /// A replica tells of cessions.
