@@ -414,6 +414,13 @@ class ControlPlaneTest {
     loseCession(splitting(S2, "n"));
   }
 
+  @Test
+  void aCoordinatorBringsNoLostMergeBack() {
+    loseCession(
+        server ->
+            Operator.changed(server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+  }
+
   /// N11: n2 has left the directory, which its survivor has missed. The command does not name n2 as
   /// lost, so it may return with a cession.
   @Test
