@@ -63,6 +63,9 @@ class DumpTest {
         "create table t(id int primary key, n numeric, j jsonb)",
         "insert into t values (2, 10, '[1]')",
         "create view quotients as select n / 3 q, interval '1 year' / id i from t",
+        "create view rounded as select round(n, 2) a, round(id, 1) b, trunc(n / 3, 2) c, 1 / (round(id * 1.5, 2)) e, round(avg(id) over (), 2) || '%' f from t",
+        "create table note(s text, p text)",
+        "create view parsed as select s::timestamptz a, substring(s from p) b from note",
         "create view sorted as select -id n from t where j::text ilike id || '.' order by +n",
         "create view kinds as select j from t where j in ('[1]', '[2]') group by j");
     try (var other = new Local(2);

@@ -122,4 +122,14 @@ class EverydayTest extends Cases {
         Duration.ofSeconds(30), () -> gives("z z", "select " + cases + ", " + calls));
     fails("54001", "BIGINT", "select 1.5" + " % 7".repeat(40));
   }
+
+  @Test
+  void aViewStillRoundsAfterItsColumnGetsMoreDecimalPlaces() throws SQLException {
+    run(
+        "create table price(id int primary key, amount numeric(10, 2))",
+        "create view shown as select round(amount * id, 2) total from price",
+        "alter table price alter column amount type numeric(12, 4)",
+        "insert into price values (1, 1.2345)");
+    gives("1.23", "select total from shown");
+  }
 }

@@ -221,8 +221,11 @@ abstract sealed class Arithmetic permits Operators {
       String type = operator.is("+") ? "INTERVAL" : last(1).type().name();
       in.set(at, Terms.of(Node.sql(type + " #", next(0).nodes()), columns).getFirst());
     }
-    if (operator.is("+") && Intervals.givesTimestamp(last(1)) && next(0).type() == SqlType.DATE) {
-      in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", next(0).nodes()), SqlType.TIMESTAMP));
+    if (operator.is("+")
+        && !out.isEmpty()
+        && !next(1).isAny(PRODUCTS)
+        && operandSoFar(ARITHMETIC).stream().anyMatch(Intervals::givesTimestamp)) {
+      widenNextDate();
     }
     Term right = next(0);
     boolean isScaled = next(1).isAny(PRODUCTS);
@@ -239,6 +242,26 @@ abstract sealed class Arithmetic permits Operators {
     } else {
       out.add(operator);
     }
+  }
+
+  /// Makes a timestamp of the next operand if that is a date, or a column or a subquery that may be
+  /// one.
+  private void widenNextDate() throws SQLException {
+    List<Node> nodes = next(0).nodes();
+    if (next(0).type() == SqlType.DATE) {
+      in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", nodes), SqlType.TIMESTAMP));
+    } else if (mayBeDate(nodes)) {
+      in.set(at, Term.of(Node.sql("DATEADD(HOUR, 0, #)", nodes), SqlType.UNKNOWN));
+    }
+  }
+
+  private boolean mayBeDate(List<Node> value) {
+    if (value.size() == 1 && Subqueries.isQuery(value.getFirst())) {
+      return Select.allOf(value.getFirst().children()).stream()
+          .flatMap(select -> select.items().stream())
+          .anyMatch(item -> Terms.whole(Groupings.valueOf(item), columns).type() == SqlType.DATE);
+    }
+    return Operators.isColumn(value) && columns.mayBeDate(value.getLast());
   }
 
   /// Makes a timestamp of the sum so far if that is a date: H2 would drop the time of day.

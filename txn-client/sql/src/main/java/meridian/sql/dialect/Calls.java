@@ -226,7 +226,8 @@ final class Calls {
     if (columns.definesTable() || !digits.matches("[1-9]|[1-4]\\d")) {
       return List.of();
     }
-    String zero = "0." + "0".repeat(Integer.parseInt(digits));
+    // One extra place keeps the call in a stored view, whose column may be widened later.
+    String zero = "0." + "0".repeat(Integer.parseInt(digits) + 1);
     String written = Node.written(value.nodes());
     if (written.endsWith(" AS " + WIDE + ")") || written.endsWith("+ " + zero)) {
       return List.of(); // a dump has it already

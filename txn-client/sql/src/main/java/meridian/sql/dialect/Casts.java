@@ -58,7 +58,7 @@ final class Casts {
   static Term operand(Term value, List<Node> typeName, ColumnTypes columns) throws SQLException {
     if (Node.at(typeName, 0).isAny(Set.of("TIMESTAMP", "TIMESTAMPTZ"))
         && !columns.definesTable()
-        && columns.isText(value.nodes())) {
+        && columns.mayBeText(value.nodes())) {
       return Term.of(Node.sql("MERIDIAN_WITH_OFFSET(#)", value.nodes()), SqlType.UNKNOWN);
     }
     boolean isToText = Node.at(typeName, 0).isAny(Set.of("TEXT", "VARCHAR", "CHAR", "CHARACTER"));

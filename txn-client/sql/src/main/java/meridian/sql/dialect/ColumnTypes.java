@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import meridian.sql.dialect.Term.SqlType;
@@ -34,6 +35,9 @@ final class ColumnTypes {
 
   /// The columns whose type is known to be a text.
   private final Set<String> texts = new HashSet<>();
+
+  /// The names that stand for anything other than a text column somewhere in the statement.
+  private final Set<String> others = new HashSet<>();
 
   private final Set<String> unlimited = new HashSet<>();
   private final Set<String> limited = new HashSet<>();
@@ -76,16 +80,22 @@ final class ColumnTypes {
     return Clauses.definesColumns(statement);
   }
 
-  /// Whether a value is a column that is known to be a text.
-  boolean isText(List<Node> value) {
+  /// Whether a value is a column whose name stands for a text in any of its definitions.
+  boolean mayBeText(List<Node> value) {
     collectOnce();
-    String key = Node.at(value, value.size() - 1).key();
-    return (value.size() == 1 && value.getFirst().is("("))
-        ? isText(value.getFirst().children())
-        : Operators.isColumn(value)
-            && texts.contains(key)
-            && !floats.contains(key)
-            && of(key) != SqlType.BOOLEAN;
+    return columnKey(value).filter(texts::contains).isPresent();
+  }
+
+  /// Whether a value is a text column, and its name has no other meaning in the statement.
+  boolean isText(List<Node> value) {
+    return mayBeText(value) && columnKey(value).filter(others::contains).isEmpty();
+  }
+
+  private static Optional<String> columnKey(List<Node> value) {
+    if (value.size() == 1 && value.getFirst().is("(")) {
+      return columnKey(value.getFirst().children());
+    }
+    return Operators.isColumn(value) ? Optional.of(value.getLast().key()) : Optional.empty();
   }
 
   /// Whether a value reads a column with a floating point, or a NUMERIC without a precision.
@@ -177,10 +187,9 @@ final class ColumnTypes {
           }
           (column.type().matches("DECFLOAT(\\(\\d{3,}\\))?") ? unlimited : limited).add(key);
           fractional.merge(key, column.hasFraction(), Boolean::logicalAnd);
+          (column.type().startsWith("CHAR") ? texts : others).add(key);
           if (column.type().matches("(DECFLOAT|DOUBLE|REAL|FLOAT).*")) {
             floats.add(key);
-          } else if (column.type().startsWith("CHAR")) {
-            texts.add(key);
           } else if (column.type().equals("DATE")) {
             dates.add(key);
           }
@@ -188,6 +197,7 @@ final class ColumnTypes {
       }
       if (isInner && node.isName() && followsOperand(level, i)) {
         types.put(node.key(), SqlType.UNKNOWN);
+        others.add(node.key());
       }
       boolean namesColumns =
           node.is("(")
@@ -197,6 +207,7 @@ final class ColumnTypes {
               && (Node.startsWith(level, i + 1, "AS", "(") || followsOperand(level, i - 1));
       if (namesColumns) {
         node.children().forEach(name -> types.put(name.key(), SqlType.UNKNOWN));
+        node.children().forEach(name -> others.add(name.key()));
         node.children().forEach(name -> declared.put(name.key(), SqlType.UNKNOWN));
       }
       collect(node.children(), true);

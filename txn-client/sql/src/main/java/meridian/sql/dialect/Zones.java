@@ -24,6 +24,10 @@ public final class Zones {
   private static final Pattern NAMED =
       Pattern.compile("\\s*([-+\\d]++)[ T]([\\d:.]++) ([A-Za-z][\\w/]*+)\\s*");
 
+  /// H2 reads an offset only after seconds, which ISO 8601 makes optional.
+  private static final Pattern WITHOUT_SECONDS =
+      Pattern.compile("^(\\s*[-+\\d]++[ T]\\d\\d?:\\d\\d)(?= ?[-+]\\d)");
+
   private Zones() {}
 
   private static Map<String, ZoneOffset> offsets(String list) {
@@ -46,6 +50,10 @@ public final class Zones {
 
   /// The text of a timestamp, with an offset in place of a zone that H2 would misread.
   public static String withOffset(String text) throws SQLException {
+    return WITHOUT_SECONDS.matcher(resolved(text)).replaceFirst("$1:00");
+  }
+
+  private static String resolved(String text) throws SQLException {
     Matcher named = NAMED.matcher(text);
     if (!named.matches()) {
       return text;
