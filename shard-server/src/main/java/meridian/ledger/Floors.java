@@ -25,7 +25,10 @@ public final class Floors {
   private final Map<Key, Timestamp> points = new LinkedHashMap<>();
   private final Map<KeyRange, Timestamp> ranges = new LinkedHashMap<>();
 
-  /// An index of `ranges`.
+  /// Ranges that were raised since the last search.
+  private Map<KeyRange, Timestamp> unindexed = new LinkedHashMap<>();
+
+  /// An index of `ranges`, except for what is in `unindexed`.
   private final RangeMaxima<Timestamp> maxima = new RangeMaxima<>(Timestamp.ZERO);
 
   /// Bytes of keys in both.
@@ -43,7 +46,7 @@ public final class Floors {
         bytes += bytesOf(range);
       }
       ranges.merge(range, ts, Timestamp::max);
-      maxima.raise(range, ts);
+      unindexed.merge(range, ts, Timestamp::max);
     }
   }
 
@@ -53,6 +56,10 @@ public final class Floors {
 
   /// The largest floor of any range that holds this key.
   public Timestamp at(Key key) {
+    if (!unindexed.isEmpty()) {
+      maxima.raiseAll(unindexed);
+      unindexed = new LinkedHashMap<>();
+    }
     return Timestamp.max(points.getOrDefault(key, Timestamp.ZERO), maxima.at(key));
   }
 
@@ -91,7 +98,7 @@ public final class Floors {
     points.values().removeIf(ts -> !ts.isAfter(limit));
     if (ranges.values().removeIf(ts -> !ts.isAfter(limit))) {
       maxima.clear();
-      ranges.forEach(maxima::raise);
+      unindexed = new LinkedHashMap<>(ranges);
     }
     bytes = 0;
     points.keySet().forEach(key -> bytes += key.size());

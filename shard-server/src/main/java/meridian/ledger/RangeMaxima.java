@@ -3,6 +3,7 @@ package meridian.ledger;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -56,6 +57,21 @@ public final class RangeMaxima<V extends Comparable<V>> {
       }
       isAfterRaised = isRaised;
     }
+  }
+
+  /// Raises many ranges in time that does not depend on how they overlap. One at a time, each would
+  /// pass over all larger values within it.
+  void raiseAll(Map<KeyRange, V> values) {
+    RangeMaxima<V> disjoint = new RangeMaxima<>(least);
+    values.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .forEachOrdered(range -> disjoint.raise(range.getKey(), range.getValue()));
+    disjoint.steps.forEach(
+        (start, value) -> {
+          if (value.compareTo(least) > 0) {
+            raise(new KeyRange(start, Optional.ofNullable(disjoint.steps.higherKey(start))), value);
+          }
+        });
   }
 
   void clear() {

@@ -18,4 +18,16 @@ public record LogEntry(long slot, Ballot origin, Command command) {
         + command.inputs().sizeBytes()
         + (command instanceof Command.Import piece ? piece.sizeBytes() : 0);
   }
+
+  /// About how many shards the entry names. Each is a list element that `sizeBytes` leaves out.
+  public long shardsNamed() {
+    return switch (command) {
+      case Command.Yes yes ->
+          yes.part().participants().size()
+              + yes.part().programs().stream().mapToLong(one -> one.participants().size()).sum();
+      case Command.Fence fence -> fence.participants().size();
+      case Command.Collect collect -> collect.resolved().size();
+      case Command.Decide _, Command.OfGroup _ -> 0;
+    };
+  }
 }

@@ -12,6 +12,12 @@ final class HeirCall {
   private static final long SILENCE_MICROS = 1_500_000;
   private static final long REFUSED_MICROS = 50_000;
 
+  /// Well below the time after which a stalled plan is withdrawn (rule H10).
+  private static final long SILENCE_MICROS_MAX = 12_000_000;
+
+  /// From this size on, the copies of a piece can fill a slow link.
+  private static final long LARGE_BYTES = 64 * 1024;
+
   private final Group group;
   private Optional<ParticipantMessage.ToHeir> request = Optional.empty();
 
@@ -20,6 +26,13 @@ final class HeirCall {
 
   private int turn;
   private long dueMicros;
+  private long askedMicros;
+
+  /// How long a large piece may go unanswered. It follows the time that the last one took, and
+  /// doubles with each repetition (rule P10).
+  private long patienceMicros = SILENCE_MICROS;
+
+  private boolean isUnanswered;
 
   HeirCall(Group group) {
     this.group = group;
@@ -31,12 +44,17 @@ final class HeirCall {
 
   void ask(ParticipantMessage.ToHeir next, Now now, Effects out) {
     request = Optional.of(next);
-    dueMicros = now.monotonicMicros();
+    askedMicros = now.monotonicMicros();
+    dueMicros = askedMicros;
     tick(now, out);
   }
 
   void on(ParticipantMessage.HeirReply m, Now now) {
     if (request.filter(asked -> asked.id() == m.id()).isPresent()) {
+      if (m.isDone() && isLarge()) {
+        waitUpTo(2 * (now.monotonicMicros() - askedMicros));
+      }
+      isUnanswered = false;
       request = request.filter(asked -> !m.isDone());
       leader = Optional.of(m.leader()).filter(NodeId::isServer);
       dueMicros = now.monotonicMicros() + REFUSED_MICROS;
@@ -54,6 +72,19 @@ final class HeirCall {
           request.get());
     }
     leader = Optional.empty();
-    dueMicros = now.monotonicMicros() + SILENCE_MICROS;
+    if (isUnanswered && isLarge()) {
+      waitUpTo(2 * patienceMicros);
+    }
+    isUnanswered = true;
+    dueMicros = now.monotonicMicros() + (isLarge() ? patienceMicros : SILENCE_MICROS);
+  }
+
+  private void waitUpTo(long micros) {
+    patienceMicros = Math.clamp(micros, SILENCE_MICROS, SILENCE_MICROS_MAX);
+  }
+
+  private boolean isLarge() {
+    return request.orElseThrow() instanceof ParticipantMessage.CopyKeys copy
+        && copy.piece().sizeBytes() >= LARGE_BYTES;
   }
 }

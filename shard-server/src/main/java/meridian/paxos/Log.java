@@ -9,6 +9,9 @@ import meridian.model.Invariant;
 /// The entries of one replica's log that are still held, without a hole (rule P1). What was cut
 /// from its front is in the state. A mirror in memory of what has been handed to the disk.
 public final class Log {
+  /// Keeps a run well within the list elements that the receiver of a message accepts (rule M8).
+  private static final long RUN_SHARDS_NAMED_MAX = 100_000;
+
   private final List<LogEntry> entries = new ArrayList<>();
 
   /// The last slot that was cut, and what stood there. The entries go on from the next slot.
@@ -62,10 +65,15 @@ public final class Log {
     Invariant.check(slot >= slotFirst(), "slot %s was cut, the first is %s", slot, slotFirst());
     List<LogEntry> run = new ArrayList<>();
     long bytes = 0;
+    long named = 0;
     for (long s = slot; s <= slotLast() && run.size() < entriesMax && bytes < bytesMax; s++) {
       LogEntry entry = get(s);
       bytes += entry.sizeBytes();
       run.add(entry);
+      named += entry.shardsNamed();
+      if (named >= RUN_SHARDS_NAMED_MAX) {
+        break;
+      }
     }
     return run;
   }

@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import meridian.codec.RecordCodec;
-import meridian.model.TxnPart;
-import meridian.model.Write;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 
@@ -195,7 +193,7 @@ final class LogThread {
       bytes +=
           switch (write) {
             case LogWrite.Append append -> sizeOf(append);
-            case LogWrite.Vote vote -> OVERHEAD_BYTES + sizeEstimate(vote.tentative().part());
+            case LogWrite.Vote vote -> OVERHEAD_BYTES + vote.tentative().part().sizeBytes();
             default -> OVERHEAD_BYTES;
           };
     }
@@ -216,18 +214,10 @@ final class LogThread {
     long bytes = (long) OVERHEAD_BYTES * batch.size();
     for (LogWrite write : batch) {
       if (write instanceof LogWrite.Vote vote) {
-        bytes += sizeEstimate(vote.tentative().part());
+        bytes += vote.tentative().part().sizeBytes();
       } else if (write instanceof LogWrite.Append append) {
-        bytes += append.entry().command().content().map(LogThread::sizeEstimate).orElse(0L);
+        bytes += append.entry().sizeBytes();
       }
-    }
-    return bytes;
-  }
-
-  private static long sizeEstimate(TxnPart part) {
-    long bytes = (long) OVERHEAD_BYTES * part.reads().size();
-    for (Write write : part.writes()) {
-      bytes += write.sizeBytes();
     }
     return bytes;
   }

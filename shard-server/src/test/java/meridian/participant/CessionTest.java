@@ -148,6 +148,27 @@ class CessionTest {
     assertEquals(written, copied.stream().map(Command.Import.Row::ts).toList());
   }
 
+  /// The link takes five seconds for each piece, also for a repeated one (rule P10).
+  @Test
+  void largePiecesAreNotRepeatedFasterThanASlowLinkCarriesThem() {
+    IntStream.range(0, 4).forEach(i -> bench.written("h" + i, "v".repeat(1 << 20)));
+    begin(PLANNED);
+    List<CopyKeys> queued = new ArrayList<>();
+    int carried = 0;
+    for (; carried < 12 && !hasCeded(); carried++) {
+      for (int step = 0; step < 10; step++) {
+        queued.addAll(bench.take(CopyKeys.class));
+        bench.skip(500_000);
+        bench.tick();
+        bench.chooseAll();
+      }
+      if (!queued.isEmpty()) {
+        bench.from(PEER, new HeirReply(SHARD, queued.removeFirst().id(), true, PEER));
+      }
+    }
+    assertTrue(hasCeded(), queued.size() + " pieces are still queued");
+  }
+
   @Test
   void nothingIsCollectedDuringTheCopy() {
     begin(PLANNED);

@@ -6,10 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import meridian.codec.MessageCodec;
 import meridian.log.Ballot;
+import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.Invariant;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
 import meridian.sim.Exhaustive;
+import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Test;
 
 /// A log against the plainest model of one: a list, and how much of its front is gone.
@@ -103,5 +111,23 @@ class LogTest {
     assertEquals(8, log.slotFirst());
     assertEquals(7, log.slotLast());
     assertTrue(log.matches(7, Entries.B2));
+  }
+
+  @Test
+  void aRunOfEntriesWithManyParticipantsCanBeDecoded() throws BadMessage {
+    List<ShardId> shards = IntStream.rangeClosed(1, 1_000).mapToObj(ShardId::new).toList();
+    Timestamp ts = new Timestamp(1);
+    TxnPart part =
+        TxnPart.of(
+            new TxnId(ts, 1, 1, 0), Entries.SHARD, ts, ts, Entries.A, shards, List.of(), List.of());
+    Log log = new Log(0, Ballot.ZERO, List.of());
+    for (long slot = 1; slot <= 2_048; slot++) {
+      log.append(new LogEntry(slot, Entries.B1, new Command.Prepare(part, ts)));
+    }
+    List<LogEntry> run = log.from(1, 2_048, 1024 * 1024);
+    var suffix =
+        new PaxosMessage.LogSuffix(
+            Entries.SHARD, Entries.B2, Entries.B1, 0, Ballot.ZERO, run, log.slotLast());
+    assertEquals(suffix, MessageCodec.decode(MessageCodec.encode(suffix)));
   }
 }
