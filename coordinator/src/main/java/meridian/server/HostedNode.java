@@ -173,6 +173,7 @@ public final class HostedNode {
         !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
     shards.useOnly(features::isInUse);
+    shards.followRoster(features::hasReplacedDisk);
     People people = new People(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);
     Coordinator coordinator = coordinator(self, config, hlc, features, people, map);

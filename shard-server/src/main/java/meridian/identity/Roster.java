@@ -48,6 +48,11 @@ public record Roster(long cluster, SortedMap<NodeId, Disk> disks) {
     return Disk.RETIRED.equals(disks.get(server));
   }
 
+  /// Whether a server has a disk in the place of an earlier one.
+  public boolean hasReplacedDisk(NodeId server) {
+    return disk(server).filter(disk -> disk.generation() > 1).isPresent() && !isRetired(server);
+  }
+
   /// Whether a server's number belongs to a different disk, or to none any more.
   boolean excludes(NodeId server, long disk) {
     return disk(server).filter(recorded -> recorded.id() != disk).isPresent() || isRetired(server);

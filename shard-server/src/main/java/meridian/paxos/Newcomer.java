@@ -2,6 +2,7 @@ package meridian.paxos;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.NodeId;
@@ -32,6 +33,8 @@ final class Newcomer {
   /// Whether this replica has taken part before. Then there is a log, also if nobody shows one.
   private boolean hasLostAll;
 
+  private Predicate<NodeId> hasReplacedDisk = server -> false;
+
   /// @param life of this replica; see `AskStanding`
   Newcomer(ShardId shard, Membership membership, long life) {
     this.shard = shard;
@@ -42,6 +45,11 @@ final class Newcomer {
   /// What this replica had was damaged and set aside.
   void hasLostAll() {
     hasLostAll = true;
+  }
+
+  /// @param hasReplacedDisk by the roster, which has the disk of each server that can answer
+  void followRoster(Predicate<NodeId> hasReplacedDisk) {
+    this.hasReplacedDisk = hasReplacedDisk;
   }
 
   /// Takes note of a chosen configuration. It is not stored yet: after a restart, a replica that
@@ -81,6 +89,8 @@ final class Newcomer {
       answers.clear();
       return false;
     }
+    // In a large cluster, all disks of one group are a minority of the founders (rule I3).
+    hasLostAll |= membership.newest().members().stream().allMatch(hasReplacedDisk);
     if (hasLostAll && !isAnyLogHeld()) {
       // All disks are lost, if only to this replica's knowledge: it must not begin anew.
       answers.clear();

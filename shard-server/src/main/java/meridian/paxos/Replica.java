@@ -3,6 +3,7 @@ package meridian.paxos;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import meridian.log.Ballot;
 import meridian.log.Command;
@@ -96,6 +97,11 @@ public final class Replica {
   /// Nothing is on the disk since what was there is damaged: the group is not a new one.
   public void hasLostAll() {
     newcomer.ifPresent(Newcomer::hasLostAll);
+  }
+
+  /// A group whose members all have replaced their disks is not a new one either.
+  public void followRoster(Predicate<NodeId> hasReplacedDisk) {
+    newcomer.ifPresent(asking -> asking.followRoster(hasReplacedDisk));
   }
 
   /// Whether this replica still has to hear what it must not go back on.

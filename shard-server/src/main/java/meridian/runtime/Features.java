@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.Function;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
+import meridian.model.NodeId;
 import meridian.storage.Feature;
 
 /// A node's [Gatekeeper] as other threads see it: which features are in use, and whether the node
@@ -33,6 +34,10 @@ public final class Features {
 
   public boolean isConfirmed() {
     return greeting.identity().isConfirmed();
+  }
+
+  public boolean hasReplacedDisk(NodeId server) {
+    return greeting.identity().roster().hasReplacedDisk(server);
   }
 
   /// What keeps this server's disk from being confirmed, if it is not.

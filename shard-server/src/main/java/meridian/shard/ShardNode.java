@@ -222,6 +222,11 @@ public final class ShardNode implements Node {
     replicas.values().forEach(replica -> replica.replica().hasLostAll());
   }
 
+  /// Keeps a shard from starting again as an empty one after the loss of all its disks (rule M4).
+  public void followRoster(Predicate<NodeId> hasReplacedDisk) {
+    replicas.values().forEach(replica -> replica.replica().followRoster(hasReplacedDisk));
+  }
+
   /// Limits the replicas to the features that the cluster uses. By default they use all.
   public void useOnly(Predicate<Feature> isInUse) {
     layout.follow(isInUse);

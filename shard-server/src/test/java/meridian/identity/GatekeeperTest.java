@@ -198,6 +198,22 @@ class GatekeeperTest {
     assertNotEquals(old.get(2).cluster(), first.cluster());
   }
 
+  /// Three servers may hold all replicas of a shard, so rule I3 does not protect that shard.
+  @Test
+  void theRosterShowsWhichDisksOfAMinorityWereReplaced() {
+    World large = new World(6, 0);
+    List<Run> old = large.found();
+    large.stop(old.get(0), old.get(1), old.get(2));
+    List<Run> empty = List.of(large.startEmpty(1), large.startEmpty(2), large.startEmpty(3));
+    large.meet(List.copyOf(large.running));
+    for (Run run : empty) {
+      assertTrue(large.talk(run, old.getLast()));
+      assertEquals(
+          empty.stream().map(Run::id).toList(),
+          large.founders.stream().filter(run.identity().roster()::hasReplacedDisk).toList());
+    }
+  }
+
   @Test
   void noServerOfALostClusterIsAdmittedOrChangesTheNewOne() {
     for (boolean hadIdentity : List.of(true, false)) {

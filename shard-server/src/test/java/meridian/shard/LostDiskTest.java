@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.StateMessage;
@@ -58,6 +59,30 @@ class LostDiskTest {
     assertTrue(valueAt(A).isPresent());
     assertTrue(valueAt(A).equals(valueAt(B)) && valueAt(A).equals(valueAt(C)));
     assertFalse(bench.machines.get(B).replica().replica().isDamaged());
+  }
+
+  private void replaceAllDisks(Predicate<NodeId> isInRoster) {
+    for (NodeId node : List.of(A, B, C)) {
+      bench.loseDisk(node);
+      bench.machines.get(node).node.followRoster(isInRoster);
+    }
+    bench.run(10_000_000, A, B, C);
+  }
+
+  @Test
+  void aShardThatHasLostAllItsDisksDoesNotServeAsAnEmptyOne() {
+    bench.leaveBehind();
+    replaceAllDisks(node -> true);
+    read(B);
+    assertEquals(List.of(), answers(CoordinatorMessage.ReadReply.class));
+    assertFalse(bench.leads(A) || bench.leads(B) || bench.leads(C));
+  }
+
+  /// Two servers were given other disks while the third had never been started.
+  @Test
+  void aNewShardStartsIfAnyMemberHasItsFirstDisk() {
+    replaceAllDisks(node -> !node.equals(C));
+    assertTrue(bench.leads(A) || bench.leads(B) || bench.leads(C));
   }
 
   /// An offer was under way when the disk was lost. Once anything is stored, a restart would find a

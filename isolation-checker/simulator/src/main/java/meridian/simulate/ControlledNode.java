@@ -146,10 +146,10 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
       return new CoordinatorNode(coordinator, hlc, plan.founders().size());
     }
     long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
+    var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
+    server.shards().followRoster(peer.features()::hasReplacedDisk);
     return new FirstSleep(
-        new Quarantine(
-            Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator),
-            peer.features()::isConfirmed),
+        new Quarantine(server, peer.features()::isConfirmed),
         boot.log().recovered().isEmpty(),
         () -> peer.admitted().size() >= others);
   }
