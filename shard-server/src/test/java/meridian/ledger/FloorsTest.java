@@ -117,9 +117,11 @@ class FloorsTest {
     }
     for (int i = 0; i < many; i++) {
       floors.raise(KeyRange.from(Key.utf8("a" + (many + i))), ts(5));
+      if (i % 1_000 == 999) {
+        assertEquals(ts(5), floors.at(Key.utf8("m" + many)));
+        assertTrue(threads.getCurrentThreadCpuTime() < deadline, "too much processor time");
+      }
     }
-    assertEquals(ts(5), floors.at(Key.utf8("m" + many)));
     assertEquals(ts(9), floors.at(Key.utf8("m" + many + "/")));
-    assertTrue(threads.getCurrentThreadCpuTime() < deadline, "too much processor time");
   }
 }
