@@ -73,6 +73,7 @@ abstract sealed class Arithmetic permits Operators {
     while (first >= 2 && out.get(first - 1).isAny(operators) && isOperand(out.get(first - 2))) {
       first -= 2;
     }
+    columns.work.spend((out.size() - first) / 2);
     return out.subList(first, out.size());
   }
 
@@ -188,15 +189,17 @@ abstract sealed class Arithmetic permits Operators {
 
   /// Translates a division if its dividend is a multiple of an interval of months.
   private boolean dividesMonths(Term operator) throws SQLException {
-    var units = new ArrayList<Node>();
+    List<Term> product = operandSoFar(PRODUCTS);
     boolean hasMonths = false;
-    for (Term term : operandSoFar(PRODUCTS)) {
-      Optional<List<Node>> size = Intervals.wholeUnits(term);
-      hasMonths |= size.isPresent();
-      units.addAll(Node.sql("#", size.orElse(term.nodes())));
+    for (Term term : product) {
+      hasMonths |= Intervals.wholeUnits(term).isPresent();
     }
     if (!hasMonths || next(0).type() == SqlType.INTERVAL) {
       return false;
+    }
+    var units = new ArrayList<Node>();
+    for (Term term : product) {
+      units.addAll(Node.sql("#", Intervals.wholeUnits(term).orElse(term.nodes())));
     }
     out.add(operator);
     if (next(0).first().is("MERIDIAN_DIVISOR")) {
@@ -224,6 +227,7 @@ abstract sealed class Arithmetic permits Operators {
     if (operator.is("+")
         && !out.isEmpty()
         && !next(1).isAny(PRODUCTS)
+        && (next(0).type() == SqlType.DATE || mayBeDate(next(0).nodes()))
         && operandSoFar(ARITHMETIC).stream().anyMatch(Intervals::givesTimestamp)) {
       widenNextDate();
     }
@@ -244,13 +248,12 @@ abstract sealed class Arithmetic permits Operators {
     }
   }
 
-  /// Makes a timestamp of the next operand if that is a date, or a column or a subquery that may be
-  /// one.
+  /// Makes a timestamp of the next operand, which is or may be a date.
   private void widenNextDate() throws SQLException {
     List<Node> nodes = next(0).nodes();
     if (next(0).type() == SqlType.DATE) {
       in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", nodes), SqlType.TIMESTAMP));
-    } else if (mayBeDate(nodes)) {
+    } else {
       in.set(at, Term.of(Node.sql("DATEADD(HOUR, 0, #)", nodes), SqlType.UNKNOWN));
     }
   }

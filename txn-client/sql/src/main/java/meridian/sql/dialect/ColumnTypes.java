@@ -18,6 +18,10 @@ final class ColumnTypes {
   private static final Set<String> TIMES = Set.of("TIME", "CURRENT_TIME", "LOCALTIME");
   private static final Set<String> SET_OPERATORS = Set.of("UNION", "EXCEPT", "INTERSECT");
 
+  final Work work;
+
+  private final boolean definesTable;
+  private final boolean hasReturning;
   private final List<Node> statement;
   private final Function<String, List<Dialect.Column>> columnsOf;
   private final Map<String, SqlType> types = new HashMap<>();
@@ -47,7 +51,10 @@ final class ColumnTypes {
   private boolean mentionsTime;
   private boolean mentionsZone;
 
-  ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) {
+  ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf, Work work) {
+    this.work = work;
+    this.definesTable = Clauses.definesColumns(statement);
+    this.hasReturning = Node.find(statement, 0, "RETURNING") < statement.size();
     this.statement = statement;
     this.columnsOf = columnsOf;
   }
@@ -62,11 +69,11 @@ final class ColumnTypes {
   /// subquery or view that could hide one.
   boolean mentionsZone() {
     collectOnce();
-    return mentionsZone && !Clauses.definesColumns(statement);
+    return mentionsZone && !definesTable;
   }
 
   boolean hasReturning() {
-    return Node.find(statement, 0, "RETURNING") < statement.size();
+    return hasReturning;
   }
 
   /// @param key of the column's name
@@ -77,7 +84,7 @@ final class ColumnTypes {
 
   /// Whether the statement defines a table, where only H2's functions may be called.
   boolean definesTable() {
-    return Clauses.definesColumns(statement);
+    return definesTable;
   }
 
   /// Whether a value is a column whose name stands for a text in any of its definitions.
@@ -101,8 +108,12 @@ final class ColumnTypes {
   /// Whether a value reads a column with a floating point, or a NUMERIC without a precision.
   boolean readsFloat(List<Node> value) {
     collectOnce();
-    return !floats.isEmpty()
-        && Node.any(value, node -> node.isName() && floats.contains(node.key()));
+    return !floats.isEmpty() && Node.any(value, this::isFloat);
+  }
+
+  private boolean isFloat(Node node) {
+    work.spend(1);
+    return node.isName() && floats.contains(node.key());
   }
 
   /// Whether a name stands for a date in any of its definitions.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /// Says in H2's words what people say in PostgreSQL's and CockroachDB's.
 public final class Dialect {
@@ -84,7 +85,18 @@ public final class Dialect {
       return Spoken.plain("SHOW TABLES FROM " + schema);
     }
     Optional<String> asOf = removeAsOf(nodes);
-    List<Node> statement = rewritten(nodes);
+    List<Node> statement;
+    try {
+      statement = rewritten(nodes, new Work(written));
+    } catch (Work.Exceeded complex) {
+      throw new SQLException(complex.getMessage(), "54001", complex);
+    } catch (StackOverflowError | PatternSyntaxException deep) {
+      // Pattern reports an overflow of the stack as a syntax error.
+      throw new SQLException(
+          "the statement is nested too deeply: use fewer levels of operators and parentheses",
+          "54001",
+          deep);
+    }
     Optional<Change> change = Change.of(statement);
     if (change.isEmpty()) {
       return new Spoken(H2Text.of(statement), asOf, Optional.empty(), Optional.empty());
@@ -100,13 +112,14 @@ public final class Dialect {
         change.get().readsAfterWriting());
   }
 
-  private List<Node> rewritten(List<Node> written) throws SQLException {
+  private List<Node> rewritten(List<Node> written, Work work) throws SQLException {
     List<Node> statement = Clauses.ofDefinitions(Node.everywhere(written, Clauses::escapes));
     statement = Clauses.ofSettings(statement, schema);
     statement = new WithQueries(true).renamed(statement);
+    statement = Node.everywhere(statement, work::spendOnKeys);
     VolatileQueries.check(statement);
     var joins = new Joins(columns);
-    var types = new ColumnTypes(statement, columns);
+    var types = new ColumnTypes(statement, columns, work);
     OuterAggregates.check(statement, joins);
     statement = Subqueries.withExactRows(statement, false);
     statement = Node.everywhere(statement, level -> MergedColumns.qualified(level, joins));

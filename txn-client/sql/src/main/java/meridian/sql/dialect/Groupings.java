@@ -40,7 +40,7 @@ final class Groupings {
       }
     }
     for (Select select : Select.allOf(List.copyOf(level)).reversed()) {
-      int group = Node.find(level, select.afterFrom(), "GROUP", "BY");
+      int group = Node.find(level.subList(0, select.end()), select.afterFrom(), "GROUP", "BY");
       int end = group + 2;
       while (end < select.end()
           && !level.get(end).isAny(Joins.AFTER_FROM)

@@ -84,6 +84,7 @@ final class Numbers {
   ///
   /// @param aliases how many aliases have been followed to get here
   private boolean hasOperand(List<Node> value, int aliases) {
+    columns.work.spend(value.size());
     if (Node.find(value, 0, "END", "::") < value.size()) {
       return false; // the results of this CASE do not decide
     }

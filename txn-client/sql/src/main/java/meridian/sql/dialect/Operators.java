@@ -13,8 +13,13 @@ final class Operators extends Arithmetic {
 
   private static final Set<String> BEFORE_MATCH = Set.of("+", "-", "*", "/", "%", "||");
 
+  private static final Set<String> BEFORE_CONDITION = Set.of("WHERE", "SELECT", "ON");
+
   private static final Set<String> BEFORE_NAME =
       Set.of("ADD", "ALTER", "COLUMN", "CONSTRAINT", "EXISTS", "REFERENCES", "TABLE");
+
+  /// Whether the current clause assigns values.
+  private boolean isInSet;
 
   private Operators(List<Term> in, ColumnTypes columns) {
     super(in, columns);
@@ -31,6 +36,7 @@ final class Operators extends Arithmetic {
 
   private void step() throws SQLException {
     Term term = in.get(at++);
+    isInSet = term.is("SET") || (isInSet && !term.isAny(BEFORE_CONDITION));
     boolean isPostfix = term.is("ISNULL") || term.is("NOTNULL");
     boolean isOperator =
         term.nodes().size() == 1 && !out.isEmpty() && (isPostfix || at < in.size());
@@ -218,11 +224,7 @@ final class Operators extends Arithmetic {
 
   /// Whether an operator compares two JSON values, and is no assignment. H2 would compare texts.
   private boolean comparesJson() {
-    boolean isCondition = false;
-    for (Term term : out) {
-      isCondition = term.isAny(Set.of("WHERE", "SELECT", "ON")) || (isCondition && !term.is("SET"));
-    }
-    return (isCondition || out.stream().noneMatch(term -> term.is("SET")))
+    return !isInSet
         && !columns.definesTable()
         && !last(2).is("||")
         && !next(1).isAny(Set.of("||", "->", "->>", "#>", "#>>"))

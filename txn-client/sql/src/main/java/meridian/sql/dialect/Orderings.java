@@ -75,12 +75,13 @@ final class Orderings {
 
   /// In `SELECT a AS b, c AS a ... ORDER BY a`, H2 would sort by the first column.
   private static void orderByAliases(List<Node> level, Select select) throws SQLException {
-    for (int i = Node.find(level, select.afterFrom(), "ORDER", "BY") + 2; i < level.size(); i++) {
+    List<List<Node>> items = select.items();
+    int end = Node.find(level, select.afterFrom(), "RETURNING");
+    for (int i = Node.find(level, select.afterFrom(), "ORDER", "BY") + 2; i < end; i++) {
       if (level.get(i).isName()
           && level.get(i - 1).isAny(Set.of("BY", ","))
-          && Node.at(level, i + 1).isAny(AFTER_KEY)
-          && Node.find(level, select.afterFrom(), "RETURNING") > i) {
-        level.set(i, sortKey(level.get(i), select.items()));
+          && Node.at(level, i + 1).isAny(AFTER_KEY)) {
+        level.set(i, sortKey(level.get(i), items));
       }
     }
   }

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import meridian.sql.dialect.Term.SqlType;
 
 /// Groups the nodes of a level into [Term]s, and translates what lies within one term: typed
@@ -46,6 +47,8 @@ final class Terms {
           "COALESCE",
           "GREATEST",
           "LEAST");
+
+  private static final Pattern DECIMAL = Pattern.compile("[\\d_]*\\.[\\d_]*|[\\d_.]+[eE][+-]?\\d+");
 
   private final List<Node> level;
   private final ColumnTypes columns;
@@ -117,6 +120,7 @@ final class Terms {
     Term term = primary();
     while (true) {
       int start = at;
+      columns.work.spend(term.nodes().size());
       if (peek(0).is("::") && peek(1).isName()) {
         at++;
         List<Node> type = typeName();
@@ -222,10 +226,10 @@ final class Terms {
   }
 
   private static SqlType typeOfNumber(String literal) {
-    if (literal.matches("[\\d_]*\\.[\\d_]*|[\\d_.]+[eE][+-]?\\d+")) {
+    if (DECIMAL.matcher(literal).matches()) {
       return SqlType.NUMERIC;
     }
-    return literal.matches("\\d+") ? SqlType.INTEGER : SqlType.UNKNOWN;
+    return literal.chars().allMatch(Character::isDigit) ? SqlType.INTEGER : SqlType.UNKNOWN;
   }
 
   private Term typedLiteral(int start, List<Node> type) throws SQLException {
@@ -267,7 +271,8 @@ final class Terms {
         peek(-3).isAny(BEFORE_TABLE)
             || Node.startsWith(level, at, "AS", "(")
             || ((peek(-3).is("(") || peek(-3).is("AS")) && isSubquery(peek(-3).is("(") ? -3 : -4))
-            || (peek(-3).is("ON") && Node.find(level, 0, "INDEX") < at);
+            || (peek(-3).is("ON")
+                && Node.find(level.subList(0, Math.min(at, 8)), 0, "INDEX") < Math.min(at, 8));
     // Added digits would only lengthen the quotient.
     boolean isRoundedOperand =
         name.isAny(Set.of("ROUND", "TRUNC"))

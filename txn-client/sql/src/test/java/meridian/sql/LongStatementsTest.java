@@ -1,0 +1,140 @@
+package meridian.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import meridian.sql.dialect.Dialect;
+import org.junit.jupiter.api.Test;
+
+/// The translation of a statement takes time in proportion to its length.
+class LongStatementsTest {
+  /// The part in braces is repeated.
+  private static final List<String> LONG =
+      List.of(
+          "update t set n = n{ + n}",
+          "select n{ - 1} from t",
+          "select d{ + 1} from t",
+          "select n{ * n} from t",
+          "select n{ * 2 / 3 + n} from t",
+          "select s{ || s} from t",
+          "select 1 from t where n = 1{ or n = 1}",
+          "select 1 from t where j = j{ and j = '1'}",
+          "select 1 from t where s like 'a'{ or s ilike s}",
+          "select 1 from t where {not }true",
+          "select 1 from t where n in (1{, 1})",
+          "select 1 from t where j in ('1'{, '1'})",
+          "select 1 from t where true{ and n in (select n from t)}",
+          "select 1 from t where true{ and exists (select 1 from t a where a.n = t.n)}",
+          "select n{, round(u, 2)} from t",
+          "select n{, n a} from t order by a",
+          "select n{, sum(n) over (order by n)} from t",
+          "select a{ + a} from (select n a{, n b} from t) q",
+          "select coalesce(n{, n}) from t",
+          "select case{ when n = 1 then 'a'} end from t",
+          "select 1{ union all select n from t}",
+          "select 1 from t{, t a}",
+          "select 1 from t{ join t a on abs(a.n) = t.n}",
+          "with w as (select 1){, w as (select 1)} select 1",
+          "insert into t values (1, 'a'){, (?, 'a')} on conflict (n) do nothing",
+          "update t set n = 1{, j = '1'} returning n{, n}",
+          "create table c(n int{, d date default '2024-01-01' check (n > 1)})");
+
+  /// Their work grows faster than their length, so it is limited.
+  private static final List<String> LIMITED =
+      List.of(
+          "select d{ + d} from t",
+          "select x{ + interval '1 day'} from t",
+          "select n{ / n} from t",
+          "select n{ % 7} from t",
+          "select n{ * interval '1 month'} from t",
+          "select s{ ~ s} from t",
+          "select j{ -> 'a'} from t",
+          "select n{::int} from t",
+          "select x{[1]} from t",
+          "select n{, n + 1} from t group by n{, n + 1}",
+          "select distinct n{, j} from t order by n{, j}");
+
+  /// The parts in braces surround the rest.
+  private static final List<String> DEEP =
+      List.of(
+          "select {(}n{ + 1)} from t",
+          "select {(}u{ / 3)} from t",
+          "select {(2 / }u{)} from t",
+          "select {(}n{ % 7)} from t",
+          "select {(7 % }n{)} from t",
+          "select {(}x{ + interval '1 day')} from t",
+          "select {(}d{ - d)} from t",
+          "select {round(}u{, 2)} from t",
+          "select {round(}n{, n)} from t",
+          "select {mod(}u{, 2)} from t",
+          "select {coalesce(}n{, '1')} from t",
+          "select {greatest(}d{, d)} from t",
+          "select {cast(}u{ as text)} from t",
+          "select {cast(}u{ as int)} from t",
+          "select {substring(}s{ from 1 for 2)} from t",
+          "select {left(}s{, 2)} from t",
+          "select {concat(}u{, 2)} from t",
+          "select {extract(year from }d{)} from t",
+          "select {date_trunc('day', }d{)} from t",
+          "select {case when n = 1 then }n{ end} from t",
+          "select {(select }n{ from t)}",
+          "select * from {(select n / 2 n from }t{) q}",
+          "select * from {(select distinct j from }t{ order by j) q}",
+          "select 1 from t where {n in (select n from t where }true{)}",
+          "select 1 from t where {(n, n) in (select n, n from t where }true{)}",
+          "{with w as (}select 1{) select * from w}");
+
+  private final Dialect dialect =
+      new Dialect(
+          "public",
+          table ->
+              table.equals("t")
+                  ? List.of(
+                      new Dialect.Column("n", "INTEGER"),
+                      new Dialect.Column("u", "DECFLOAT"),
+                      new Dialect.Column("d", "DATE"),
+                      new Dialect.Column("s", "CHARACTER VARYING"),
+                      new Dialect.Column("j", "JSON"))
+                  : List.of());
+
+  @Test
+  void longListsAndSumsAreTranslated() {
+    LONG.forEach(shape -> assertEquals("", state(shape, 3_500), shape));
+    assertEquals("", state(LONG.getFirst(), 200_000));
+  }
+
+  @Test
+  void workBeyondTheLimitIsRefused() {
+    LIMITED.forEach(shape -> assertEquals("54001", state(shape, 10_000), shape));
+    assertEquals("", state("select n{ / n} from t", 1_000));
+    assertEquals("", state("select n{, n} from t order by n{, n}", 1_000));
+  }
+
+  /// Work that doubles with each level would not end.
+  @Test
+  void deepNestingIsTranslatedOrRefused() {
+    DEEP.forEach(shape -> assertTrue(state(shape, 100).matches("|54001"), shape));
+  }
+
+  /// The SQLSTATE of the refusal, or an empty text.
+  private String state(String shape, int count) {
+    String sql =
+        Pattern.compile("\\{(.*?)}").matcher(shape).replaceAll(part -> part.group(1).repeat(count));
+    return assertTimeoutPreemptively(
+        Duration.ofSeconds(60),
+        () -> {
+          try {
+            dialect.translate(sql);
+            return "";
+          } catch (SQLException refused) {
+            return refused.getSQLState();
+          }
+        },
+        shape);
+  }
+}
