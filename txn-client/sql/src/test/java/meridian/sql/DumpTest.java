@@ -64,6 +64,7 @@ class DumpTest {
         "insert into t values (2, 10, '[1]')",
         "create view quotients as select n / 3 q, interval '1 year' / id i from t",
         "create view rounded as select round(n, 2) a, round(id, 1) b, trunc(n / 3, 2) c, 1 / (round(id * 1.5, 2)) e, round(avg(id) over (), 2) || '%' f from t",
+        "create view shares as select round(n, 2) / 3 a, trunc(n, 2) / id b, 3 / round(n, 2) c, round(id, 2) / 3 d, round(id * 1.555, 2) / 3 e, 2 * round(n, 2) / 3 f from t",
         "create table note(s text, p text)",
         "create view parsed as select s::timestamptz a, substring(s from p) b from note",
         "create view sorted as select -id n from t where j::text ilike id || '.' order by +n",

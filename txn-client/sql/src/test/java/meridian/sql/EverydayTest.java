@@ -1,10 +1,13 @@
 package meridian.sql;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +124,62 @@ class EverydayTest extends Cases {
     assertTimeoutPreemptively(
         Duration.ofSeconds(30), () -> gives("z z", "select " + cases + ", " + calls));
     fails("54001", "BIGINT", "select 1.5" + " % 7".repeat(40));
+  }
+
+  /// The expected values are those that the previous release stores.
+  @Test
+  void aTableKeepsTheFormatsOfEarlierReleases() throws SQLException {
+    run(
+        "create table t(id int primary key, n numeric(4, 2), s text, to_date date default"
+            + " to_date('024-02-03', 'YYY-MM-DD'), code text generated always as (to_char(n,"
+            + " '9.99')) stored unique, label text generated always as (to_char(to_date(s,"
+            + " 'YYY-MM-DD'), 'FMDD Month YYYY')) stored, check (to_date(s, 'YYY-MM-DD') < to_date))",
+        "insert into t(id, n, s) values (1, 44, '024-01-02')",
+        "alter table t add check (to_char(n, '9.99') = code)",
+        "alter table t add column other text generated always as (to_char(n, '9.99')) stored",
+        "alter table t alter column n type numeric(6, 3)");
+    gives("1 changed", "update t set id = 2");
+    gives("##### ##### 02 January 2024", "select code, other, label from t");
+    gives(" #.##", "select to_char(n, '9.99') from t");
+    fails("23505", "", "insert into t(id, n) values (3, 55)");
+  }
+
+  /// The expected values are those that the previous release stores.
+  @Test
+  void aTableKeepsTheRegularExpressionsOfEarlierReleases() throws SQLException {
+    run(
+        "create table t(id int primary key, s text check (s ~ '^[[.x.]]'), a text generated always as"
+            + " (regexp_replace(s, '\\v', '-', 'g')) stored, b text generated always as"
+            + " (regexp_substr(s, '[a-z]', 5)) stored, c boolean generated always as (s ~ '(?m)x[^a]y') stored)",
+        "insert into t(id, s) values (1, E'.😀😀x\\ny')",
+        "alter table t add check (regexp_like(s, '\\v'))",
+        "update t set id = 2");
+    gives(".😀😀x-y x TRUE", "select a, b, c from t");
+    gives("0", "select count(*) from t where s ~ '^[[.x.]]' or s ~ '\\v' or s ~ '(?m)x[^a]y'");
+  }
+
+  /// `java.sql.Date` counts Julian days before 1582. Rows that were stored with it read back equal.
+  @Test
+  void earlyDatesAreReadAsTheyWereSet() throws SQLException {
+    try (var query = c.prepareStatement("select ?::date, ?::date, date '1520-01-02'")) {
+      query.setDate(1, java.sql.Date.valueOf("1520-01-02"));
+      query.setObject(2, LocalDate.of(1520, 1, 2));
+      var rows = query.executeQuery();
+      assertTrue(rows.next());
+      assertEquals("1520-01-02", rows.getDate(1).toString());
+      assertEquals("1520-01-02", rows.getString(2));
+      assertEquals(LocalDate.of(1520, 1, 2), rows.getObject(3, LocalDate.class));
+    }
+  }
+
+  @Test
+  void aTableFromARoundedNumericKeepsLaterDigits() throws SQLException {
+    run(
+        "create table t(n numeric)",
+        "insert into t values (1.5)",
+        "create table copy as select round(n, 2) a, trunc(n, 2) * 2 b, round(n, 2) || '%' c from t",
+        "update copy set a = 1.239, b = 1.239");
+    gives("1.239 1.239 1.50%", "select a, b, c from copy");
   }
 
   @Test

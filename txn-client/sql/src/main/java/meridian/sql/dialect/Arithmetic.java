@@ -11,7 +11,7 @@ import meridian.sql.dialect.Term.SqlType;
 /// written.
 abstract sealed class Arithmetic permits Operators {
   /// A factor that gives a quotient 20 more decimal places.
-  private static final String WIDE_ONE = "1.00000000000000000000";
+  static final String WIDE_ONE = "1.00000000000000000000";
 
   static final Set<String> SUMS = Set.of("+", "-");
   static final Set<String> PRODUCTS = Set.of("*", "/", "%");

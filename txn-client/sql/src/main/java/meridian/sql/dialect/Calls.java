@@ -12,6 +12,9 @@ import meridian.sql.dialect.Term.SqlType;
 
 /// Calls of functions that H2 spells differently, or whose result in H2 is not PostgreSQL's.
 final class Calls {
+  /// The prefix of the functions that keep the rules of earlier releases, for tables.
+  static final String STORED = "MERIDIAN_STORED_";
+
   private static final Set<String> WEEK = Set.of("WEEK", "WK", "WW", "SQL_TSI_WEEK");
   private static final Set<String> DAY_OF_WEEK = Set.of("DAY_OF_WEEK", "DAYOFWEEK");
 
@@ -88,9 +91,10 @@ final class Calls {
           all.isEmpty() ? List.of() : Node.sql("#(##)", name, field(), Node.from(all, 1));
       case "FORMATDATETIME", "PARSEDATETIME" ->
           hasTwo ? Node.sql("#(#, 'en')", name, all) : List.of();
-      case "TO_CHAR", "TO_DATE" -> checkFormat();
+      case "TO_CHAR", "TO_DATE" -> formatted();
       case "TO_TIMESTAMP" ->
-          arguments.size() == 1 ? Node.sql("MERIDIAN_FROM_EPOCH(#)", all) : checkFormat();
+          arguments.size() == 1 ? Node.sql("MERIDIAN_FROM_EPOCH(#)", all) : formatted();
+      case "REGEXP_LIKE", "REGEXP_REPLACE", "REGEXP_SUBSTR" -> stored();
       case "MOD" -> hasTwo ? remainder(arguments.getFirst(), arguments.getLast()) : List.of();
       case "ROUND", "TRUNC" ->
           hasTwo ? scaled(arguments.getFirst(), arguments.getLast()) : List.of();
@@ -203,11 +207,11 @@ final class Calls {
   }
 
   /// These functions cannot be given a locale.
-  private List<Node> checkFormat() throws SQLException {
+  private void checkFormat() throws SQLException {
     Locale locale = Locale.getDefault(Locale.Category.FORMAT);
     boolean isEnglish = Set.of(Locale.ROOT, Locale.ENGLISH, Locale.US).contains(locale);
     if (isEnglish || arguments.size() < 2) {
-      return List.of();
+      return;
     }
     Term format = arguments.get(1);
     if (!format.is(Node.Kind.STRING) || !NEUTRAL_FORMAT.matcher(format.first().value()).matches()) {
@@ -215,7 +219,15 @@ final class Calls {
           "%s with this format in the locale %s".formatted(name.word(), locale),
           "use a literal format of numeric fields, or FORMATDATETIME and PARSEDATETIME");
     }
-    return List.of();
+  }
+
+  private List<Node> formatted() throws SQLException {
+    checkFormat();
+    return stored();
+  }
+
+  private List<Node> stored() throws SQLException {
+    return columns.definesTable() ? Node.sql(STORED + name.word() + "(#)", all) : List.of();
   }
 
   // --- numbers, texts and JSON ---

@@ -169,7 +169,10 @@ final class Operators extends Arithmetic {
     while (next(0).isAny(tighter) && at + 1 < in.size()) {
       at += 2;
     }
-    String call = "REGEXP_LIKE(#, #" + (operator.endsWith("*") ? ", 'i')" : ")");
+    String call =
+        (columns.definesTable() ? Calls.STORED : "")
+            + "REGEXP_LIKE(#, #"
+            + (operator.endsWith("*") ? ", 'i')" : ")");
     emit(
         SqlType.UNKNOWN,
         operator.startsWith("!") ? "(NOT " + call + ")" : call,

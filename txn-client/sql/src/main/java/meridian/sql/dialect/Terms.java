@@ -273,12 +273,10 @@ final class Terms {
             || ((peek(-3).is("(") || peek(-3).is("AS")) && isSubquery(peek(-3).is("(") ? -3 : -4))
             || (peek(-3).is("ON")
                 && Node.find(level.subList(0, Math.min(at, 8)), 0, "INDEX") < Math.min(at, 8));
-    // Added digits would only lengthen the quotient.
-    boolean isRoundedOperand =
-        name.isAny(Set.of("ROUND", "TRUNC"))
-            && (peek(0).is("/") || (peek(-3).is("/") && !peek(0).is("::")));
+    boolean keepsScale =
+        name.isAny(Set.of("ROUND", "TRUNC")) && (isInQuotient() || isUnlimitedColumn(arguments));
     return new Term(
-        nodes.size() == 2 && !isTable && !isRoundedOperand && !isTranslated
+        nodes.size() == 2 && !isTable && !keepsScale && !isTranslated
             ? Calls.translated(name, arguments, columns).orElse(nodes)
             : nodes,
         () ->
@@ -327,5 +325,23 @@ final class Terms {
     } catch (SQLException refused) {
       return SqlType.UNKNOWN;
     }
+  }
+
+  /// Whether the call just read is an operand of a division, as written or as a dump has it. Added
+  /// digits would only lengthen the quotient.
+  private boolean isInQuotient() {
+    return peek(0).is("/")
+        || (peek(-3).is("/") && !peek(0).is("::"))
+        || (peek(0).is("*") && peek(1).is(Arithmetic.WIDE_ONE))
+        || (peek(0).is("AS") && peek(1).is("DECFLOAT") && Node.at(peek(2).children(), 0).is("40"));
+  }
+
+  /// Whether the call just read fills a column of CREATE TABLE AS from a NUMERIC without a
+  /// precision. With a fixed scale, the column would round the values that are stored later.
+  private boolean isUnlimitedColumn(List<Node> arguments) {
+    return Node.startsWith(level, 0, "CREATE", "TABLE")
+        && !peek(-3).is("||")
+        && !peek(0).isAny(Set.of("||", "::"))
+        && Numbers.isUnlimited(arguments, columns);
   }
 }

@@ -26,7 +26,7 @@ public final class Zones {
 
   /// H2 reads an offset only after seconds, which ISO 8601 makes optional.
   private static final Pattern WITHOUT_SECONDS =
-      Pattern.compile("^(\\s*[-+\\d]++[ T]\\d\\d?:\\d\\d)(?= ?[-+]\\d)");
+      Pattern.compile("^(\\s*[-+\\d]++[ T]\\d\\d?:\\d\\d?)(?= ?[-+]\\d)");
 
   private Zones() {}
 
@@ -53,6 +53,15 @@ public final class Zones {
     return WITHOUT_SECONDS.matcher(resolved(text)).replaceFirst("$1:00");
   }
 
+  /// A date with hyphens and a time with colons. H2 would take those of an offset for them.
+  private static String separated(String date, String time) {
+    return date.replaceFirst("^([-+]?\\d{4,})(\\d\\d)(\\d\\d)$", "$1-$2-$3")
+        + " "
+        + time.replaceFirst("^(\\d\\d)(\\d\\d)(\\d\\d)(?!\\d)", "$1:$2:$3")
+            .replaceFirst("^(\\d\\d)(\\d\\d)$", "$1:$2")
+            .replaceFirst("^(\\d\\d?)\\.(\\d\\d?)\\.", "$1:$2:");
+  }
+
   private static String resolved(String text) throws SQLException {
     Matcher named = NAMED.matcher(text);
     if (!named.matches()) {
@@ -61,7 +70,7 @@ public final class Zones {
     String zone = named.group(3);
     Optional<ZoneOffset> offset = abbreviation(zone);
     if (offset.isPresent()) {
-      return named.group(1) + " " + named.group(2) + offset.get();
+      return separated(named.group(1), named.group(2)) + offset.get();
     }
     if (ZoneId.SHORT_IDS.containsKey(zone)) {
       throw Node.unsupported(

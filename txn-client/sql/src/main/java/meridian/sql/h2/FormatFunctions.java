@@ -50,9 +50,7 @@ public final class FormatFunctions {
   /// H2 would skip or misread these fields of a text. The single letters are W and parts of OF and
   /// TZ.
   private static final Set<String> UNREADABLE =
-      Set.of(
-          "IYYY", "IW", "ID", "IDDD", "WW", "W", "O", "Z", "IYY", "IY", "I", "YYY", "Y", "D",
-          "SSSS");
+      Set.of("IYYY", "IW", "ID", "IDDD", "WW", "W", "O", "Z", "IYY", "IY", "I", "Y", "D", "SSSS");
 
   private FormatFunctions() {}
 
@@ -61,9 +59,7 @@ public final class FormatFunctions {
     if (isNull(value) || isNull(options)) {
       return null;
     }
-    if (value instanceof ValueInterval && options.length > 0) {
-      throw DbException.fromUser("0A000", "TO_CHAR of an interval is not supported: use EXTRACT");
-    }
+    refuseInterval(value, options);
     SessionLocal session = DateFunctions.session(connection);
     Value local = DateFunctions.local(session, value);
     String format = options.length > 0 ? options[0].getString() : null;
@@ -75,7 +71,13 @@ public final class FormatFunctions {
         .orElseGet(() -> byH2(session, local, format, options.length > 1 ? options[1] : null));
   }
 
-  private static String byH2(
+  static void refuseInterval(Value value, Value... options) {
+    if (value instanceof ValueInterval && options.length > 0) {
+      throw DbException.fromUser("0A000", "TO_CHAR of an interval is not supported: use EXTRACT");
+    }
+  }
+
+  static String byH2(
       SessionLocal session, Value value, @Nullable String format, @Nullable Value parameters) {
     return new ToCharFunction(ValueExpression.get(value), null, null)
         .getValue(session, value, format == null ? null : ValueVarchar.get(format), parameters)
@@ -102,7 +104,7 @@ public final class FormatFunctions {
   }
 
   /// A field that H2 lacks or prints differently, as a literal; any other as it is.
-  private static String corrected(String field, LocalDateTime time) {
+  static String corrected(String field, LocalDateTime time) {
     int weekday = time.getDayOfWeek().getValue();
     return switch (field.toUpperCase(Locale.ROOT)) {
       case "MS" -> literal(time.get(ChronoField.MILLI_OF_SECOND), 3);
@@ -132,8 +134,7 @@ public final class FormatFunctions {
     }
     SessionLocal session = DateFunctions.session(connection);
     String pattern = format.getString();
-    List<String> fields =
-        FIELD.matcher(pattern).results().map(one -> one.group().toUpperCase(Locale.ROOT)).toList();
+    List<String> fields = fields(pattern);
     if (!Collections.disjoint(fields, UNREADABLE)
         || fields.containsAll(List.of("MS", "US"))
         || (fields.contains("HH24") && fields.stream().anyMatch(MERIDIEM.asMatchPredicate()))) {
@@ -141,13 +142,34 @@ public final class FormatFunctions {
           "0A000",
           "the format '"
               + pattern
-              + "' is not supported: instead of weeks, D, Y, YYY, SSSS, OF, TZ, MS with US, or"
+              + "' is not supported: instead of weeks, D, Y, SSSS, OF, TZ, MS with US, or"
               + " HH24 with AM, use DD, YYYY, SSSSS, TZH:TZM, US or HH12");
     }
-    pattern =
-        FIELD.matcher(pattern).replaceAll(one -> one.group().matches("(?i)MS|US") ? "FF" : "$0");
     pattern = FIELD.matcher(pattern).replaceAll(one -> one.group().matches("(?i)FM") ? "" : "$0");
-    String text = value.getString();
+    OffsetDateTime time = parsed(session, value.getString(), pattern);
+    if (fields.contains("YYY")) {
+      int year = time.getYear() % 1000;
+      time = time.withYear(year + (year >= 520 ? 1000 : year >= 70 && year < 100 ? 1900 : 2000));
+    }
+    checkRanges(value.getString(), fields, time);
+    return fields.stream().anyMatch(field -> field.startsWith("TZ"))
+        ? time
+        : Zones.instant(time.toLocalDateTime(), ZoneId.of(session.currentTimeZone().getId()));
+  }
+
+  static List<String> fields(String format) {
+    return FIELD
+        .matcher(format)
+        .results()
+        .map(one -> one.group().toUpperCase(Locale.ROOT))
+        .toList();
+  }
+
+  static OffsetDateTime parsed(SessionLocal session, String written, String format) {
+    List<String> fields = fields(format);
+    String pattern =
+        FIELD.matcher(format).replaceAll(one -> one.group().matches("(?i)MS|US") ? "FF" : "$0");
+    String text = written;
     if (Collections.disjoint(fields, Set.of("MM", "MON", "MONTH", "DDD", "J"))) {
       // H2 would take the current month.
       text = "01 " + text;
@@ -158,21 +180,18 @@ public final class FormatFunctions {
     if (fields.contains("YY") && time.getYear() % 100 >= 70) {
       time = time.withYear(1900 + time.getYear() % 100);
     }
-    checkRanges(value.getString(), fields, time);
-    return fields.stream().anyMatch(field -> field.startsWith("TZ"))
-        ? time
-        : Zones.instant(time.toLocalDateTime(), ZoneId.of(session.currentTimeZone().getId()));
+    return time;
   }
 
   /// H2 carries an excess into the next field: February 31 becomes a day in March.
-  private static void checkRanges(String text, List<String> fields, OffsetDateTime time) {
+  static void checkRanges(String text, List<String> fields, OffsetDateTime time) {
     Matcher number = NUMBER.matcher(text);
     int at = 0;
     for (String field : fields) {
       int digits =
           switch (field) {
             case "YYYY", "RRRR" -> 4;
-            case "DDD" -> 3;
+            case "DDD", "YYY" -> 3;
             case "YY", "RR", "MM", "DD", "HH24", "HH12", "HH", "MI", "SS" -> 2;
             default -> 0;
           };

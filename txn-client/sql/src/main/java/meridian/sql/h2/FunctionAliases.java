@@ -56,6 +56,22 @@ final class FunctionAliases {
           .flatMap(List::stream)
           .toList();
 
+  /// The prefix of those that a table's definition calls in place of the function of a query.
+  private static final String STORED = "MERIDIAN_STORED_";
+
+  private static final List<Alias> IN_TABLES =
+      Stream.of(
+              of(StoredFormats.class, "TO_CHAR TO_DATE TO_TIMESTAMP"),
+              of(RegexFunctions.InTables.class, "REGEXP_LIKE REGEXP_REPLACE REGEXP_SUBSTR"))
+          .flatMap(List::stream)
+          .map(one -> new Alias(STORED + one.name(), one.method()))
+          .toList();
+
+  /// A call that one of these replaces, or quoted text that may look like one.
+  private static final Pattern STORED_CALL =
+      Pattern.compile(
+          "\\b((?:TO_(?:CHAR|DATE|TIMESTAMP)|REGEXP_(?:LIKE|REPLACE|SUBSTR))\\()|'[^']*'|\"[^\"]*\"");
+
   /// A call of one as H2 writes it, or quoted text that may look like one.
   private static final Pattern CALL =
       Pattern.compile("\"PUBLIC\"\\.\"(\\w+)\"\\(|'[^']*'|\"[^\"]*\"");
@@ -83,7 +99,8 @@ final class FunctionAliases {
     Database database = admin.getDatabase();
     admin.lock();
     try {
-      Stream.concat(REPLACED.stream(), ADDED.stream())
+      Stream.of(REPLACED, ADDED, IN_TABLES)
+          .flatMap(List::stream)
           .forEach(
               one -> {
                 FunctionAlias alias =
@@ -113,6 +130,13 @@ final class FunctionAliases {
     return portable(sql, true);
   }
 
+  /// SQL with the stored expressions of a table, as H2 has to evaluate it.
+  static String ofTable(String sql) {
+    return STORED_CALL
+        .matcher(sql)
+        .replaceAll(found -> found.group(1) == null ? "$0" : STORED + "$0");
+  }
+
   private static String portable(String sql, boolean refusesOwn) {
     return CALL.matcher(sql)
         .replaceAll(
@@ -132,7 +156,8 @@ final class FunctionAliases {
                             : name)
                         + " is not supported in the definition of a table: use it in queries and views");
               }
-              return Matcher.quoteReplacement(name == null ? found.group() : name + "(");
+              return Matcher.quoteReplacement(
+                  name == null ? found.group() : name.replace(STORED, "") + "(");
             });
   }
 }

@@ -51,7 +51,7 @@ final class Installer {
     for (TableDefinition table : tables) {
       schema.expect(Optional.of(table));
       try {
-        engine.execute(Ddl.createColumns(table, catalog));
+        engine.execute(FunctionAliases.ofTable(Ddl.createColumns(table, catalog)));
       } finally {
         schema.expect(Optional.empty());
       }
@@ -59,7 +59,7 @@ final class Installer {
       addIndexes(table);
       for (ConstraintDefinition constraint : table.constraints()) {
         if (constraint instanceof ConstraintDefinition.Check check) {
-          engine.execute(Ddl.add(table, check));
+          engine.execute(FunctionAliases.ofTable(Ddl.add(table, check)));
         }
       }
     }

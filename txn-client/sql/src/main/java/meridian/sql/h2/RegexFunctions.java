@@ -17,7 +17,10 @@ public final class RegexFunctions {
 
   private static final Pattern SPECIAL =
       Pattern.compile(
-          "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\[:[<>]:]]|\\[\\[[.=].[.=]]|\\[:([a-z]+):]|\\[\\^?]?|[]$]");
+          "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\[:[<>]:]]|\\[:([a-z]+):]|\\[([.=]).\\2]|\\[\\^?]?|[]$]");
+
+  private static final Pattern SPECIAL_IN_TABLES =
+      Pattern.compile("(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[:([a-z]+):]|\\[\\^?]?|[]$]");
 
   private static final Pattern MULTILINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
 
@@ -38,16 +41,54 @@ public final class RegexFunctions {
           "[[:>:]]",
           "\\b(?<=\\w)");
 
-  private RegexFunctions() {}
+  private static final RegexFunctions IN_QUERIES = new RegexFunctions(false);
+  private static final RegexFunctions IN_TABLES = new RegexFunctions(true);
+
+  private final boolean isInTable;
+
+  private RegexFunctions(boolean isInTable) {
+    this.isInTable = isInTable;
+  }
+
+  /// The same functions in defaults, checks and generated columns. Their results must not change:
+  /// rows and indexes hold them, and earlier drivers write to the same tables.
+  public static final class InTables {
+    private InTables() {}
+
+    public static @Nullable Boolean regexpLike(Value text, Value pattern, Value... flags) {
+      return IN_TABLES.like(text, pattern, flags);
+    }
+
+    public static @Nullable String regexpReplace(
+        Value text, Value pattern, Value replacement, Value... options) {
+      return IN_TABLES.replace(text, pattern, replacement, options);
+    }
+
+    public static @Nullable String regexpSubstr(Value text, Value pattern, Value... options) {
+      return IN_TABLES.substr(text, pattern, options);
+    }
+  }
 
   public static @Nullable Boolean regexpLike(Value text, Value pattern, Value... flags) {
+    return IN_QUERIES.like(text, pattern, flags);
+  }
+
+  public static @Nullable String regexpReplace(
+      Value text, Value pattern, Value replacement, Value... options) {
+    return IN_QUERIES.replace(text, pattern, replacement, options);
+  }
+
+  public static @Nullable String regexpSubstr(Value text, Value pattern, Value... options) {
+    return IN_QUERIES.substr(text, pattern, options);
+  }
+
+  private @Nullable Boolean like(Value text, Value pattern, Value... flags) {
     return (isNull(text, pattern) || isNull(flags))
         ? null
         : matcher(text, pattern, flags.length > 0 ? flags[0].getString() : "").find();
   }
 
-  public static @Nullable String regexpReplace(
-      Value text, Value pattern, Value replacement, Value... options) {
+  private @Nullable String replace(Value text, Value pattern, Value replacement, Value... options) {
     if (isNull(text, pattern, replacement) || isNull(options)) {
       return null;
     }
@@ -73,7 +114,7 @@ public final class RegexFunctions {
   }
 
   /// @param options the position, the occurrence, the flags and the group
-  public static @Nullable String regexpSubstr(Value text, Value pattern, Value... options) {
+  private @Nullable String substr(Value text, Value pattern, Value... options) {
     boolean hasFlags = options.length > 2 && !isNull(options[2]);
     for (int i = 0; i < options.length; i++) {
       if (i != 2 && isNull(options[i])) {
@@ -89,8 +130,8 @@ public final class RegexFunctions {
     String whole = text.getString();
     boolean isFound =
         start >= 0
-            && start <= TextFunctions.count(whole)
-            && matcher.find(whole.offsetByCodePoints(0, start));
+            && start <= (isInTable ? whole.length() : TextFunctions.count(whole))
+            && matcher.find(isInTable ? start : whole.offsetByCodePoints(0, start));
     for (int left = options.length > 1 ? options[1].getInt() : 1; left > 1 && isFound; left--) {
       isFound = matcher.find();
     }
@@ -102,31 +143,30 @@ public final class RegexFunctions {
     if (isNull(text, pattern)) {
       return null;
     }
-    Matcher matcher = matcher(text, pattern, "");
+    Matcher matcher = IN_QUERIES.matcher(text, pattern, "");
     return matcher.find() ? matcher.group(Math.min(1, matcher.groupCount())) : null;
   }
 
   /// Replaces what Java would misread: it takes `[[:digit:]]` for a set of letters and a colon, and
   /// lets `$` match before a final line break.
-  private static String inJavaSyntax(String pattern, boolean isMultiline) {
+  private String inJavaSyntax(String pattern, boolean isMultiline) {
     boolean keepsEnd = isMultiline || MULTILINE.matcher(pattern).find();
     var java = new StringBuilder();
-    Matcher special = SPECIAL.matcher(pattern);
+    Matcher special = (isInTable ? SPECIAL_IN_TABLES : SPECIAL).matcher(pattern);
     int depth = 0;
     while (special.find()) {
       String found = special.group();
       String meant = found;
       if (special.group(1) != null && depth > 0) {
         meant = characterClass(special.group(1));
-      } else if (found.equals("\\v")) {
+      } else if (!isInTable && found.equals("\\v")) {
         meant = "\\x0B";
-      } else if (found.startsWith("[[") && !ANCHORS.containsKey(found)) {
-        throw DbException.fromUser(
-            "0A000",
-            "[.x.] and [=x=] are not supported in a regular expression: list the characters");
+      } else if (!isInTable && special.group(2) != null) {
+        // Within a set, [.x.] and [=x=] are the character x.
+        meant = depth > 0 ? "\\x{" + Integer.toHexString(found.codePointAt(2)) + "}" : found;
       } else if (special.group(1) == null && found.startsWith("[") && !found.startsWith("[[")) {
         meant =
-            depth == 0 && keepsEnd && found.startsWith("[^")
+            !isInTable && depth == 0 && keepsEnd && found.startsWith("[^")
                 ? "[^\\n" + firstOfSet(pattern, special)
                 : found;
         depth++;
@@ -154,10 +194,13 @@ public final class RegexFunctions {
     };
   }
 
-  private static Matcher matcher(Value text, Value pattern, String letters) {
+  private Matcher matcher(Value text, Value pattern, String letters) {
     boolean isMultiline =
-        letters.contains("m") || MULTILINE.matcher(pattern.getString()).lookingAt();
-    int flags = Pattern.UNICODE_CASE | Pattern.UNIX_LINES | (isMultiline ? 0 : Pattern.DOTALL);
+        letters.contains("m") || (!isInTable && MULTILINE.matcher(pattern.getString()).lookingAt());
+    int flags =
+        Pattern.UNICODE_CASE
+            | (isInTable ? 0 : Pattern.UNIX_LINES)
+            | (isMultiline ? 0 : Pattern.DOTALL);
     for (int i = 0; i < letters.length(); i++) {
       flags =
           switch (letters.charAt(i)) {
