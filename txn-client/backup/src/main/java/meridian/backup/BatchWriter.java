@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.RetriableException;
@@ -27,7 +28,7 @@ final class BatchWriter {
   /// Each try takes as long as the database's timeout says.
   private static final int TRIES_MAX = 5;
 
-  private final Database database;
+  private final Consumer<Batch> committer;
   private final Semaphore room = new Semaphore(BATCHES_MAX);
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
@@ -40,7 +41,12 @@ final class BatchWriter {
   private int bytes;
 
   BatchWriter(Database database) {
-    this.database = database;
+    this(batch -> commit(database, batch));
+  }
+
+  /// @param committer called on several threads at once
+  BatchWriter(Consumer<Batch> committer) {
+    this.committer = committer;
   }
 
   void put(Key key, Value value) {
@@ -83,7 +89,7 @@ final class BatchWriter {
         .start(
             () -> {
               try {
-                commit(full);
+                committer.accept(full);
               } catch (RuntimeException | Error why) {
                 failures.add(why);
               } finally {
@@ -105,7 +111,7 @@ final class BatchWriter {
 
   /// Nobody may find out later that an earlier try did commit after all: it might replace what was
   /// written since.
-  private void commit(Batch full) {
+  private static void commit(Database database, Batch full) {
     for (int tries = 1; ; tries++) {
       try {
         database.batch(full);
