@@ -72,7 +72,9 @@
             <configuration>
               <includes>
                 <include>meridian/client/DatabaseTest*</include>
+                <include>meridian/client/DriverTest*</include>
                 <include>meridian/client/PagesTest*</include>
+                <include>meridian/client/StreamHostTest*</include>
                 <include>meridian/client/fake/**</include>
                 <include>meridian/fuzz/**</include>
                 <include>meridian/program/**</include>
