@@ -137,7 +137,7 @@ final class Disaster {
       episodes.growToThree(shard);
       maybeRestart();
     }
-    lost.forEach(episodes::replace);
+    lost.forEach(operator::replace);
     lost.forEach(episodes::retire);
     cluster.world().tally().count("fault: lost majority");
   }

@@ -125,7 +125,8 @@ final class Episodes {
 
   /// Waits until a server has no replicas, retires it, and stops it.
   void retire(NodeId server) {
-    operator.await(server + " to lose its replicas", () -> operator.map().replicasOf(server) == 0);
+    operator.awaitMovesFrom(
+        server, server + " to lose its replicas", () -> operator.map().replicasOf(server) == 0);
     if (cluster.servers().contains(server)) {
       // It cannot answer a command once it is retired.
       operator.repeat(
@@ -221,7 +222,7 @@ final class Episodes {
     operator.join(cluster.site(server).region());
     Duration replaceAfter = operator.map().automation().replaceAfter();
     if (replaceAfter.isZero() || replaceAfter.toMinutes() > 0) {
-      replace(server);
+      operator.replace(server);
     }
     retire(server);
     cluster.count("lost server");
@@ -236,15 +237,9 @@ final class Episodes {
       operator.restart(cluster.nodes());
     }
     operator.joinInPlaceOf(server);
-    operator.await("the steward to retire " + server, () -> isRetired(operator.map(), server));
+    operator.awaitMovesFrom(
+        server, "the steward to retire " + server, () -> isRetired(operator.map(), server));
     cluster.count("replaced server");
-  }
-
-  void replace(NodeId lost) {
-    operator.repeat(
-        "replacing " + lost,
-        Operator.ordering(planner -> planner.drain(List.of(lost))),
-        map -> map.replicasOf(lost) == 0);
   }
 
   private void split() {

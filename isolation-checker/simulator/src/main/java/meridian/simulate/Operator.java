@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
@@ -50,7 +51,7 @@ final class Operator {
   private boolean isImpatient;
   private String lastAnswer = "";
 
-  /// @param deadlineMicros the longest wait for anything
+  /// @param deadlineMicros the longest wait without progress
   Operator(ControlCluster cluster, long deadlineMicros) {
     this.deadlineMicros = deadlineMicros;
     this.cluster = cluster;
@@ -71,16 +72,40 @@ final class Operator {
 
   /// Waits for something, and fails the run if it does not come.
   void await(String what, BooleanSupplier isDone) {
-    awaitNo(() -> isDone.getAsBoolean() ? Optional.empty() : Optional.of(what));
+    awaitNo(complaintUnless(isDone, what));
+  }
+
+  /// Waits for something that needs the replicas of a server moved. They move one at a time, and
+  /// splits can make dozens, so the deadline restarts whenever the server has fewer than ever.
+  void awaitMovesFrom(NodeId server, String what, BooleanSupplier isDone) {
+    // While servers are down, the newest map may be one from before the server had replicas.
+    long changes = map().changes();
+    awaitNo(
+        complaintUnless(isDone, what),
+        () -> map().changes() < changes ? Long.MAX_VALUE : map().replicasOf(server));
+  }
+
+  private static Supplier<Optional<String>> complaintUnless(BooleanSupplier isDone, String what) {
+    return () -> isDone.getAsBoolean() ? Optional.empty() : Optional.of(what);
   }
 
   /// Waits until there is no complaint, and fails the run with one that remains.
   void awaitNo(Supplier<Optional<String>> complaint) {
+    awaitNo(complaint, () -> 0);
+  }
+
+  private void awaitNo(Supplier<Optional<String>> complaint, LongSupplier stepsLeft) {
     long began = world.nowMicros();
+    long progressed = began;
+    long fewestSteps = stepsLeft.getAsLong();
     boolean wasImpatient = isImpatient;
     for (Optional<String> left = complaint.get(); left.isPresent(); left = complaint.get()) {
+      if (stepsLeft.getAsLong() < fewestSteps) {
+        fewestSteps = stepsLeft.getAsLong();
+        progressed = world.nowMicros();
+      }
       Invariant.check(
-          world.nowMicros() - began < deadlineMicros,
+          world.nowMicros() - progressed < deadlineMicros,
           "at %s s, still waiting for: %s; last answer: %s",
           world.nowMicros() / SECONDS,
           left.get(),
@@ -150,15 +175,24 @@ final class Operator {
   /// Repeats a command, which may be refused, until the map shows a result.
   void repeat(String what, Command<?> command, Predicate<ClusterMap> isDone) {
     cluster.trace("operator", NodeId.NONE, what);
-    await(
-        what,
-        () -> {
-          if (!isDone.test(map())) {
-            var _ = ask(command);
-            pause(SECONDS);
-          }
-          return isDone.test(map());
-        });
+    await(what, () -> askUnless(isDone, command));
+  }
+
+  /// Repeats `admin replace` until the server has no replicas.
+  void replace(NodeId lost) {
+    String what = "replacing " + lost;
+    cluster.trace("operator", NodeId.NONE, what);
+    Command<?> command = ordering(planner -> planner.drain(List.of(lost)));
+    awaitMovesFrom(lost, what, () -> askUnless(map -> map.replicasOf(lost) == 0, command));
+  }
+
+  /// @return whether the map shows the result
+  private boolean askUnless(Predicate<ClusterMap> isDone, Command<?> command) {
+    if (!isDone.test(map())) {
+      var _ = ask(command);
+      pause(SECONDS);
+    }
+    return isDone.test(map());
   }
 
   void change(String what, Watched.Change<ClusterMap, Refused> change) {

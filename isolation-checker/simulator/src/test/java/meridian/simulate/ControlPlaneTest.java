@@ -445,9 +445,8 @@ class ControlPlaneTest {
           operator.pause(4 * SECONDS);
           assertTrue(Rebuilds.awaitedServers(operator.map()).contains(n(2)));
           cluster.world().machine(n(2)).boot();
-          Episodes episodes = new Episodes(cluster, operator, new ControlFaults(cluster, operator));
           nodes(1, 4).forEach(operator::joinInPlaceOf);
-          nodes(1, 4).forEach(episodes::replace);
+          nodes(1, 4).forEach(operator::replace);
           operator.startClients();
         });
   }
@@ -505,7 +504,7 @@ class ControlPlaneTest {
           rebuild(operator, S2);
           cluster.site(n(5)).setWithheld(Optional.empty());
           rebuild(operator, S1);
-          new Episodes(cluster, operator, new ControlFaults(cluster, operator)).replace(n(3));
+          operator.replace(n(3));
           operator.startClients();
         });
   }
@@ -615,7 +614,7 @@ class ControlPlaneTest {
           nodes(4, 5).forEach(id -> cluster.world().machine(id).boot());
           operator.await("the merge", () -> operator.map().node(forgotten).isPresent());
           operator.joinInPlaceOf(forgotten);
-          new Episodes(cluster, operator, new ControlFaults(cluster, operator)).replace(n(2));
+          operator.replace(n(2));
           operator.startClients();
         });
   }
