@@ -44,7 +44,7 @@ record Confirmation(
                       + " To create a new cluster, first stop all servers of the old one.")
                   .formatted(self, changed.get())));
     }
-    return holdsSoleReplica && hadOtherDisk(known(own), self, own)
+    return holdsSoleReplica && hadOtherDisk(own)
         ? Optional.of(
             new Dismissal(
                 Dismissal.Reason.SHARD_LOST,
@@ -70,9 +70,15 @@ record Confirmation(
       return own;
     } else if (clusters.getFirst() == 0) {
       // An earlier release records no disks: any founder may be the one that knows of a change.
-      return missing().isEmpty() ? NodeIdentity.member(self, own.disk(), 0) : own;
+      return missing().isEmpty() ? withoutIdentity(own) : own;
     }
     return claim(own, known(own));
+  }
+
+  /// A replacement is recorded as one, so that its replicas start no group anew (rule M4).
+  private NodeIdentity withoutIdentity(NodeIdentity own) {
+    var disk = new Roster.Disk(hadOtherDisk(own) ? 2 : 0, true, own.disk());
+    return new NodeIdentity(own.disk(), 0, true, Roster.NONE.with(self, disk));
   }
 
   /// What the server is waiting for, for operators.
@@ -176,6 +182,12 @@ record Confirmation(
             .filter(peer -> hadOtherDisk(roster, peer, greeting(peer).identity()))
             .count();
     return hadOtherDisk(roster, self, own) && 2 * (lost + 1) > founders.size();
+  }
+
+  /// Rosters without an identity count too: they show that this server had a disk before.
+  private boolean hadOtherDisk(NodeIdentity own) {
+    return Stream.concat(Stream.of(own.roster()), committed())
+        .anyMatch(roster -> hadOtherDisk(roster, self, own));
   }
 
   private static boolean hadOtherDisk(Roster roster, NodeId server, NodeIdentity now) {

@@ -16,8 +16,8 @@ public record Roster(long cluster, SortedMap<NodeId, Disk> disks) {
 
   /// One server's disk.
   ///
-  /// @param generation 0 for a disk that is older than the cluster's identity, 1 for a server's
-  ///   first disk otherwise, and higher for each replacement
+  /// @param generation 0 for a server's first known disk if that is older than the cluster's
+  ///   identity, 1 for its first disk otherwise, and higher for a replacement
   /// @param isConfirmed false while the disk only claims the server's number
   /// @param id random, drawn when the data directory is created
   public record Disk(int generation, boolean isConfirmed, long id) {
@@ -81,11 +81,16 @@ public record Roster(long cluster, SortedMap<NodeId, Disk> disks) {
   }
 
   /// Whether both rosters come from the same cluster of an earlier release. A disk of generation 0
-  /// has only ever served in one cluster, so one in common proves it.
+  /// or a confirmed replacement has only ever served in one cluster, so one in common proves it.
   boolean sharesAncestor(Roster other) {
     return disks.entrySet().stream()
-        .filter(entry -> entry.getValue().generation() == 0)
+        .filter(
+            entry -> entry.getValue().generation() == 0 || isConfirmedReplacement(entry.getKey()))
         .anyMatch(entry -> entry.getValue().equals(other.disks.get(entry.getKey())));
+  }
+
+  private boolean isConfirmedReplacement(NodeId server) {
+    return hasReplacedDisk(server) && disk(server).orElseThrow().isConfirmed();
   }
 
   /// The identity, for messages.

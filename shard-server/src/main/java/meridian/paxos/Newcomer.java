@@ -47,7 +47,7 @@ final class Newcomer {
     hasLostAll = true;
   }
 
-  /// @param hasReplacedDisk by the roster, which has the disk of each server that can answer
+  /// @param hasReplacedDisk by the roster, which has this server's disk before any answer arrives
   void followRoster(Predicate<NodeId> hasReplacedDisk) {
     this.hasReplacedDisk = hasReplacedDisk;
   }
@@ -90,7 +90,8 @@ final class Newcomer {
       return false;
     }
     // In a large cluster, all disks of one group are a minority of the founders (rule I3).
-    hasLostAll |= membership.newest().members().stream().allMatch(hasReplacedDisk);
+    // The other members' disks prove nothing: a first disk may have had its stores set aside.
+    hasLostAll |= hasReplacedDisk.test(membership.self());
     if (hasLostAll && !isAnyLogHeld()) {
       // All disks are lost, if only to this replica's knowledge: it must not begin anew.
       answers.clear();

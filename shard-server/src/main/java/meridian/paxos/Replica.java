@@ -99,7 +99,7 @@ public final class Replica {
     newcomer.ifPresent(Newcomer::hasLostAll);
   }
 
-  /// A group whose members all have replaced their disks is not a new one either.
+  /// A replica on a replaced disk does not take its group for a new one either.
   public void followRoster(Predicate<NodeId> hasReplacedDisk) {
     newcomer.ifPresent(asking -> asking.followRoster(hasReplacedDisk));
   }

@@ -299,12 +299,50 @@ class GatekeeperTest {
     assertTrue(world.talk(third, joined) && world.talk(all.get(1), coordinator));
   }
 
+  private Run replaceDisk(Run old) {
+    world.stop(old);
+    Run empty = world.startEmpty(old.id().number());
+    world.meet(List.copyOf(world.running));
+    return empty;
+  }
+
+  @Test
+  void aDiskThatIsReplacedBeforeTheUpgradeIsFinishedStaysAReplacement() {
+    List<Run> old = releasedCluster();
+    Run third = world.restart(replaceDisk(old.get(2)));
+    world.meet(old.get(0), old.get(1), third);
+    assertTrue(third.identity().roster().hasReplacedDisk(third.id()));
+    assertEquals(Optional.empty(), old.getFirst().gate().finishUpgrade());
+    world.settle();
+    assertEquals(
+        List.of(third.id()),
+        world.founders.stream().filter(third.identity().roster()::hasReplacedDisk).toList());
+  }
+
+  @Test
+  void anUpgradeIsFinishedAfterEveryDiskWasReplaced() {
+    List<Run> all = releasedCluster().stream().map(this::replaceDisk).toList();
+    assertEquals(Optional.empty(), all.getFirst().gate().finishUpgrade());
+    world.settle();
+    for (Run run : all.subList(1, 3)) {
+      assertTrue(run.identity().roster().hasIdentity() && world.talk(all.getFirst(), run));
+    }
+  }
+
+  @Test
+  void aSoleReplicaIsNotStartedEmptyBeforeTheUpgradeIsFinished() {
+    world.hasSoleReplicas = true;
+    Run empty = replaceDisk(releasedCluster().getLast());
+    assertEquals(Optional.of(Dismissal.Reason.SHARD_LOST), empty.dismissed());
+  }
+
   @Test
   void anEmptyDiskWorksWithServersOfTheEarlierRelease() {
     Run empty = world.startEmpty(1);
     Greeting released = FeaturesTest.released(true);
     assertInstanceOf(Verdict.Wait.class, empty.greetedBy(new NodeId(2), released));
     assertEquals(Verdict.ADMIT, empty.greetedBy(new NodeId(3), released));
+    assertFalse(empty.identity().roster().hasReplacedDisk(empty.id()));
     assertFalse(empty.volume().noted.contains(Feature.IDENTITIES));
     assertTrue(empty.volume().noted.contains(Feature.PROGRAMS), "all three are new");
   }

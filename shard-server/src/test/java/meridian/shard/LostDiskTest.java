@@ -78,10 +78,26 @@ class LostDiskTest {
     assertFalse(bench.leads(A) || bench.leads(B) || bench.leads(C));
   }
 
-  /// Two servers were given other disks while the third had never been started.
+  /// C keeps its first disk, and the roster does not show that its stores were set aside.
   @Test
-  void aNewShardStartsIfAnyMemberHasItsFirstDisk() {
-    replaceAllDisks(node -> !node.equals(C));
+  void twoReplacedDisksDoNotOutvoteStoresThatWereSetAside() {
+    bench.leaveBehind();
+    for (NodeId node : List.of(A, B, C)) {
+      bench.loseDisk(node);
+      bench.machines.get(node).node.followRoster(server -> !server.equals(C));
+    }
+    bench.machines.get(C).node.hasLostAll();
+    bench.run(10_000_000, A, B, C);
+    read(B);
+    assertEquals(List.of(), answers(CoordinatorMessage.ReadReply.class));
+    assertFalse(bench.leads(A) || bench.leads(B) || bench.leads(C));
+  }
+
+  /// The preferred leader was given another disk before the shard had started.
+  @Test
+  void aNewShardStartsIfAMajorityHasItsFirstDisks() {
+    replaceAllDisks(A::equals);
+    assertFalse(bench.machines.get(A).replica().replica().isNewcomer());
     assertTrue(bench.leads(A) || bench.leads(B) || bench.leads(C));
   }
 
