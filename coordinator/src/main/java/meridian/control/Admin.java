@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.directory.ClusterMap;
@@ -91,7 +92,12 @@ public final class Admin {
   }
 
   private void awaitMergedServers() throws Refused {
-    await(() -> Rebuilds.awaitedServers(local.map()).stream().noneMatch(host::isUp));
+    awaitRebuiltMap(map -> Rebuilds.awaitedServers(map).stream().noneMatch(host::isUp));
+  }
+
+  /// A map that lacks the directory's rebuild awaits no server.
+  private void awaitRebuiltMap(Predicate<ClusterMap> isDone) throws Refused {
+    await(() -> !local.lacksRebuild(local.map()) && isDone.test(local.map()));
   }
 
   /// Adds the server with a disk to the map.
@@ -216,7 +222,7 @@ public final class Admin {
     if (id.equals(ShardId.DIRECTORY)) {
       checkAllAreKnown();
     }
-    return host.census().take(host, id, List.copyOf(local.map().nodes().keySet()), isClaim);
+    return host.census().take(host, id, local.servers(), isClaim);
   }
 
   /// The census reaches only the servers in this node's map, which cannot be refreshed without the
@@ -360,7 +366,7 @@ public final class Admin {
       return rebuildDirectory();
     }
     refreshBeforeRebuild(id);
-    await(() -> unreported(local.map()).isEmpty());
+    awaitRebuiltMap(map -> unreported(map).isEmpty());
     checkAllHaveReported(id, local.map());
     Map<NodeId, Holding> census = census(id, false);
     Rebuild planned = prepareRebuild(id, census);

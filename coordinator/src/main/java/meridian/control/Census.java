@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.directory.Refused;
 import meridian.ledger.StateMessage.Holding;
+import meridian.log.Configuration;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -77,6 +78,9 @@ public final class Census {
     SortedMap<NodeId, Holding> answers = open.get(holding.census());
     if (answers != null) {
       answers.put(from, holding);
+    }
+    if (holding.shard().equals(ShardId.DIRECTORY)) {
+      holding.configuration().filter(Configuration::isRebuilt).ifPresent(directoryRebuilds::found);
     }
   }
 

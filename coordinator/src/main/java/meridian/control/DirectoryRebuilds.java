@@ -18,20 +18,31 @@ final class DirectoryRebuilds {
   private final Map<NodeId, Long> claims = new HashMap<>();
   private Optional<Configuration> announced = Optional.empty();
 
+  /// Also includes rebuilds that a census has found. Those are no rivals of that census.
+  private Optional<Configuration> latest = Optional.empty();
+
   /// A server is taking the census for a rebuild that it will announce.
   synchronized void claimed(NodeId by) {
     claims.merge(by, 1L, Long::sum);
   }
 
   synchronized void announced(Configuration rebuilt) {
-    if (announced.filter(known -> known.number() >= rebuilt.number()).isEmpty()) {
-      announced = Optional.of(rebuilt);
-    }
+    announced = later(announced, rebuilt);
+    found(rebuilt);
+  }
+
+  /// A replica that a rebuild has erased may be the only record of it.
+  synchronized void found(Configuration rebuilt) {
+    latest = later(latest, rebuilt);
+  }
+
+  private static Optional<Configuration> later(Optional<Configuration> known, Configuration told) {
+    return known.filter(any -> any.number() >= told.number()).or(() -> Optional.of(told));
   }
 
   /// The latest rebuild. Its survivors may not have heard of it yet.
   synchronized Optional<Configuration> announced() {
-    return announced;
+    return latest;
   }
 
   synchronized Heard heard(NodeId self) {

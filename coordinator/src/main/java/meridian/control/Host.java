@@ -45,7 +45,7 @@ public interface Host {
   /// The disk space beyond the headroom, once it is known.
   OptionalLong spareBytes();
 
-  /// Sends a message to every server of the map, this one included. It may be lost.
+  /// Sends a message to every server of the map, and to this one. It may be lost.
   void tellAll(PaxosMessage message);
 
   /// The census that overhears this node's messages. By default, no server's answer arrives.

@@ -3,6 +3,7 @@ package meridian.control;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
@@ -17,6 +18,7 @@ import meridian.directory.ReportRows;
 import meridian.directory.Reports;
 import meridian.directory.Watch;
 import meridian.directory.Watched;
+import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -74,6 +76,12 @@ public final class LocalMap {
   /// The map as this node knows it.
   public ClusterMap map() {
     return map.changes() == 0 ? first() : map;
+  }
+
+  /// The servers of the map, and this one. A new server may get replicas before it has read a map
+  /// that lists it (rule N15).
+  public List<NodeId> servers() {
+    return Stream.concat(map().nodes().keySet().stream(), host.self().stream()).distinct().toList();
   }
 
   /// The map that this node would start with after a crash.
@@ -169,6 +177,18 @@ public final class LocalMap {
         .findFirst();
   }
 
+  /// Whether this node knows of a rebuild of the directory that a map does not show. The directory
+  /// serves before its leader's server has recorded the rebuild, and awaits no server until then.
+  boolean lacksRebuild(ClusterMap read) {
+    Stream<Configuration> own =
+        host.replicas().stream()
+            .filter(replica -> replica.shard().equals(ShardId.DIRECTORY))
+            .map(LocalReplica::configuration)
+            .filter(Configuration::isRebuilt);
+    return Stream.concat(own, host.census().directoryRebuilds().announced().stream())
+        .anyMatch(rebuilt -> Rebuilds.generation(rebuilt.number()) > Rebuilds.generation(read));
+  }
+
   /// A map from the directory with what a rebuild made it lose (rule N9).
   ///
   /// @param known this node's map from before the read
@@ -177,6 +197,10 @@ public final class LocalMap {
         rebuiltHere(read)
             .map(replica -> Rebuilds.begun(read, replica.configuration(), host::isUp))
             .orElse(read);
+    if (lacksRebuild(begun)) {
+      throw new Refused(
+          "the directory has not recorded its rebuild yet: repeat this command in a few seconds");
+    }
     if (Rebuilds.generation(begun) > Rebuilds.generation(known)) {
       return host.self().isPresent()
           ? Rebuilds.awaitingAbsent(Rebuilds.merged(begun, known), known, host::isUp)

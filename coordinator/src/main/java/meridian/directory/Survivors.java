@@ -88,11 +88,19 @@ public final class Survivors {
   /// By rule N2. A leader repairs damaged replicas, so they count while there is one.
   private boolean canElect() {
     boolean isLed = answers.values().stream().anyMatch(Holding::leads);
-    Predicate<NodeId> votes = isUp.and(node -> isLed || condition(node) != Condition.DAMAGED);
+    Predicate<NodeId> votes =
+        isUp.and(node -> isLed || condition(node) != Condition.DAMAGED)
+            .and(node -> !ignoresRebuild(node));
     return isMajority(newest.members(), votes)
         && (newest.before().isEmpty()
             || newest.members().stream().filter(votes).anyMatch(this::mayHaveNewestLog)
             || isMajority(newest.before(), votes.and(node -> condition(node) != Condition.ABSENT)));
+  }
+
+  /// A rebuild may have named a replica in pieces that answered too late, or not at all (rule N13).
+  private boolean ignoresRebuild(NodeId node) {
+    return condition(node) == Condition.IN_PIECES
+        && answer(node).flatMap(Holding::configuration).filter(newest::isRebuiltSince).isPresent();
   }
 
   private static boolean isMajority(List<NodeId> members, Predicate<NodeId> counts) {

@@ -454,7 +454,7 @@ public final class HostedNode {
 
   /// Tells every server what an operator wants.
   void tellAll(PaxosMessage wanted) {
-    map.map().nodes().keySet().forEach(server -> overseer.wish(server, wanted));
+    map.servers().forEach(server -> overseer.wish(server, wanted));
   }
 
   /// The cluster's map, as this node knows it.

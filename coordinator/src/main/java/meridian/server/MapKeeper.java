@@ -67,6 +67,10 @@ public final class MapKeeper implements AutoCloseable {
     return admin;
   }
 
+  List<NodeId> servers() {
+    return local.servers();
+  }
+
   Enrollment enrollment() {
     return new Enrollment(host, local);
   }

@@ -244,8 +244,7 @@ class StalledChangeTest {
   }
 
   /// Returns before any further message has crossed the network.
-  private static void awaitClosely(
-      ControlCluster cluster, Operator operator, BooleanSupplier isDone) {
+  static void awaitClosely(ControlCluster cluster, Operator operator, BooleanSupplier isDone) {
     long due = cluster.world().nowMicros() + 5 * SECONDS;
     while (!isDone.getAsBoolean()) {
       assertTrue(cluster.world().nowMicros() < due, "the change does not get that far");
@@ -274,7 +273,7 @@ class StalledChangeTest {
     assertTrue(replicas(cluster, id).allMatch(one -> one.replica().leader().isEmpty()));
   }
 
-  private static Stream<ShardReplica> replicas(ControlCluster cluster, ShardId id) {
+  static Stream<ShardReplica> replicas(ControlCluster cluster, ShardId id) {
     return cluster.replicas().filter(replica -> replica.shard().id().equals(id));
   }
 
