@@ -373,7 +373,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     if (message instanceof PaxosMessage.ChangeMembers order) {
       cluster.maps().ordered(order);
     }
-    local.map().nodes().keySet().stream()
+    local.servers().stream()
         .filter(cluster::exists)
         .forEach(server -> outbox.add(new Effects.Send(server, message)));
   }

@@ -91,9 +91,7 @@ final class Interference implements SimNetwork.Tampering {
       occupyLinks(chance.pick(plan.servers()), 100 * MILLIS + chance.skewed(5 * SECONDS));
     }
     if (plan.has(Ingredient.STALE_MAPS) && chance.percent(60)) {
-      world.tally().count("fault: stale map");
-      staleUntilMicros.put(
-          chance.pick(plan.coordinators()), world.nowMicros() + chance.between(0, 5 * SECONDS));
+      withholdMaps(chance.pick(plan.coordinators()), chance.between(0, 5 * SECONDS));
     }
     if (plan.has(Ingredient.LOST_ORDERS) && chance.percent(15)) {
       ordersLostUntilMicros = world.nowMicros() + chance.between(0, 15 * SECONDS);
@@ -123,6 +121,12 @@ final class Interference implements SimNetwork.Tampering {
       world.after(
           after, () -> to.forEach(other -> world.machine(other).arrive(new Input.Receiving(from))));
     }
+  }
+
+  /// Keeps new maps from a node for some time.
+  void withholdMaps(NodeId node, long micros) {
+    world.tally().count("fault: stale map");
+    staleUntilMicros.put(node, world.nowMicros() + micros);
   }
 
   /// Whether new maps are kept from a node.

@@ -7,13 +7,23 @@ import static meridian.simulate.StalledChangeTest.play;
 import static meridian.simulate.StalledChangeTest.rebuild;
 import static meridian.simulate.StalledChangeTest.restartIntoStall;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.control.Census;
+import meridian.control.Host;
+import meridian.control.LocalMap;
+import meridian.control.LocalReplica;
 import meridian.directory.ClusterMap.State;
+import meridian.directory.Succession;
 import meridian.model.NodeId;
+import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.runtime.NodeAdmission.Replaces;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
 import org.junit.jupiter.api.Test;
@@ -29,6 +39,72 @@ class UnheardRebuildTest {
   private static final NodeId N3 = new NodeId(3);
   private static final NodeId N4 = new NodeId(4);
   private static final NodeId N5 = new NodeId(5);
+
+  /// n4 has no replica, and has only heard the announcement. n6 has joined without its knowledge.
+  @Test
+  void noServerJoinsBeforeTheDirectoryHasRecordedItsRebuild() {
+    play(
+        (cluster, operator) -> {
+          cluster.remove(ControlCluster.COORDINATOR);
+          NodeId witness = join(operator, 2).getLast();
+          operator.pause(2 * SECONDS);
+          List.of(N3, N4).forEach(id -> cluster.world().machine(id).crash());
+          join(operator, 1);
+          operator.pause(2 * SECONDS);
+          List<NodeId> down = List.of(witness, new NodeId(6));
+          down.forEach(id -> cluster.world().machine(id).crash());
+          List.of(N1, N2).forEach(cluster::remove);
+          List.of(N3, N4).forEach(id -> cluster.world().machine(id).boot());
+          cluster.interference().begin();
+          cluster.interference().withholdMaps(N3, 25 * SECONDS);
+          operator.pause(4 * SECONDS);
+          assertTrue(rebuild(operator, N3, S0).isPresent());
+          operator.pause(2 * SECONDS);
+
+          var candidate =
+              new Succession.Candidate(new RegionId("r1"), ControlPlan.address(9), 9, NodeId.NONE);
+          Operator.Command<Site> joining = server -> server.enroll(candidate, Replaces.NONE);
+          assertEquals(Optional.empty(), operator.ask(N4, joining));
+          assertEquals(
+              Optional.empty(),
+              operator.ask(
+                  N3,
+                  server ->
+                      new LocalMap(restarted(server), server.local().map()).change(map -> map)));
+
+          cluster.interference().withholdMaps(N3, 3 * SECONDS);
+          Site joined = operator.ask(N4, joining).orElseThrow();
+          assertEquals(new NodeId(105), joined.id());
+          cluster.add(joined);
+          cluster.interference().end();
+          down.forEach(id -> cluster.world().machine(id).boot());
+          List.of(S1, S2).forEach(id -> insistOnRebuild(operator, id));
+          List.of(N1, N2).forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  /// n3 has an old replica, and refers the operator to n4, whose map does not list n4.
+  @Test
+  void aServerWithoutAMapKeepsItsOwnReplica() {
+    play(
+        (cluster, operator) -> {
+          cluster.world().machine(N3).crash();
+          cluster.interference().begin();
+          cluster.interference().withholdMaps(N4, 25 * SECONDS);
+          join(operator, 1);
+          StalledChangeTest.move(operator, S0, List.of(N1, N2, N4));
+          List.of(N1, N2).forEach(cluster::remove);
+          cluster.interference().end();
+          cluster.world().machine(N3).boot();
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), cluster.process(N4).orElseThrow().local().map().node(N4));
+
+          assertEquals(Optional.empty(), rebuild(operator, N3, S0));
+          assertEquals(List.of(N4), rebuild(operator, N4, S0).orElseThrow().shard().members());
+          List.of(S1, S2).forEach(id -> insistOnRebuild(operator, id));
+          List.of(N1, N2).forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
 
   /// Only the replica that the rebuild erases hears of it, and then all servers restart.
   @Test
@@ -93,6 +169,36 @@ class UnheardRebuildTest {
     } finally {
       cluster.close();
     }
+  }
+
+  /// A survivor that has heard no announcement, and does not see yet that its replica leads.
+  private static Host restarted(Host host) {
+    List<LocalReplica> following =
+        host.replicas().stream()
+            .map(
+                own ->
+                    new LocalReplica(
+                        own.shard(),
+                        own.range(),
+                        own.ballot(),
+                        own.configuration(),
+                        false,
+                        false,
+                        own.logged(),
+                        false,
+                        own.copies(),
+                        0,
+                        0))
+            .toList();
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "census" -> new Census();
+              case "replicas" -> following;
+              default -> method.invoke(host, arguments);
+            };
+    return (Host)
+        Proxy.newProxyInstance(Host.class.getClassLoader(), new Class<?>[] {Host.class}, handler);
   }
 
   private static void insistOnRebuild(Operator operator, ShardId id) {
