@@ -265,7 +265,7 @@ public final class Admin {
       throws Refused {
     ClusterMap map = withOwnRebuilds(id.equals(ShardId.DIRECTORY) ? withAnnounced(read) : read);
     Survivors survivors = new Planner(map, host::isUp).survivors(id, census);
-    Configuration next = survivors.rebuilt();
+    Configuration next = survivors.rebuilt(local.servers());
     List<NodeId> lost = new ArrayList<>(survivors.lost());
     if (!id.equals(ShardId.DIRECTORY)) {
       if (!hasMajority(map.directory())) {

@@ -1,5 +1,6 @@
 package meridian.directory;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,12 @@ public final class Survivors {
   ///
   /// @throws Refused if the shard can elect a leader, or has no usable replica
   public Configuration rebuilt() throws Refused {
+    return rebuilt(List.of());
+  }
+
+  /// @param servers all servers of the cluster
+  /// @throws Refused also if the choice depends on one that is running and has not answered
+  public Configuration rebuilt(Collection<NodeId> servers) throws Refused {
     if (canElect()) {
       throw new Refused(
           ("a majority of %s answers: `meridian admin replace` loses nothing, but needs a leader."
@@ -59,17 +66,36 @@ public final class Survivors {
     }
     List<NodeId> candidates = candidates();
     List<NodeId> left = candidates.isEmpty() ? copies() : candidates;
-    if (left.isEmpty()) {
-      throw new Refused(noReplica());
-    }
     // Of three survivors, two could elect a leader that lacks what the third has applied. The
     // others erase their replicas (rule N13).
     List<NodeId> best = left.stream().sorted(byLog().reversed()).limit(2).toList();
+    checkAnswered(servers, best);
+    if (left.isEmpty()) {
+      throw new Refused(noReplica());
+    }
     int limit = newest.before().isEmpty() ? newest.majority() : electors().size() + 1;
     return new Configuration(
         newest.number() + (limit - candidates.size()) * Rebuilds.STEP,
         left.stream().filter(best::contains).toList(),
         List.of());
+  }
+
+  /// A silent server may have the newest replica, which the rebuild would erase. A silent survivor
+  /// may be unusable, so no copy is erased in its favor (rule N15).
+  private void checkAnswered(Collection<NodeId> servers, List<NodeId> survivors) throws Refused {
+    boolean isCopyAtRisk =
+        survivors.stream().noneMatch(answers::containsKey) && !copies().isEmpty();
+    Optional<NodeId> silent =
+        servers.stream()
+            .filter(isUp.and(node -> !answers.containsKey(node)))
+            .filter(node -> isCopyAtRisk || !survivors.contains(node))
+            .findFirst();
+    if (silent.isPresent()) {
+      throw new Refused(
+          ("%1$s is running, but has not reported what it has of %2$s, so a rebuild could erase the"
+                  + " best replica: repeat this command. If %1$s runs an earlier release, upgrade it")
+              .formatted(silent.get(), id));
+    }
   }
 
   /// The servers that are down, and may have voted in the group.

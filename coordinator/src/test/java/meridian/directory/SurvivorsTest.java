@@ -46,7 +46,8 @@ class SurvivorsTest {
 
   private Configuration rebuilt() throws Refused {
     var shard = new ShardMap.Shard(S1, KeyRange.ALL, 1, FIRST.members());
-    return new Survivors(new ClusterMap.Shard(shard, 0), up::contains, answers).rebuilt();
+    return new Survivors(new ClusterMap.Shard(shard, 0), up::contains, answers)
+        .rebuilt(nodes(1, 2, 3, 4, 5, 6));
   }
 
   private void assertRefused(String reason) {
@@ -122,6 +123,26 @@ class SurvivorsTest {
     answer(1, WHOLE, FIRST, FIRST);
     answer(2, ABSENT, new Configuration(1_000, nodes(3), nodes()), FIRST);
     assertRefused("no replica of s1 answers");
+  }
+
+  @Test
+  void aSilentServerIsNotLeftOut() throws Refused {
+    up.add(n(2));
+    answer(3, ABSENT, NEXT, FIRST);
+    assertRefused("n2 is running, but has not reported");
+    answer(1, WHOLE, NEXT, FIRST);
+    assertRefused("n2 is running, but has not reported");
+    answer(2, WHOLE, NEXT, FIRST);
+    assertEquals(nodes(1, 2), rebuilt().members());
+  }
+
+  @Test
+  void noCopyIsErasedInFavorOfASilentMember() throws Refused {
+    up.add(n(1));
+    answer(4, WHOLE, FIRST, FIRST);
+    assertRefused("n1 is running, but has not reported");
+    answer(1, DAMAGED, FIRST, FIRST);
+    assertEquals(nodes(4), rebuilt().members());
   }
 
   @Test

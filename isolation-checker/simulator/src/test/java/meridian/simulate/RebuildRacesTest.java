@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import meridian.control.Admin;
 import meridian.control.Host;
 import meridian.control.LocalMap;
 import meridian.directory.ClusterMap;
@@ -46,7 +47,8 @@ class RebuildRacesTest {
           cluster.interference().hold(List.of(N1), List.of(N4), 3 * SECONDS);
           cluster.interference().hold(List.of(N3), List.of(N5), 3 * SECONDS);
           List<ClusterMap.Shard> done = new ArrayList<>();
-          List.of(N4, N5).forEach(at -> startRebuild(cluster, at, done));
+          startRebuild(cluster, N4, done, N1);
+          startRebuild(cluster, N5, done, N3);
           operator.pause(SECONDS);
           // Their announcements would cross.
           cluster.interference().hold(List.of(N4, N5), List.of(N4, N5), 2 * SECONDS);
@@ -65,11 +67,10 @@ class RebuildRacesTest {
           cluster.interference().begin();
           cluster.interference().hold(List.of(N1), List.of(N4), 3 * SECONDS);
           List<ClusterMap.Shard> done = new ArrayList<>();
-          startRebuild(cluster, N4, done);
+          startRebuild(cluster, N4, done, N1);
           operator.pause(SECONDS);
           cluster.interference().hold(List.of(N4), List.of(N1, N2, N3), 5 * SECONDS);
           operator.await("the first command", () -> !done.isEmpty());
-          cluster.interference().hold(List.of(N3), List.of(N5), 3 * SECONDS);
           startRebuild(cluster, N5, done);
           operator.pause(6 * SECONDS);
           cluster.interference().end();
@@ -85,7 +86,7 @@ class RebuildRacesTest {
           cluster.interference().begin();
           cluster.interference().hold(List.of(N1), List.of(N4), 3 * SECONDS);
           List<ClusterMap.Shard> done = new ArrayList<>();
-          startRebuild(cluster, N4, done);
+          startRebuild(cluster, N4, done, N1);
           operator.pause(SECONDS);
           replicas.forEach(id -> cluster.site(id).setWithheld(Optional.of(S0)));
           operator.pause(3 * SECONDS);
@@ -116,6 +117,31 @@ class RebuildRacesTest {
           assertEquals(Optional.empty(), rebuild(operator, N3, S0));
           assertEquals(List.of(N4), rebuild(operator, N4, S0).orElseThrow().shard().members());
           lost.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  /// n3 does not know that n4 has taken its place. Only n4 has the directory's later commits.
+  @Test
+  void aRebuildErasesNoReplicaOfAServerThatAnswersLate() {
+    play(
+        (cluster, operator) -> {
+          join(operator, 1);
+          operator.pause(2 * SECONDS);
+          cluster.site(N3).setWithheld(Optional.of(S0));
+          cluster.interference().begin();
+          cluster.interference().withholdMaps(N3, 25 * SECONDS);
+          move(operator, S0, List.of(N1, N2, N4));
+          List.of(N1, N2).forEach(cluster::remove);
+          cluster.site(N3).setWithheld(Optional.empty());
+          operator.pause(SECONDS);
+          cluster.interference().hold(List.of(N4), List.of(N3), 3 * SECONDS);
+          assertEquals(Optional.empty(), rebuild(operator, N3, S0));
+          cluster.interference().end();
+          assertEquals(List.of(N4), rebuild(operator, N3, S0).orElseThrow().shard().members());
+          for (ShardId id : List.of(S1, S2)) {
+            operator.insist("the rebuild of " + id, server -> server.admin().rebuild(id));
+          }
+          List.of(N1, N2).forEach(id -> operator.set(id, State.RETIRED));
         });
   }
 
@@ -218,12 +244,27 @@ class RebuildRacesTest {
   }
 
   /// Starts `rebuild s0`, which adds its result to a list unless it is refused.
-  private static void startRebuild(ControlCluster cluster, NodeId at, List<ClusterMap.Shard> done) {
+  ///
+  /// @param dropped servers whose connections close at the end of a census of two seconds
+  private static void startRebuild(
+      ControlCluster cluster, NodeId at, List<ClusterMap.Shard> done, NodeId... dropped) {
     ControlledNode node = cluster.process(at).orElseThrow();
+    long closeMicros = cluster.world().nowMicros() + 19 * SECONDS / 10;
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            method.getName().equals("isUp")
+                    && List.of(dropped).contains(arguments[0])
+                    && cluster.world().nowMicros() > closeMicros
+                ? false
+                : method.invoke(node, arguments);
+    var host =
+        (Host)
+            Proxy.newProxyInstance(
+                Host.class.getClassLoader(), new Class<?>[] {Host.class}, handler);
     node.spawn(
         () -> {
           try {
-            done.add(node.admin().rebuild(S0).shard());
+            done.add(new Admin(host, node.local()).rebuild(S0).shard());
           } catch (Refused refused) {
             cluster.trace("refused", at, String.valueOf(refused.getMessage()));
           }
