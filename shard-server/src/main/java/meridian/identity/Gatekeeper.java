@@ -219,17 +219,29 @@ public final class Gatekeeper {
     }
     Roster other = theirs.roster();
     if (!other.hasIdentity()) {
-      return roster().hasIdentity() ? own() : own().with(noted(peer, other));
+      return roster().hasIdentity() ? own() : own().with(noted(roster(), peer, other));
     }
     // Two servers can finish an upgrade at the same time. The lower identity wins.
     boolean adopts = !roster().hasIdentity() || other.cluster() < roster().cluster();
-    return own().with(adopts ? other.merged(roster()) : roster().merged(other));
+    return own().with(adopts ? other.merged(notOverruledBy(other)) : roster().merged(other));
+  }
+
+  /// Notes from before the identity may be stale, whatever their generation. The roster that has
+  /// the identity was made from current greetings, so it overrules them (rule I5).
+  private Roster notOverruledBy(Roster other) {
+    Roster kept = roster();
+    for (NodeId server : other.disks().keySet()) {
+      if (!kept.hasIdentity() && !server.equals(self) && !kept.isRetired(server)) {
+        kept = kept.without(server);
+      }
+    }
+    return kept;
   }
 
   /// Before the cluster has an identity, disks are noted but not enforced: a server may go back to
   /// an earlier release, and get a new disk there.
-  private Roster noted(NodeId peer, Roster other) {
-    Roster noted = roster();
+  private static Roster noted(Roster own, NodeId peer, Roster other) {
+    Roster noted = own;
     for (var entry : other.disks().entrySet()) {
       NodeId server = entry.getKey();
       if (other.isRetired(server) || (server.equals(peer) && !noted.isRetired(peer))) {
@@ -417,7 +429,12 @@ public final class Gatekeeper {
             : Optional.of(FeatureUse.unheard(absent));
     if (complaint.isEmpty()) {
       if (!roster().hasIdentity()) {
-        keep(memory.with(own().with(new Roster(Long.reverse(own().disk()), roster().disks()))));
+        // A disk that was just confirmed has not noted the greetings that confirmed it.
+        Roster current = roster();
+        for (var peer : peers.entrySet()) {
+          current = noted(current, peer.getKey(), peer.getValue().roster());
+        }
+        keep(memory.with(own().with(new Roster(Long.reverse(own().disk()), current.disks()))));
       }
       wanted.forEach(features::use);
     }

@@ -329,6 +329,49 @@ class GatekeeperTest {
     }
   }
 
+  /// The server goes back to the earlier release, gets a new disk there, and is upgraded again.
+  private Run replaceDiskUnderTheEarlierRelease(Run old) {
+    world.stop(old);
+    return world.start(old.id().number(), World.Volume.released());
+  }
+
+  private void assertAllTalk(Run... runs) {
+    world.meet(runs);
+    for (Run one : runs) {
+      assertEquals(Optional.empty(), one.dismissed());
+      for (Run other : runs) {
+        assertTrue(one.equals(other) || world.talk(one, other), one.id() + " and " + other.id());
+      }
+    }
+  }
+
+  @Test
+  void aStaleNoteOfAReplacementDoesNotDismissAServer() {
+    List<Run> all = releasedCluster();
+    Run third = replaceDiskUnderTheEarlierRelease(replaceDisk(all.get(2)));
+    world.meet(all.get(1), third);
+    assertEquals(Optional.empty(), all.get(1).gate().finishUpgrade());
+    world.settle();
+    assertAllTalk(all.get(0), all.get(1), third);
+  }
+
+  /// n1 has no data yet, so the shards stop if n2 refuses n3.
+  @Test
+  void aServerThatWasJustConfirmedFinishesAnUpgradeWithTheDisksOfAll() {
+    List<Run> all = releasedCluster();
+    Run second = all.get(1);
+    Run third = replaceDiskUnderTheEarlierRelease(all.get(2));
+    world.stop(all.getFirst());
+    Run first = world.startEmpty(1);
+    first.greetedBy(second.id(), second.gate().greeting());
+    first.greetedBy(third.id(), third.gate().greeting());
+    second.greetedBy(first.id(), first.gate().greeting());
+    third.greetedBy(first.id(), first.gate().greeting());
+    assertEquals(Optional.empty(), first.gate().finishUpgrade());
+    world.meet(first, second);
+    assertAllTalk(first, second, third);
+  }
+
   @Test
   void aSoleReplicaIsNotStartedEmptyBeforeTheUpgradeIsFinished() {
     world.hasSoleReplicas = true;
