@@ -168,7 +168,8 @@ class QueriesTest extends Cases {
     gives(
         "2024-01-01 17:00:00+00",
         "select timestamp '2024-01-01 12:00:00' at time zone 'America/New_York'");
-    fails("0A000", "::timestamp", "select x at time zone 'UTC' from (select at x from t) s");
+    gives("2024-01-01 12:00:00", "select x at time zone 'UTC' from (select at x from t) s");
+    fails("0A000", "::timestamp", "select (array[at])[1] at time zone 'UTC' from t");
     fails("22007", "invalid interval", "select interval '1 fortnight'");
   }
 

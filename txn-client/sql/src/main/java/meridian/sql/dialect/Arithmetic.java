@@ -32,6 +32,9 @@ abstract sealed class Arithmetic permits Operators {
     if (terms.size() == 1) {
       return terms.getFirst().type();
     }
+    if (ExpressionTypes.isCondition(terms)) {
+      return SqlType.BOOLEAN;
+    }
     List<SqlType> types =
         terms.stream().filter(term -> !term.isAny(ARITHMETIC)).map(Term::type).toList();
     if (types.isEmpty()) {
@@ -227,9 +230,9 @@ abstract sealed class Arithmetic permits Operators {
     if (operator.is("+")
         && !out.isEmpty()
         && !next(1).isAny(PRODUCTS)
-        && (next(0).type() == SqlType.DATE || mayBeDate(next(0).nodes()))
+        && next(0).type() == SqlType.DATE
         && operandSoFar(ARITHMETIC).stream().anyMatch(Intervals::givesTimestamp)) {
-      widenNextDate();
+      in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", next(0).nodes()), SqlType.TIMESTAMP));
     }
     Term right = next(0);
     boolean isScaled = next(1).isAny(PRODUCTS);
@@ -246,25 +249,6 @@ abstract sealed class Arithmetic permits Operators {
     } else {
       out.add(operator);
     }
-  }
-
-  /// Makes a timestamp of the next operand, which is or may be a date.
-  private void widenNextDate() throws SQLException {
-    List<Node> nodes = next(0).nodes();
-    if (next(0).type() == SqlType.DATE) {
-      in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", nodes), SqlType.TIMESTAMP));
-    } else {
-      in.set(at, Term.of(Node.sql("DATEADD(HOUR, 0, #)", nodes), SqlType.UNKNOWN));
-    }
-  }
-
-  private boolean mayBeDate(List<Node> value) {
-    if (value.size() == 1 && Subqueries.isQuery(value.getFirst())) {
-      return Select.allOf(value.getFirst().children()).stream()
-          .flatMap(select -> select.items().stream())
-          .anyMatch(item -> Terms.whole(Groupings.valueOf(item), columns).type() == SqlType.DATE);
-    }
-    return Operators.isColumn(value) && columns.mayBeDate(value.getLast());
   }
 
   /// Makes a timestamp of the sum so far if that is a date: H2 would drop the time of day.

@@ -47,9 +47,6 @@ final class Calls {
   /// Exact for quotients and floats, and wide enough for any amount.
   private static final String WIDE = "NUMERIC(140, 60)";
 
-  private static final Set<String> FLOAT_TYPES =
-      Set.of("REAL", "DOUBLE", "FLOAT", "FLOAT4", "FLOAT8");
-
   /// Formats without names, separators or symbols of a locale.
   private static final Pattern NEUTRAL_FORMAT =
       Pattern.compile("(?i)(?:YYYY|YY|MM|DDD|DD|HH24|HH12|HH|MI|SS|IW|FM|\"[^\"]*\"|[-09 :/.,])*+");
@@ -257,8 +254,12 @@ final class Calls {
   }
 
   static boolean hasFloat(Term value, ColumnTypes columns) {
-    return columns.readsFloat(value.nodes())
-        || Node.any(value.nodes(), node -> node.isAny(FLOAT_TYPES));
+    return Node.any(
+        value.nodes(),
+        node -> {
+          columns.work.spend(1);
+          return node.isAny(Numbers.FLOAT_TYPES) || node.source().has(Source.Trait.FLOAT);
+        });
   }
 
   private List<Node> remainder(Term dividend, Term divisor) throws SQLException {
@@ -287,12 +288,9 @@ final class Calls {
     List<Node> pattern = parts.getLast();
     boolean isSearch =
         parts.size() == 2
-            && ((pattern.size() == 1 && pattern.getFirst().kind() == Node.Kind.STRING)
-                || Node.written(pattern).matches("(?i)CAST ?\\('[^']*' AS TEXT\\)")
-                || (pattern.size() == 3
-                    && pattern.getFirst().kind() == Node.Kind.STRING
-                    && pattern.getLast().is("TEXT"))
-                || (!columns.definesTable() && columns.isText(pattern)));
+            && (columns.definesTable()
+                ? Node.written(pattern).matches("(?is)'.*'(::TEXT)?|CAST ?\\('[^']*' AS TEXT\\)")
+                : ExpressionTypes.isText(pattern, columns));
     if (isSearch && name.is("SUBSTRING")) {
       return Node.sql("MERIDIAN_SUBSTRING(#, #)", parts.getFirst(), pattern);
     }
@@ -360,7 +358,7 @@ final class Calls {
           hasFloat(one, columns)
               && !columns.definesTable()
               && !Node.at(one.nodes(), 0).is("MERIDIAN_TEXT");
-      boolean isBoolean = one.type() == SqlType.BOOLEAN || one.is("TRUE") || one.is("FALSE");
+      boolean isBoolean = one.type() == SqlType.BOOLEAN;
       if (isBoolean && !columns.definesTable()) {
         texts.add(
             Term.of(Node.sql("LEFT(#, 1)", Casts.text(one.nodes()).nodes()), SqlType.UNKNOWN));

@@ -11,11 +11,26 @@ import meridian.sql.dialect.Term.SqlType;
 final class CaseResults {
   private static final Set<String> AFTER_RESULT = Set.of("WHEN", "ELSE", "END");
 
+  /// Each level would read all those within it again.
+  private static final int NESTED_MAX = 16;
+
   private CaseResults() {}
 
+  /// The results other than NULL; none if there are too many nested ones.
+  ///
   /// @param body of a CASE, with its END
-  static List<Node> alike(List<Node> body, ColumnTypes columns) throws SQLException {
-    var starts = new ArrayList<Integer>();
+  static List<List<Node>> values(List<Node> body, ColumnTypes columns) {
+    if (body.stream().filter(node -> node.is("CASE")).count() > NESTED_MAX) {
+      return List.of();
+    }
+    return results(body, new ArrayList<>(), columns).stream()
+        .filter(one -> !one.is("NULL"))
+        .map(Term::nodes)
+        .toList();
+  }
+
+  /// @param starts receives the position of each result
+  private static List<Term> results(List<Node> body, List<Integer> starts, ColumnTypes columns) {
     var results = new ArrayList<Term>();
     for (int i = 0, open = 0; i < body.size(); i++) {
       Node node = body.get(i);
@@ -27,6 +42,13 @@ final class CaseResults {
       }
       open += node.is("CASE") ? 1 : node.is("END") ? -1 : 0;
     }
+    return results;
+  }
+
+  /// @param body of a CASE, with its END
+  static List<Node> alike(List<Node> body, ColumnTypes columns) throws SQLException {
+    var starts = new ArrayList<Integer>();
+    List<Term> results = results(body, starts, columns);
     List<Term> alike = Casts.alike(results);
     List<Node> out = new ArrayList<>(body);
     for (int i = results.size() - 1; i >= 0; i--) {

@@ -58,7 +58,8 @@ final class Casts {
   static Term operand(Term value, List<Node> typeName, ColumnTypes columns) throws SQLException {
     if (Node.at(typeName, 0).isAny(Set.of("TIMESTAMP", "TIMESTAMPTZ"))
         && !columns.definesTable()
-        && columns.mayBeText(value.nodes())) {
+        && !value.is(Node.Kind.STRING)
+        && ExpressionTypes.isText(value.nodes(), columns)) {
       return Term.of(Node.sql("MERIDIAN_WITH_OFFSET(#)", value.nodes()), SqlType.UNKNOWN);
     }
     boolean isToText = Node.at(typeName, 0).isAny(Set.of("TEXT", "VARCHAR", "CHAR", "CHARACTER"));
@@ -76,7 +77,7 @@ final class Casts {
             || value.is("NULL")
             || value.first().is("MERIDIAN_TEXT")
             || columns.definesTable()
-            || columns.isText(value.nodes())
+            || ExpressionTypes.isText(value.nodes(), columns)
             || (value.type() != SqlType.UNKNOWN
                 && value.type() != SqlType.BOOLEAN
                 && value.type() != SqlType.NUMERIC);

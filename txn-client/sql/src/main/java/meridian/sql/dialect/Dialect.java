@@ -124,6 +124,7 @@ public final class Dialect {
     statement = Subqueries.withExactRows(statement, false);
     statement = Node.everywhere(statement, level -> MergedColumns.qualified(level, joins));
     statement = new Groupings(joins).byInputColumns(statement);
+    statement = Names.resolved(statement, columns, types);
     statement = Node.everywhere(statement, level -> SetOperations.unpadded(level, types));
     statement = Node.everywhere(statement, Frames::cancellable);
     statement = Node.everywhere(statement, Orderings::rewritten);

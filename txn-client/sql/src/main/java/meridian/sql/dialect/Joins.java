@@ -245,12 +245,16 @@ final class Joins {
     if (Node.at(level, at).is("(")) {
       columns = keys(level.get(at++));
     }
-    List<Node> inner = name.children();
+    return new Item(alias, columns, isJoin(name), Math.min(at, level.size()));
+  }
+
+  /// Whether an item of a FROM clause is a join in parentheses.
+  static boolean isJoin(Node item) {
+    List<Node> inner = item.children();
     while (inner.size() == 1 && inner.getFirst().is("(")) {
       inner = inner.getFirst().children();
     }
-    boolean isJoin =
-        Node.find(inner, 0, "JOIN") < inner.size() && Node.find(inner, 0, "FROM") == inner.size();
-    return new Item(alias, columns, isJoin, Math.min(at, level.size()));
+    return Node.find(inner, 0, "JOIN") < inner.size()
+        && Node.find(inner, 0, "FROM") == inner.size();
   }
 }

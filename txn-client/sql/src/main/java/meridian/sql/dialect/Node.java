@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 /// @param space the blanks before it; a comment counts as one blank
 /// @param text as it was written; of a group its opening bracket; of a parameter its number
 /// @param word what it is compared by: a word in capitals, otherwise its text
-record Node(Kind kind, String space, String text, String word, List<Node> children) {
+/// @param source what it reads, if it is a column reference that [Names] has resolved
+record Node(Kind kind, String space, String text, String word, List<Node> children, Source source) {
   /// Stands for a position beyond either end of a level.
   static final Node NONE = new Node(Kind.SIGN, "", "", "", List.of());
 
@@ -42,6 +43,10 @@ record Node(Kind kind, String space, String text, String word, List<Node> childr
   @FunctionalInterface
   interface Rule {
     List<Node> apply(List<Node> level) throws SQLException;
+  }
+
+  private Node(Kind kind, String space, String text, String word, List<Node> children) {
+    this(kind, space, text, word, children, Source.UNKNOWN);
   }
 
   // --- reading ---
@@ -157,11 +162,15 @@ record Node(Kind kind, String space, String text, String word, List<Node> childr
   }
 
   Node with(List<Node> others) {
-    return new Node(kind, space, text, word, others);
+    return new Node(kind, space, text, word, others, source);
   }
 
   Node after(String blanks) {
-    return new Node(kind, blanks, text, word, children);
+    return new Node(kind, blanks, text, word, children, source);
+  }
+
+  Node reading(Source column) {
+    return new Node(kind, space, text, word, children, column);
   }
 
   /// Applies a rule to a level and to all levels within it, the innermost first.

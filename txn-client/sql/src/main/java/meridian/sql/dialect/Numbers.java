@@ -12,9 +12,11 @@ final class Numbers {
       Set.of("ROUND TRUNC CEIL CEILING FLOOR SIGN EXTRACT DATE_PART MERIDIAN_EXTRACT".split(" "));
 
   private static final Set<String> KEEP_TYPE =
-      Set.of("SUM AVG MIN MAX ABS COALESCE NULLIF GREATEST LEAST ROUND TRUNC".split(" "));
+      Set.of(
+          "SUM AVG MIN MAX ABS COALESCE NULLIF GREATEST LEAST ROUND TRUNC LAG LEAD FIRST_VALUE LAST_VALUE"
+              .split(" "));
 
-  private static final int ALIASES_MAX = 3;
+  static final Set<String> FLOAT_TYPES = Set.of("REAL", "DOUBLE", "FLOAT", "FLOAT4", "FLOAT8");
 
   private final ColumnTypes columns;
   private final BiPredicate<List<Node>, Integer> isSought;
@@ -32,8 +34,8 @@ final class Numbers {
                 Node.at(level, at + 1).is("(")
                     ? level.get(at).isAny(FRACTIONAL) && !Node.at(level, at + 2).is("::")
                     : !Node.at(level, at + 1).isAny(Set.of("::", "."))
-                        && columns.hasFraction(level.get(at)))
-        .hasOperand(value, 0);
+                        && level.get(at).source().has(Source.Trait.FRACTION))
+        .hasOperand(value);
   }
 
   /// Whether a value is a NUMERIC without a precision, which has 100,000 digits in H2.
@@ -42,8 +44,27 @@ final class Numbers {
             columns,
             (level, at) ->
                 !Node.at(level, at + 1).isAny(Set.of("::", "(", "."))
-                    && (columns.isUnlimited(level.get(at)) || endsCast(level, at)))
-        .hasOperand(value, 0);
+                    && (level.get(at).source().has(Source.Trait.UNLIMITED) || endsCast(level, at)))
+        .hasOperand(value);
+  }
+
+  /// Whether a value reads a float or a NUMERIC without a precision, and does not cast it.
+  static boolean isFloat(List<Node> value) {
+    for (int i = 0; i < value.size(); i++) {
+      Node node = value.get(i);
+      List<Node> inner = node.children();
+      if (Node.at(value, i - 1).is("CAST")) {
+        inner = Node.from(inner, Node.find(inner, 0, "AS"));
+      }
+      if (!Node.at(value, i + 1).is("::")
+          && (node.isAny(FLOAT_TYPES)
+              || node.source().has(Source.Trait.FLOAT)
+              || (endsCast(value, i) && !Node.at(value, i + 1).is("("))
+              || isFloat(inner))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean endsCast(List<Node> level, int at) {
@@ -81,9 +102,7 @@ final class Numbers {
   }
 
   /// Searches the operands that decide the type of a value.
-  ///
-  /// @param aliases how many aliases have been followed to get here
-  private boolean hasOperand(List<Node> value, int aliases) {
+  private boolean hasOperand(List<Node> value) {
     columns.work.spend(value.size());
     if (Node.find(value, 0, "END", "::") < value.size()) {
       return false; // the results of this CASE do not decide
@@ -92,7 +111,7 @@ final class Numbers {
       if (value.get(i).is("CASE") || value.get(i).is("WHEN")) {
         i = endOfCondition(value, i);
       } else if (isSought.test(value, i)
-          || (!Node.at(value, i + 1).is("::") && isWithin(value, i, aliases))) {
+          || (!Node.at(value, i + 1).is("::") && isWithin(value, i))) {
         return true;
       }
     }
@@ -107,22 +126,15 @@ final class Numbers {
     return at;
   }
 
-  private boolean isWithin(List<Node> value, int at, int aliases) {
+  private boolean isWithin(List<Node> value, int at) {
     Node node = value.get(at);
     Node before = Node.at(value, at - 1);
     if (Subqueries.isQuery(node)) {
       return Select.allOf(node.children()).stream()
-          .anyMatch(select -> hasOperand(Groupings.valueOf(select.items().getFirst()), aliases));
+          .anyMatch(select -> hasOperand(Groupings.valueOf(select.items().getFirst())));
     }
-    if (node.is("(")) {
-      return (!Terms.isFunction(before) || before.isAny(KEEP_TYPE))
-          && hasOperand(node.children(), aliases);
-    }
-    return node.isName()
-        && !Node.at(value, at + 1).isAny(Set.of("(", "."))
-        && aliases < ALIASES_MAX
-        && columns.valuesOf(node).size() == 1
-        && !columns.isDeclared(node)
-        && hasOperand(columns.valuesOf(node).getFirst(), aliases + 1);
+    return node.is("(")
+        && (!Terms.isFunction(before) || before.isAny(KEEP_TYPE))
+        && hasOperand(node.children());
   }
 }

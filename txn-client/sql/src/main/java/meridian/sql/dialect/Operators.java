@@ -118,10 +118,7 @@ final class Operators extends Arithmetic {
     return !columns.definesTable()
         && !operand.first().is("MERIDIAN_TEXT")
         && !Node.any(operand.nodes(), node -> node.is("ARRAY") || node.is("ARRAY_AGG"))
-        && (operand.type() == SqlType.BOOLEAN
-            || operand.is("TRUE")
-            || operand.is("FALSE")
-            || Calls.hasFloat(operand, columns));
+        && (operand.type() == SqlType.BOOLEAN || Calls.hasFloat(operand, columns));
   }
 
   private static boolean isJson(Term operand, Term other) {
@@ -280,8 +277,7 @@ final class Operators extends Arithmetic {
     for (Select select : Select.allOf(query)) {
       SqlType type = Terms.whole(select.items().getFirst(), columns).type();
       if ((type == SqlType.NUMERIC && column.type() == SqlType.INTEGER)
-          || (type != SqlType.DATE
-              && (column.type() == SqlType.DATE || columns.mayBeDate(column.nodes().getLast())))) {
+          || (type != SqlType.DATE && column.type() == SqlType.DATE)) {
         return true;
       }
     }

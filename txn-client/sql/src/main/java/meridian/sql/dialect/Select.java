@@ -20,7 +20,7 @@ record Select(List<Node> level, int start, int from, int afterFrom, int end) {
     for (int start = Node.find(level, 0, "SELECT"); start < level.size(); ) {
       int end = start + 1;
       while (end < level.size()
-          && !level.get(end).isAny(ENDS)
+          && (!level.get(end).isAny(ENDS) || Node.startsWith(level, end - 1, "*", "EXCEPT"))
           && !Node.startsWith(level, end, "ON", "CONFLICT")) {
         end++;
       }

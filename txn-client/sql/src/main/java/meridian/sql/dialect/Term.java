@@ -29,6 +29,15 @@ record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
       return this == DATE || this == TIMESTAMP || this == TIMESTAMPTZ;
     }
 
+    /// The type that several values share; integers beside a NUMERIC do not count.
+    static SqlType common(List<SqlType> types) {
+      Set<SqlType> distinct = Set.copyOf(types);
+      if (distinct.equals(Set.of(NUMERIC, INTEGER))) {
+        return NUMERIC;
+      }
+      return distinct.size() == 1 ? types.getFirst() : UNKNOWN;
+    }
+
     /// The type that a name in SQL stands for.
     ///
     /// @param name in capitals

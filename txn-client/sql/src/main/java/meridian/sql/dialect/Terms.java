@@ -30,24 +30,6 @@ final class Terms {
   private static final Set<String> UNITS =
       Set.of("YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND");
 
-  /// Functions whose result has the type of their first argument.
-  private static final Set<String> KEEP_TYPE =
-      Set.of(
-          "MIN",
-          "MAX",
-          "ANY_VALUE",
-          "ABS",
-          "MOD",
-          "ROUND",
-          "TRUNC",
-          "CEIL",
-          "CEILING",
-          "FLOOR",
-          "NULLIF",
-          "COALESCE",
-          "GREATEST",
-          "LEAST");
-
   private static final Pattern DECIMAL = Pattern.compile("[\\d_]*\\.[\\d_]*|[\\d_.]+[eE][+-]?\\d+");
 
   private final List<Node> level;
@@ -220,8 +202,9 @@ final class Terms {
     return switch (name.word()) {
       case "CURRENT_DATE" -> Term.of(level.subList(start, at), SqlType.DATE);
       case "CURRENT_TIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMPTZ);
+      case "TRUE", "FALSE" -> Term.of(level.subList(start, at), SqlType.BOOLEAN);
       case "LOCALTIMESTAMP" -> Term.of(level.subList(start, at), SqlType.TIMESTAMP);
-      default -> new Term(level.subList(start, at), () -> columns.of(name.key()));
+      default -> new Term(level.subList(start, at), name.source()::type);
     };
   }
 
@@ -250,11 +233,12 @@ final class Terms {
     for (int open = 1; open > 0 && at < level.size(); at++) {
       open += peek(0).is("CASE") ? 1 : peek(0).is("END") ? -1 : 0;
     }
-    if (isTranslated) {
-      return Term.of(level.subList(start, at), SqlType.UNKNOWN);
-    }
-    List<Node> inner = Operators.translated(level.subList(start + 1, at), columns);
-    return Term.of(Node.sql("CASE #", CaseResults.alike(inner, columns)), SqlType.UNKNOWN);
+    List<Node> written = level.subList(start + 1, at);
+    List<Node> body =
+        isTranslated ? written : CaseResults.alike(Operators.translated(written, columns), columns);
+    return new Term(
+        isTranslated ? level.subList(start, at) : Node.sql("CASE #", body),
+        () -> ExpressionTypes.common(CaseResults.values(body, columns), columns));
   }
 
   private Term call(List<Node> nodes) throws SQLException {
@@ -279,48 +263,19 @@ final class Terms {
         nodes.size() == 2 && !isTable && !keepsScale && !isTranslated
             ? Calls.translated(name, arguments, columns).orElse(nodes)
             : nodes,
-        () ->
-            switch (name.word()) {
-              case "NOW",
-                  "CURRENT_TIMESTAMP",
-                  "TO_TIMESTAMP",
-                  "MERIDIAN_FROM_EPOCH",
-                  Casts.IN_ZONE ->
-                  SqlType.TIMESTAMPTZ;
-              case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
-              case Casts.BYTEA, Operators.JSON_GET, JsonKeys.KEY -> SqlType.BINARY;
-              case "COUNT", "EXTRACT", "LENGTH", "OCTET_LENGTH", "POSITION", "ASCII" ->
-                  Set.of("EPOCH", "SECOND", "SECONDS").contains(Node.at(arguments, 0).key())
-                      ? SqlType.NUMERIC
-                      : SqlType.INTEGER;
-              case "JSON_OBJECT", "JSON_ARRAY", "JSON_ARRAYAGG", "JSON_OBJECTAGG" -> SqlType.JSON;
-              case "JSON_BUILD_OBJECT", "JSON_BUILD_ARRAY", "JSON_AGG" -> SqlType.JSON;
-              case "JSONB_BUILD_OBJECT", "JSONB_BUILD_ARRAY", "JSONB_AGG" -> SqlType.JSON;
-              default -> name.isAny(KEEP_TYPE) ? commonType(arguments) : SqlType.UNKNOWN;
-            });
+        () -> ExpressionTypes.ofCall(name, arguments, columns));
   }
 
   private boolean isSubquery(int ahead) {
     return Node.at(peek(ahead).children(), 0).isAny(Set.of("SELECT", "WITH", "VALUES"));
   }
 
-  /// The type that all arguments share; integers beside a NUMERIC do not count.
-  private SqlType commonType(List<Node> arguments) {
-    List<SqlType> types =
-        Node.split(arguments, ",").stream()
-            .filter(one -> one.size() != 1 || one.getFirst().kind() != Node.Kind.STRING)
-            .map(this::typeOf)
-            .distinct()
-            .toList();
-    if (Set.copyOf(types).equals(Set.of(SqlType.NUMERIC, SqlType.INTEGER))) {
-      return SqlType.NUMERIC;
-    }
-    return types.size() == 1 ? types.getFirst() : SqlType.UNKNOWN;
-  }
-
   /// The type of an expression that has been translated.
   private SqlType typeOf(List<Node> expression) {
     try {
+      if (Node.at(expression, 0).isAny(Set.of("SELECT", "WITH"))) {
+        return ExpressionTypes.ofQuery(expression, columns);
+      }
       return Arithmetic.typeOf(new Terms(expression, columns, true).all());
     } catch (SQLException refused) {
       return SqlType.UNKNOWN;

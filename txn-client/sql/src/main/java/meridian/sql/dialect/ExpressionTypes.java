@@ -1,0 +1,128 @@
+package meridian.sql.dialect;
+
+import java.util.List;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// What the outermost operator or call of an expression shows about its type.
+final class ExpressionTypes {
+  /// Functions whose result has the type of their arguments.
+  private static final Set<String> KEEP_TYPE =
+      Set.of(
+          "MIN MAX ANY_VALUE ABS MOD ROUND TRUNC CEIL CEILING FLOOR NULLIF COALESCE GREATEST LEAST"
+              .split(" "));
+
+  private static final Set<String> WINDOW_VALUES =
+      Set.of("LAG", "LEAD", "FIRST_VALUE", "LAST_VALUE", "NTH_VALUE");
+
+  private static final Set<String> TEXT_TYPES = Set.of("TEXT", "VARCHAR");
+
+  private static final Set<String> TEXT_FUNCTIONS =
+      Set.of(
+          "CONCAT CONCAT_WS LOWER UPPER REPLACE REGEXP_REPLACE SPLIT_PART TO_CHAR TRIM BTRIM LTRIM RTRIM MERIDIAN_JSON_TEXT"
+              .split(" "));
+
+  private static final Set<String> PREDICATES =
+      Set.of("= <> != < <= > >= AND OR NOT IS IN LIKE ILIKE REGEXP BETWEEN".split(" "));
+
+  private static final Set<String> NO_EXPRESSION =
+      Set.of(",", "SELECT", "WHERE", "HAVING", "ORDER");
+
+  private ExpressionTypes() {}
+
+  static boolean isCondition(List<Term> terms) {
+    return terms.stream().anyMatch(term -> term.isAny(PREDICATES))
+        && terms.stream().noneMatch(term -> term.isAny(NO_EXPRESSION));
+  }
+
+  /// The type of a call.
+  ///
+  /// @param arguments translated
+  static SqlType ofCall(Node name, List<Node> arguments, ColumnTypes columns) {
+    List<List<Node>> each = Node.split(arguments, ",");
+    return switch (name.word()) {
+      case "NOW", "CURRENT_TIMESTAMP", "TO_TIMESTAMP", "MERIDIAN_FROM_EPOCH", Casts.IN_ZONE ->
+          SqlType.TIMESTAMPTZ;
+      case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
+      case "DATE", "MAKE_DATE", "TO_DATE" -> SqlType.DATE;
+      case Casts.BYTEA, Operators.JSON_GET, JsonKeys.KEY -> SqlType.BINARY;
+      case "COUNT", "EXTRACT", "LENGTH", "OCTET_LENGTH", "POSITION", "ASCII" ->
+          Set.of("EPOCH", "SECOND", "SECONDS").contains(Node.at(arguments, 0).key())
+              ? SqlType.NUMERIC
+              : SqlType.INTEGER;
+      case "JSON_OBJECT", "JSON_ARRAY", "JSON_ARRAYAGG", "JSON_OBJECTAGG" -> SqlType.JSON;
+      case "JSON_BUILD_OBJECT", "JSON_BUILD_ARRAY", "JSON_AGG" -> SqlType.JSON;
+      case "JSONB_BUILD_OBJECT", "JSONB_BUILD_ARRAY", "JSONB_AGG" -> SqlType.JSON;
+      case "EXISTS", "BOOL_AND", "BOOL_OR", "EVERY", "STARTS_WITH", "REGEXP_LIKE" ->
+          SqlType.BOOLEAN;
+      case "MERIDIAN_JSON_EQUAL", "MERIDIAN_JSON_CONTAINS" -> SqlType.BOOLEAN;
+      case String word when WINDOW_VALUES.contains(word) ->
+          common(
+              each.size() == 3 ? List.of(each.getFirst(), each.getLast()) : each.subList(0, 1),
+              columns);
+      default -> name.isAny(KEEP_TYPE) ? common(each, columns) : SqlType.UNKNOWN;
+    };
+  }
+
+  /// The type of a scalar subquery.
+  static SqlType ofQuery(List<Node> query, ColumnTypes columns) {
+    List<Select> selects = Select.allOf(query);
+    for (int i = 0; i < selects.size(); i++) {
+      int next = i + 1 < selects.size() ? selects.get(i + 1).start() : query.size();
+      boolean skipsOperand =
+          query.subList(selects.get(i).end(), next).stream()
+              .anyMatch(one -> one.is("(") || one.is("VALUES"));
+      if (skipsOperand || selects.get(i).items().size() > 1) {
+        return SqlType.UNKNOWN;
+      }
+    }
+    return common(
+        selects.stream().map(one -> Groupings.valueOf(one.items().getFirst())).toList(), columns);
+  }
+
+  /// The type that values share. Literal texts take that of the others.
+  static SqlType common(List<List<Node>> values, ColumnTypes columns) {
+    return SqlType.common(
+        values.stream()
+            .map(one -> Terms.whole(one, columns))
+            .filter(one -> !one.is(Node.Kind.STRING))
+            .map(Term::type)
+            .toList());
+  }
+
+  static boolean isText(List<Node> value, ColumnTypes columns) {
+    columns.work.spend(value.size());
+    Node first = Node.at(value, 0);
+    Node last = Node.at(value, value.size() - 1);
+    if (value.size() == 1) {
+      return first.is("(")
+          ? isText(first.children(), columns)
+          : first.kind() == Node.Kind.STRING || first.source().has(Source.Trait.TEXT);
+    }
+    if (first.is("SELECT")) {
+      return isText(Groupings.valueOf(Select.allOf(value).getFirst().items().getFirst()), columns);
+    }
+    if (first.is("CASE")) {
+      return last.is("END") && areTexts(CaseResults.values(Node.from(value, 1), columns), columns);
+    }
+    if (Node.at(value, 1).is("(")
+        && (value.size() == 2 || (value.size() == 4 && value.get(2).is("OVER")))) {
+      List<Node> arguments = value.get(1).children();
+      return first.isAny(TEXT_FUNCTIONS)
+          || (first.is("CAST") && Node.at(arguments, arguments.size() - 1).isAny(TEXT_TYPES))
+          || ((first.isAny(KEEP_TYPE) || first.isAny(WINDOW_VALUES))
+              && areTexts(Node.split(arguments, ","), columns));
+    }
+    if (Node.find(value, 0, "||") < value.size()) {
+      return areTexts(Node.split(value, "||"), columns);
+    }
+    return (Operators.isColumn(value) && last.source().has(Source.Trait.TEXT))
+        || (value.size() <= 5
+            && Node.at(value, value.size() - 2).is("::")
+            && last.isAny(TEXT_TYPES));
+  }
+
+  private static boolean areTexts(List<List<Node>> values, ColumnTypes columns) {
+    return !values.isEmpty() && values.stream().allMatch(one -> isText(one, columns));
+  }
+}

@@ -1,0 +1,132 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// What a column reference reads. [Names] finds it.
+sealed interface Source {
+  Source UNKNOWN = new Declared(new Dialect.Column("", ""));
+
+  /// What matters about a type beside its [SqlType].
+  enum Trait {
+    TEXT,
+    /// A float or a NUMERIC without a precision, whose text in H2 is not PostgreSQL's.
+    FLOAT,
+    /// A NUMERIC without a precision.
+    UNLIMITED,
+    /// An integer to H2, but not to PostgreSQL.
+    FRACTION
+  }
+
+  SqlType type();
+
+  boolean has(Trait trait);
+
+  /// A column of a table or a view.
+  record Declared(Dialect.Column column, SqlType type) implements Source {
+    Declared(Dialect.Column column) {
+      this(column, SqlType.named(column.type()));
+    }
+
+    @Override
+    public boolean has(Trait trait) {
+      String name = column.type();
+      return switch (trait) {
+        case TEXT -> name.startsWith("CHAR");
+        case FLOAT ->
+            Set.of("DECFLOAT", "DOUBLE", "REAL", "FLOAT").stream().anyMatch(name::startsWith);
+        case UNLIMITED -> name.startsWith("DECFLOAT") && name.matches("\\w+(\\(\\d{3,}\\))?");
+        case FRACTION -> column.hasFraction();
+      };
+    }
+  }
+
+  /// An expression in a select list. Each answer is computed once, since these build on each other.
+  final class Computed implements Source {
+    private final List<Node> value;
+    private final ColumnTypes columns;
+    private final Map<Trait, Boolean> traits = new EnumMap<>(Trait.class);
+    private Optional<SqlType> type = Optional.empty();
+
+    /// @param value resolved, but not translated
+    Computed(List<Node> value, ColumnTypes columns) {
+      this.value = value;
+      this.columns = columns;
+    }
+
+    /// Whether it takes its type from the other operands of a set operation.
+    private boolean isUntyped() {
+      Term term = Term.of(value, SqlType.UNKNOWN);
+      return term.is("NULL") || Casts.isUntyped(term);
+    }
+
+    @Override
+    public SqlType type() {
+      if (type.isEmpty()) {
+        type = Optional.of(translatedType());
+      }
+      return type.get();
+    }
+
+    private SqlType translatedType() {
+      try {
+        List<Node> translated =
+            Node.everywhere(value, level -> Operators.translated(level, columns));
+        return Terms.whole(translated, columns).type();
+      } catch (SQLException refused) {
+        return SqlType.UNKNOWN; // the translation of the subquery reports it
+      }
+    }
+
+    @Override
+    public boolean has(Trait trait) {
+      return traits.computeIfAbsent(
+          trait,
+          any ->
+              switch (trait) {
+                case TEXT -> ExpressionTypes.isText(value, columns);
+                case FLOAT -> Numbers.isFloat(value);
+                case UNLIMITED -> Numbers.isUnlimited(value, columns);
+                case FRACTION -> Numbers.hasFraction(value, columns);
+              });
+    }
+  }
+
+  /// A column of a set operation, or of VALUES.
+  final class Combined implements Source {
+    private final List<Source> operands;
+    private final Map<Trait, Boolean> traits = new EnumMap<>(Trait.class);
+    private Optional<SqlType> type = Optional.empty();
+
+    Combined(List<Source> operands) {
+      List<Source> typed =
+          operands.stream()
+              .filter(one -> !(one instanceof Computed value && value.isUntyped()))
+              .toList();
+      this.operands = typed.isEmpty() ? operands : typed;
+    }
+
+    @Override
+    public SqlType type() {
+      if (type.isEmpty()) {
+        type = Optional.of(SqlType.common(operands.stream().map(Source::type).toList()));
+      }
+      return type.get();
+    }
+
+    @Override
+    public boolean has(Trait trait) {
+      return traits.computeIfAbsent(
+          trait,
+          any ->
+              trait == Trait.TEXT
+                  ? operands.stream().allMatch(one -> one.has(trait))
+                  : operands.stream().anyMatch(one -> one.has(trait)));
+    }
+  }
+}
