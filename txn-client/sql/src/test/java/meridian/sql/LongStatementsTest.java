@@ -19,6 +19,7 @@ class LongStatementsTest {
           "update t set n = n{ + n}",
           "select n{ - 1} from t",
           "select d{ + 1} from t",
+          "select d{ + (d - d)} - d, interval '1 day' from t",
           "select n{ * n} from t",
           "select n{ * 2 / 3 + n} from t",
           "select s{ || s} from t",
@@ -47,10 +48,7 @@ class LongStatementsTest {
   /// Their work grows faster than their length, so it is limited.
   private static final List<String> LIMITED =
       List.of(
-          "select d{ + d} from t",
-          "select x{ + interval '1 day'} from t",
           "select n{ / n} from t",
-          "select n{ % 7} from t",
           "select n{ * interval '1 month'} from t",
           "select s{ ~ s} from t",
           "select j{ -> 'a'} from t",
@@ -87,6 +85,19 @@ class LongStatementsTest {
           "select * from {(select distinct j from }t{ order by j) q}",
           "select 1 from t where {n in (select n from t where }true{)}",
           "select 1 from t where {(n, n) in (select n, n from t where }true{)}",
+          "select {(}z{ + interval '1 day')} from t",
+          "select * from {(select *, * from }t{) q}",
+          "select n / 2 from {(select n + n n, u / u u from }t{) q}",
+          "select d - d from {(select * from }t{ union select d from t) q}",
+          "select {(select distinct }j{ from t)}",
+          "select {(select distinct on (1) }n{ from t)}",
+          "select {(select n + 1 from t group by 1 + }n{)}",
+          "select {nullif(}j{, j)} from t",
+          "select {lag(n, 1, }n{) over ()} from t",
+          "select {(}(n, n){ not in (select n, n from t), n)} from t",
+          "select {((n, n) not in (select n, }n{ from t))} from t",
+          "select {percentile_disc(0.3) within group (order by }n{)} from t",
+          "select {(interval '1 month' * }u{ / 2)} from t",
           "{with w as (}select 1{) select * from w}");
 
   private final Dialect dialect =
@@ -98,6 +109,7 @@ class LongStatementsTest {
                       new Dialect.Column("n", "INTEGER"),
                       new Dialect.Column("u", "DECFLOAT"),
                       new Dialect.Column("d", "DATE"),
+                      new Dialect.Column("z", "TIMESTAMP WITH TIME ZONE"),
                       new Dialect.Column("s", "CHARACTER VARYING"),
                       new Dialect.Column("j", "JSON"))
                   : List.of());

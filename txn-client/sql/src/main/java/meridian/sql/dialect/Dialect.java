@@ -121,19 +121,20 @@ public final class Dialect {
     var joins = new Joins(columns);
     var types = new ColumnTypes(statement, columns, work);
     OuterAggregates.check(statement, joins);
-    statement = Subqueries.withExactRows(statement, false);
+    statement = Subqueries.withExactRows(statement, false, work.bounded(level -> level));
     statement = Node.everywhere(statement, level -> MergedColumns.qualified(level, joins));
-    statement = new Groupings(joins).byInputColumns(statement);
+    statement = new Groupings(joins, work).byInputColumns(statement);
     statement = Names.resolved(statement, columns, types);
     statement = Node.everywhere(statement, level -> SetOperations.unpadded(level, types));
     statement = Node.everywhere(statement, Frames::cancellable);
-    statement = Node.everywhere(statement, Orderings::rewritten);
+    statement = Node.everywhere(statement, work.bounded(Orderings::rewritten));
     statement = Node.everywhere(statement, LetterCase::distinguished);
     statement =
         Node.everywhere(
             statement,
-            level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types));
-    statement = Node.everywhere(statement, level -> JsonKeys.compared(level, types));
+            work.bounded(
+                level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types)));
+    statement = Node.everywhere(statement, work.bounded(level -> JsonKeys.compared(level, types)));
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     return Pushdown.fenced(Node.everywhere(statement, Series::withVisibleBounds));
   }

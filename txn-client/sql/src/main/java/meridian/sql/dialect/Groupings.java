@@ -18,11 +18,13 @@ final class Groupings {
   private static final Set<String> BEFORE_NAME = Set.of(".", "");
 
   private final Joins joins;
+  private final Node.Rule bound;
 
   /// The keys of the columns of each WITH query so far, by the key of its name.
   private final Map<String, Set<String>> withQueries = new HashMap<>();
 
-  Groupings(Joins joins) {
+  Groupings(Joins joins, Work work) {
+    this.bound = work.bounded(level -> level);
     this.joins = joins;
   }
 
@@ -55,7 +57,7 @@ final class Groupings {
         old.addAll(keys);
       }
     }
-    return level;
+    return bound.apply(level);
   }
 
   private List<Node> keys(List<Node> list, Select select) throws SQLException {

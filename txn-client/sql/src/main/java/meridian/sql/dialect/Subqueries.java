@@ -35,9 +35,12 @@ final class Subqueries {
   /// refused when it occurs.
   ///
   /// @param isFilter whether NULL and false have the same effect for the level as a whole
-  static List<Node> withExactRows(List<Node> level, boolean isFilter) throws SQLException {
+  /// @param bound limits the growth of the statement
+  static List<Node> withExactRows(List<Node> level, boolean isFilter, Node.Rule bound)
+      throws SQLException {
     var out = new ArrayList<Node>(level.size());
     boolean isInFilter = isFilter;
+    int set = Node.find(level, 0, "SET");
     int cases = 0;
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
@@ -53,24 +56,25 @@ final class Subqueries {
       if (query > 0 && (node.is("ROW") || !Terms.isFunction(before))) {
         List<Node> operator = level.subList(row + 1, query);
         boolean isIn = operator.getFirst().is("IN") || isEqualsAny(operator);
-        Node subquery = level.get(query).with(withExactRows(level.get(query).children(), false));
+        Node subquery =
+            level.get(query).with(withExactRows(level.get(query).children(), false, bound));
         out.addAll(
             isIn && isCondition && endsCondition(Node.at(level, query + 1))
                 ? Node.sql("# # #", level.subList(i, row + 1), operator, subquery)
                 : exact(level.get(row), operator, subquery));
         i = query;
-      } else if (isRowEquality(level, i) && !isCondition && Node.find(level, 0, "SET") > i) {
+      } else if (isRowEquality(level, i) && !isCondition && set > i) {
         // H2 would merge the operands of OR into an IN, which is NULL if any field is.
         out.addAll(Node.sql("(#)", fieldByField(node, node.with(List.of(level.get(i + 2))))));
         i += 2;
       } else if (node.kind() == Node.Kind.GROUP) {
         boolean isWhole = isCondition && endsCondition(Node.at(level, i + 1));
-        out.add(node.with(withExactRows(node.children(), isWhole)));
+        out.add(node.with(withExactRows(node.children(), isWhole, bound)));
       } else {
         out.add(node);
       }
     }
-    return out;
+    return bound.apply(out);
   }
 
   private static boolean isRowEquality(List<Node> level, int at) {

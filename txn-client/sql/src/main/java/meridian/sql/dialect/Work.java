@@ -1,5 +1,6 @@
 package meridian.sql.dialect;
 
+import java.util.IdentityHashMap;
 import java.util.List;
 
 /// Bounds the translation of a statement by a multiple of its length. Some rules read all of a
@@ -8,21 +9,26 @@ final class Work {
   private static final long BASE_STEPS = 5_000_000;
   private static final long STEPS_PER_CHAR = 20;
 
+  private static final long BASE_NODES = 200_000;
+  private static final long NODES_PER_CHAR = 10;
+
   /// Unchecked, because types are computed lazily.
   static final class Exceeded extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private Exceeded() {
       super(
-          "the statement is too complex: use at most 1,000 operators in one expression, and at"
-              + " most 1,000 keys in GROUP BY and ORDER BY");
+          "the statement is too complex: use at most 1,000 operators in one expression, at"
+              + " most 1,000 keys in GROUP BY and ORDER BY, and fewer nested calls and subqueries");
     }
   }
 
+  private final long nodesMax;
   private long stepsLeft;
 
   Work(String statement) {
     stepsLeft = BASE_STEPS + STEPS_PER_CHAR * statement.length();
+    nodesMax = BASE_NODES + NODES_PER_CHAR * statement.length();
   }
 
   void spend(long steps) {
@@ -30,6 +36,31 @@ final class Work {
     if (stepsLeft < 0) {
       throw new Exceeded();
     }
+  }
+
+  /// A rule that may repeat an operand, which would double the statement on each level of nesting.
+  Node.Rule bounded(Node.Rule rule) {
+    var sizes = new IdentityHashMap<List<Node>, Long>();
+    return level -> {
+      List<Node> rewritten = rule.apply(level);
+      if (size(rewritten, sizes) > nodesMax) {
+        throw new Exceeded();
+      }
+      return rewritten;
+    };
+  }
+
+  private static long size(List<Node> level, IdentityHashMap<List<Node>, Long> known) {
+    long size = level.size();
+    for (Node node : level) {
+      if (!node.children().isEmpty()) {
+        if (!known.containsKey(node.children())) {
+          known.put(node.children(), size(node.children(), known));
+        }
+        size += known.getOrDefault(node.children(), 0L);
+      }
+    }
+    return size;
   }
 
   /// Counts the comparisons of the keys of each query on a level with its select list.
