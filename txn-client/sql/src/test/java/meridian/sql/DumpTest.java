@@ -65,8 +65,10 @@ class DumpTest {
         "create view quotients as select n / 3 q, interval '1 year' / id i from t",
         "create view rounded as select round(n, 2) a, round(id, 1) b, trunc(n / 3, 2) c, 1 / (round(id * 1.5, 2)) e, round(avg(id) over (), 2) || '%' f from t",
         "create view shares as select round(n, 2) / 3 a, trunc(n, 2) / id b, 3 / round(n, 2) c, round(id, 2) / 3 d, round(id * 1.555, 2) / 3 e, 2 * round(n, 2) / 3 f from t",
+        "create table stay(a date, b date, z timestamptz, n numeric(6, 2) check (round(n, 2) > 0), check (b - a < 30))",
+        "create view nights as select b - a c, (b - a) / 7 d, extract(day from b - a) e, b - a > interval '1' day f, z + interval '1 day' g, z + interval '24 hours' h from stay",
         "create table note(s text, p text)",
-        "create view parsed as select s::timestamptz a, substring(s from p) b from note",
+        "create view parsed as select s::timestamptz a, s::timestamp c, substring(s from p) b from note",
         "create view sorted as select -id n from t where j::text ilike id || '.' order by +n",
         "create view kinds as select j from t where j in ('[1]', '[2]') group by j");
     try (var other = new Local(2);

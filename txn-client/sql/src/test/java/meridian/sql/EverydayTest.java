@@ -173,6 +173,39 @@ class EverydayTest extends Cases {
   }
 
   @Test
+  void aCheckAndAGeneratedColumnStillRoundAfterTheirColumnGetsMoreDecimalPlaces()
+      throws SQLException {
+    run(
+        "create table t(n numeric(6, 2) check (round(n, 2) <> 1.24), r numeric(8, 4) generated always as (trunc(n, 2)) stored)",
+        "alter table t alter column n type numeric(8, 4)");
+    fails("23513", "", "insert into t(n) values (1.2399)");
+    gives("2.2300", "insert into t(n) values (2.2399) returning r");
+  }
+
+  @Test
+  void aTimestampColumnRefusesAnOffsetThatWouldChangeItsValue() throws SQLException {
+    run("set time zone 'Europe/Athens'", "create table t(at timestamp)");
+    fails("0A000", "TIMESTAMPTZ", "insert into t values ('2024-01-01T10:00:00Z')");
+    fails("0A000", "TIMESTAMPTZ", "insert into t values (?)", "2024-01-01 10:00:00 EST");
+    run("insert into t values ('2024-01-01 10:00:00+02'), ('2024-01-01T10:00:00Z'::timestamptz)");
+    gives("2024-01-01 10:00:00;2024-01-01 12:00:00", "select at from t order by at");
+  }
+
+  /// PostgreSQL refuses these, and earlier releases accept them.
+  @Test
+  void aDifferenceOfDatesCanStandForAnInterval() throws SQLException {
+    run("create table t(a date, b date)", "insert into t values ('2024-03-01', '2024-03-11')");
+    gives(
+        "10 864000 TRUE FALSE TRUE",
+        "select extract(day from b - a), extract(epoch from (b - a))::int, b - a > interval '239 hours',"
+            + " interval '3' day > (b - a), cast(b - a as interval hour(3)) = interval '10' day from t");
+    gives("TRUE", "select sum(b - a) between interval '9' day and interval '11' day from t");
+    gives(
+        "10 TRUE",
+        "select extract(day from d), q.d > interval '1 day' from (select b - a d from t) q");
+  }
+
+  @Test
   void aTableFromARoundedNumericKeepsLaterDigits() throws SQLException {
     run(
         "create table t(n numeric)",

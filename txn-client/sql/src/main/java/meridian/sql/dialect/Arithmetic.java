@@ -45,8 +45,11 @@ abstract sealed class Arithmetic permits Operators {
     }
     SqlType first = types.getFirst();
     List<SqlType> rest = types.subList(1, types.size());
-    if (first == SqlType.DATE && Set.of(SqlType.INTEGER).containsAll(rest)) {
-      return first;
+    if (types.stream()
+        .filter(type -> type != SqlType.INTEGER)
+        .toList()
+        .equals(List.of(SqlType.DATE))) {
+      return SqlType.DATE;
     }
     if (first.isPoint() && types.size() == 2 && types.getLast().isPoint()) {
       return SqlType.INTERVAL;
@@ -86,7 +89,6 @@ abstract sealed class Arithmetic permits Operators {
   }
 
   void remainder(Term operator) throws SQLException {
-    countDays(out.subList(out.size() - 1, out.size()));
     List<Term> product = List.copyOf(operandSoFar(PRODUCTS));
     int start = at;
     at = Math.min(at + (next(0).isAny(SUMS) ? 2 : 1), in.size());
@@ -100,7 +102,6 @@ abstract sealed class Arithmetic permits Operators {
   /// `1 / 7.0`. A factor of one widens the type and keeps an integer division an integer division.
   /// H2 folds constants, though, and then the dividend has to be widened.
   void divide(Term operator) throws SQLException {
-    countDays(out.subList(out.size() - 1, out.size()));
     if (dividesMonths(operator)) {
       return;
     }
@@ -156,19 +157,31 @@ abstract sealed class Arithmetic permits Operators {
     return Numbers.isFloating(Term.nodes(product)) && typeOf(product) == SqlType.NUMERIC;
   }
 
-  /// Makes an integer of the difference of two dates, which is an interval to H2.
-  ///
-  /// @param operand a part of the output
-  void countDays(List<Term> operand) throws SQLException {
-    List<Node> nodes = Term.nodes(operand);
-    List<List<Node>> dates =
-        Node.split(nodes.size() == 1 ? nodes.getFirst().children() : nodes, "-");
-    if (dates.size() == 2
-        && next(0).type() != SqlType.INTERVAL
-        && dates.stream().allMatch(date -> Terms.whole(date, columns).type() == SqlType.DATE)) {
-      operand.clear();
-      emit(SqlType.INTEGER, "CAST(# AS INTEGER)", nodes);
+  /// Translates a subtraction if both operands are dates. Their difference is an interval to H2.
+  private boolean countsDays() throws SQLException {
+    boolean isLiteral =
+        next(0).is(Node.Kind.STRING) && next(0).first().value().matches("\\d{4}-\\d+-\\d+");
+    if ((!isLiteral && next(0).type() != SqlType.DATE)
+        || (next(1).is("AS")
+            && next(2).is("INTEGER")
+            && at + 3 == in.size()) // a dump has it already
+        || out.isEmpty()
+        || typeOf(operandSoFar(ARITHMETIC)) != SqlType.DATE) {
+      return false;
     }
+    int back = 1;
+    while (last(back).type() != SqlType.DATE) {
+      back++; // days that are added to the later date
+    }
+    List<Term> sum = out.subList(out.size() - back, out.size());
+    List<Node> later = Term.nodes(sum);
+    sum.clear();
+    emit(
+        SqlType.INTEGER,
+        isLiteral ? "CAST(# - DATE # AS INTEGER)" : "CAST(# - # AS INTEGER)",
+        later,
+        in.get(at++).nodes());
+    return true;
   }
 
   void multiply(Term operator) throws SQLException {
@@ -220,6 +233,9 @@ abstract sealed class Arithmetic permits Operators {
   }
 
   void add(Term operator) throws SQLException {
+    if (operator.is("-") && countsDays()) {
+      return;
+    }
     if (next(0).is(Node.Kind.STRING)
         && last(1).type().isPoint()
         && last(1).type() != SqlType.DATE) {

@@ -137,7 +137,8 @@ final class Calls {
 
   /// H2 takes the fields of a TIMESTAMPTZ at the offset that it was stored with, and PostgreSQL in
   /// the session's time zone.
-  private List<Node> extract(Term value) throws SQLException {
+  private List<Node> extract(Term written) throws SQLException {
+    Term value = Calendars.asInterval(written, columns);
     boolean isFromSunday = DAY_OF_WEEK.contains(all.getFirst().key());
     Node field = isFromSunday ? Node.sql("DOW").getFirst() : field();
     if (SECONDS.containsKey(field.key()) && !columns.definesTable()) {
@@ -232,14 +233,19 @@ final class Calls {
   /// H2 never adds decimal places, so the value gets more than it needs. A float stays a float.
   private List<Node> scaled(Term value, Term places) throws SQLException {
     String digits = Node.written(places.nodes());
-    if (columns.definesTable() || !digits.matches("[1-9]|[1-4]\\d")) {
+    if (!digits.matches("[1-9]|[1-4]\\d")) {
       return List.of();
     }
-    // One extra place keeps the call in a stored view, whose column may be widened later.
+    // One extra place keeps the call in a stored definition, whose column may be widened later.
     String zero = "0." + "0".repeat(Integer.parseInt(digits) + 1);
     String written = Node.written(value.nodes());
     if (written.endsWith(" AS " + WIDE + ")") || written.endsWith("+ " + zero)) {
       return List.of(); // a dump has it already
+    }
+    if (columns.definesTable()) {
+      return hasFloat(value, columns)
+          ? List.of()
+          : Node.sql("#((#) + " + zero + ", #)", name, value.nodes(), places.nodes());
     }
     boolean isUnlimited =
         Numbers.isUnlimited(value.nodes(), columns)
@@ -251,6 +257,10 @@ final class Calls {
     return !isUnlimited && (value.is(Node.Kind.PARAMETER) || hasFloat(value, columns))
         ? List.of()
         : Node.sql("#(CAST(# AS " + WIDE + "), #)", name, value.nodes(), places.nodes());
+  }
+
+  static boolean mayPrintFloat(Term value, ColumnTypes columns) {
+    return hasFloat(value, columns) || Numbers.computesFloat(value.nodes());
   }
 
   static boolean hasFloat(Term value, ColumnTypes columns) {
@@ -355,7 +365,7 @@ final class Calls {
     var texts = new ArrayList<Term>();
     for (Term one : arguments) {
       boolean isFloat =
-          hasFloat(one, columns)
+          mayPrintFloat(one, columns)
               && !columns.definesTable()
               && !Node.at(one.nodes(), 0).is("MERIDIAN_TEXT");
       boolean isBoolean = one.type() == SqlType.BOOLEAN;

@@ -56,11 +56,17 @@ final class Casts {
 
   /// The operand of a cast. If the cast is to a text, H2 would write `TRUE`, `5.0` or `1E+2`.
   static Term operand(Term value, List<Node> typeName, ColumnTypes columns) throws SQLException {
+    if (Node.at(typeName, 0).is("INTERVAL") && typeName.size() > 1 && !typeName.get(1).is("DAY")) {
+      return Calendars.asInterval(value, columns);
+    }
     if (Node.at(typeName, 0).isAny(Set.of("TIMESTAMP", "TIMESTAMPTZ"))
         && !columns.definesTable()
         && !value.is(Node.Kind.STRING)
         && ExpressionTypes.isText(value.nodes(), columns)) {
-      return Term.of(Node.sql("MERIDIAN_WITH_OFFSET(#)", value.nodes()), SqlType.UNKNOWN);
+      boolean isLocal =
+          SqlType.named(Node.written(typeName).toUpperCase(Locale.ROOT)) == SqlType.TIMESTAMP;
+      String call = isLocal ? "MERIDIAN_WITHOUT_OFFSET(#)" : "MERIDIAN_WITH_OFFSET(#)";
+      return Term.of(Node.sql(call, value.nodes()), SqlType.UNKNOWN);
     }
     boolean isToText = Node.at(typeName, 0).isAny(Set.of("TEXT", "VARCHAR", "CHAR", "CHARACTER"));
     List<Node> length = Node.at(typeName, typeName.size() - 1).children();
@@ -95,7 +101,8 @@ final class Casts {
     }
     if (term.is(Node.Kind.STRING) && type.isPoint()) {
       Literals.checkYear(term.first().value());
-      String exact = Zones.withOffset(term.first().value());
+      String text = term.first().value();
+      String exact = type == SqlType.TIMESTAMP ? Zones.withoutOffset(text) : Zones.withOffset(text);
       return exact.equals(term.first().value())
           ? term
           : Term.of(List.of(Node.string(exact)), SqlType.UNKNOWN);

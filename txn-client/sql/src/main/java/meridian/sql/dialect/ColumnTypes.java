@@ -17,6 +17,7 @@ final class ColumnTypes {
   private final Function<String, List<Dialect.Column>> columnsOf;
   private final Set<String> seen = new HashSet<>();
 
+  private boolean mentionsInterval;
   private boolean mentionsTime;
   private boolean mentionsZone;
 
@@ -41,6 +42,16 @@ final class ColumnTypes {
     return mentionsZone && !definesTable;
   }
 
+  boolean mentionsInterval() {
+    collectOnce();
+    return mentionsInterval;
+  }
+
+  boolean definesView() {
+    return Node.at(statement, 0).is("CREATE")
+        && (Node.at(statement, 1).is("VIEW") || Node.at(statement, 3).is("VIEW"));
+  }
+
   boolean hasReturning() {
     return hasReturning;
   }
@@ -60,6 +71,8 @@ final class ColumnTypes {
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
       mentionsTime |= node.isAny(TIMES) && !Node.at(level, i + 1).is("ZONE");
+      mentionsInterval |=
+          node.is("INTERVAL") || (node.kind() == Node.Kind.STRING && Node.at(level, i - 1).is("+"));
       mentionsZone |= node.is("TIMESTAMPTZ") || node.is("ZONE");
       if (node.isName() && seen.add(node.key())) {
         for (Dialect.Column column : columnsOf.apply(node.value())) {

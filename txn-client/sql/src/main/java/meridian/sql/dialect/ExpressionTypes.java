@@ -41,7 +41,12 @@ final class ExpressionTypes {
   static SqlType ofCall(Node name, List<Node> arguments, ColumnTypes columns) {
     List<List<Node>> each = Node.split(arguments, ",");
     return switch (name.word()) {
-      case "NOW", "CURRENT_TIMESTAMP", "TO_TIMESTAMP", "MERIDIAN_FROM_EPOCH", Casts.IN_ZONE ->
+      case "NOW",
+          "CURRENT_TIMESTAMP",
+          "TO_TIMESTAMP",
+          "MERIDIAN_FROM_EPOCH",
+          Casts.IN_ZONE,
+          Calendars.SHIFT ->
           SqlType.TIMESTAMPTZ;
       case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
       case "DATE", "MAKE_DATE", "TO_DATE" -> SqlType.DATE;
@@ -85,9 +90,15 @@ final class ExpressionTypes {
     return SqlType.common(
         values.stream()
             .map(one -> Terms.whole(one, columns))
-            .filter(one -> !one.is(Node.Kind.STRING))
+            .filter(one -> !takesAnyType(one))
             .map(Term::type)
             .toList());
+  }
+
+  /// Whether a value is a literal text. H2 keeps trailing blanks beside a CHAR(n), so one with them
+  /// does not count.
+  static boolean takesAnyType(Term value) {
+    return value.is(Node.Kind.STRING) && !value.first().value().endsWith(" ");
   }
 
   static boolean isText(List<Node> value, ColumnTypes columns) {

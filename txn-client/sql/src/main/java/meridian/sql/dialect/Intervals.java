@@ -27,6 +27,8 @@ final class Intervals {
   private BigDecimal months = BigDecimal.ZERO;
   private BigDecimal seconds = BigDecimal.ZERO;
 
+  private boolean hasDays;
+
   private Intervals() {}
 
   /// The standard literals whose sum a text stands for, months first.
@@ -55,6 +57,7 @@ final class Intervals {
       return true;
     }
     BigDecimal count = sign.multiply(new BigDecimal(part.group(5)));
+    hasDays |= part.group(6).matches("[wd].*");
     switch (part.group(6)) {
       case "year", "years", "yr", "yrs", "y" ->
           months = months.add(count.multiply(BigDecimal.valueOf(12)));
@@ -92,19 +95,25 @@ final class Intervals {
       literals.add(Node.sql("INTERVAL # YEAR TO MONTH", Node.string(text)));
     }
     if (seconds.signum() != 0 || literals.isEmpty()) {
-      BigDecimal[] whole = seconds.abs().divideAndRemainder(BigDecimal.valueOf(DAY));
+      // 24 hours are not always a day.
+      boolean isInHours = !hasDays && seconds.abs().compareTo(BigDecimal.valueOf(DAY)) >= 0;
+      BigDecimal[] whole =
+          seconds.abs().divideAndRemainder(BigDecimal.valueOf(isInHours ? 3_600 : DAY));
       int minutes = whole[1].intValue() / 60;
       BigDecimal rest = whole[1].subtract(BigDecimal.valueOf(minutes * 60L));
       String text =
           String.format(
               Locale.ROOT,
-              "%s%s %02d:%02d:%s",
+              "%s%s%s:%02d:%s",
               seconds.signum() < 0 ? "-" : "",
               whole[0].toBigInteger(),
-              minutes / 60,
+              isInHours ? "" : String.format(Locale.ROOT, " %02d", minutes / 60),
               minutes % 60,
               rest.setScale(9, RoundingMode.HALF_UP).toPlainString());
-      literals.add(Node.sql("INTERVAL # DAY TO SECOND", Node.string(text)));
+      literals.add(
+          Node.sql(
+              isInHours ? "INTERVAL # HOUR TO SECOND" : "INTERVAL # DAY TO SECOND",
+              Node.string(text)));
     }
     return literals;
   }
@@ -131,6 +140,20 @@ final class Intervals {
     return term.first().is("INTERVAL")
         && (Node.find(term.nodes(), 0, "TO") < term.nodes().size()
             || !term.nodes().getLast().isAny(Set.of("YEAR", "MONTH", "DAY")));
+  }
+
+  /// Whether a value has a standard literal of years, months or days.
+  static boolean hasDays(List<Node> value) {
+    for (int i = 0; i < value.size(); i++) {
+      Node unit = value.get(i).is("INTERVAL") ? Node.at(value, i + 2) : Node.NONE;
+      if (unit.is("YEAR")
+          || unit.is("MONTH")
+          || (unit.is("DAY") && !value.get(i + 1).value().matches("[-+]?0+( .*)?"))
+          || hasDays(value.get(i).children())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static boolean isMixed(Term term) {

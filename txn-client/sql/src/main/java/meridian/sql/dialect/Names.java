@@ -19,6 +19,9 @@ final class Names {
   private static final Set<String> BEFORE_OPERAND =
       Set.of("", "UNION", "EXCEPT", "INTERSECT", "ALL", "DISTINCT");
 
+  /// Each level of `SELECT *, *` doubles the columns, and each takes memory.
+  private static final long STEPS_PER_COLUMN = 10;
+
   private record Output(String key, Source source) {}
 
   /// The columns of a table or a query.
@@ -63,7 +66,7 @@ final class Names {
     }
 
     void add(String table, Relation relation) {
-      types.work.spend(relation.outputs.size());
+      types.work.spend(STEPS_PER_COLUMN * relation.outputs.size());
       boolean isNew = tables.putIfAbsent(table, relation) == null;
       all.addAll(relation.outputs);
       isExact &= relation.isExact;
@@ -107,19 +110,22 @@ final class Names {
     var names = new Names(columnsOf, types);
     Scope scope = names.new Scope(Optional.empty());
     if (types.definesTable() && statement.getFirst().is("CREATE")) {
-      scope.add("", newDates(statement));
+      scope.add("", newColumns(statement));
     }
     return names.level(statement, scope, first -> {}).nodes;
   }
 
-  /// The DATE columns of CREATE TABLE. The rules for other types would change what earlier releases
-  /// have accepted and stored for the same definition.
-  private static Relation newDates(List<Node> statement) {
-    var date = new Source.Declared(new Dialect.Column("", "DATE"));
+  /// The dates and floats of CREATE TABLE. Exact numbers stay unknown: the general translation of
+  /// their expressions remains correct when the column gets more digits.
+  private static Relation newColumns(List<Node> statement) {
     return new Relation(
         Node.split(Node.at(statement, Node.find(statement, 0, "(")).children(), ",").stream()
-            .filter(column -> Node.at(column, 1).is("DATE"))
-            .map(column -> new Output(column.getFirst().key(), date))
+            .filter(one -> Node.at(one, 1).is("DATE") || Node.at(one, 1).isAny(Numbers.FLOAT_TYPES))
+            .map(
+                one ->
+                    new Output(
+                        one.getFirst().key(),
+                        new Source.Declared(new Dialect.Column("", one.get(1).word()))))
             .toList(),
         false);
   }

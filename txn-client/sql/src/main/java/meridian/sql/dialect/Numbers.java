@@ -18,6 +18,9 @@ final class Numbers {
 
   static final Set<String> FLOAT_TYPES = Set.of("REAL", "DOUBLE", "FLOAT", "FLOAT4", "FLOAT8");
 
+  private static final Set<String> FLOAT_FUNCTIONS =
+      Set.of("SQRT POWER EXP LN LOG LOG10 DEGREES RADIANS".split(" "));
+
   private final ColumnTypes columns;
   private final BiPredicate<List<Node>, Integer> isSought;
 
@@ -65,6 +68,12 @@ final class Numbers {
       }
     }
     return false;
+  }
+
+  static boolean computesFloat(List<Node> value) {
+    return Node.any(
+        value,
+        node -> node.isAny(FLOAT_FUNCTIONS) || node.source().has(Source.Trait.COMPUTED_FLOAT));
   }
 
   private static boolean endsCast(List<Node> level, int at) {

@@ -31,7 +31,7 @@ final class Operators extends Arithmetic {
     while (operators.at < operators.in.size()) {
       operators.step();
     }
-    return Term.nodes(operators.out);
+    return Term.nodes(Calendars.corrected(operators.out, columns));
   }
 
   private void step() throws SQLException {
@@ -118,7 +118,7 @@ final class Operators extends Arithmetic {
     return !columns.definesTable()
         && !operand.first().is("MERIDIAN_TEXT")
         && !Node.any(operand.nodes(), node -> node.is("ARRAY") || node.is("ARRAY_AGG"))
-        && (operand.type() == SqlType.BOOLEAN || Calls.hasFloat(operand, columns));
+        && (operand.type() == SqlType.BOOLEAN || Calls.mayPrintFloat(operand, columns));
   }
 
   private static boolean isJson(Term operand, Term other) {
@@ -178,9 +178,6 @@ final class Operators extends Arithmetic {
   }
 
   private void compare(Term operator) throws SQLException {
-    if (next(0).is(Node.Kind.NUMBER)) {
-      countDays(operandSoFar(ARITHMETIC));
-    }
     if (operator.isAny(Set.of("=", "<>", "!="))
         && last(1).type() == SqlType.JSON
         && comparesJson()) {

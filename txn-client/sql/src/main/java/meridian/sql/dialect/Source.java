@@ -5,7 +5,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import meridian.sql.dialect.Term.SqlType;
 
 /// What a column reference reads. [Names] finds it.
@@ -17,8 +16,12 @@ sealed interface Source {
     TEXT,
     /// A float or a NUMERIC without a precision, whose text in H2 is not PostgreSQL's.
     FLOAT,
+    /// The result of a function such as `sqrt`, which may be a NUMERIC to PostgreSQL.
+    COMPUTED_FLOAT,
     /// A NUMERIC without a precision.
     UNLIMITED,
+    /// A difference of two dates.
+    DAYS,
     /// An integer to H2, but not to PostgreSQL.
     FRACTION
   }
@@ -39,8 +42,12 @@ sealed interface Source {
       return switch (trait) {
         case TEXT -> name.startsWith("CHAR");
         case FLOAT ->
-            Set.of("DECFLOAT", "DOUBLE", "REAL", "FLOAT").stream().anyMatch(name::startsWith);
+            name.startsWith("DECFLOAT")
+                || name.startsWith("DOUBLE")
+                || name.startsWith("REAL")
+                || name.startsWith("FLOAT");
         case UNLIMITED -> name.startsWith("DECFLOAT") && name.matches("\\w+(\\(\\d{3,}\\))?");
+        case COMPUTED_FLOAT, DAYS -> false;
         case FRACTION -> column.hasFraction();
       };
     }
@@ -62,24 +69,25 @@ sealed interface Source {
     /// Whether it takes its type from the other operands of a set operation.
     private boolean isUntyped() {
       Term term = Term.of(value, SqlType.UNKNOWN);
-      return term.is("NULL") || Casts.isUntyped(term);
+      return term.is("NULL") || term.is(Node.Kind.PARAMETER) || ExpressionTypes.takesAnyType(term);
     }
 
     @Override
     public SqlType type() {
       if (type.isEmpty()) {
-        type = Optional.of(translatedType());
+        type = Optional.of(translated().type());
       }
       return type.get();
     }
 
-    private SqlType translatedType() {
+    private Term translated() {
       try {
         List<Node> translated =
-            Node.everywhere(value, level -> Operators.translated(level, columns));
-        return Terms.whole(translated, columns).type();
+            Node.everywhere(
+                value, columns.work.bounded(level -> Operators.translated(level, columns)));
+        return Terms.whole(translated, columns);
       } catch (SQLException refused) {
-        return SqlType.UNKNOWN; // the translation of the subquery reports it
+        return Term.of(value, SqlType.UNKNOWN); // the translation of the subquery reports it
       }
     }
 
@@ -92,6 +100,8 @@ sealed interface Source {
                 case TEXT -> ExpressionTypes.isText(value, columns);
                 case FLOAT -> Numbers.isFloat(value);
                 case UNLIMITED -> Numbers.isUnlimited(value, columns);
+                case COMPUTED_FLOAT -> Numbers.computesFloat(value);
+                case DAYS -> Calendars.countsDays(translated().nodes(), columns);
                 case FRACTION -> Numbers.hasFraction(value, columns);
               });
     }

@@ -28,6 +28,10 @@ public final class Zones {
   private static final Pattern WITHOUT_SECONDS =
       Pattern.compile("^(\\s*[-+\\d]++[ T]\\d\\d?:\\d\\d?)(?= ?[-+]\\d)");
 
+  private static final Pattern ZONED =
+      Pattern.compile(
+          "(\\s*[-+\\d]++[ T][\\d:.]++)(?:Z| ?[-+](?:0?\\d|1[0-5])(?::[0-5]\\d){0,2}| \\w+/[\\w/]+)\\s*");
+
   private Zones() {}
 
   private static Map<String, ZoneOffset> offsets(String list) {
@@ -51,6 +55,12 @@ public final class Zones {
   /// The text of a timestamp, with an offset in place of a zone that H2 would misread.
   public static String withOffset(String text) throws SQLException {
     return WITHOUT_SECONDS.matcher(resolved(text)).replaceFirst("$1:00");
+  }
+
+  /// The text of a timestamp without its zone, which a TIMESTAMP ignores. H2 would convert it.
+  public static String withoutOffset(String text) throws SQLException {
+    Matcher zoned = ZONED.matcher(withOffset(text));
+    return zoned.matches() ? zoned.group(1) : text;
   }
 
   /// A date with hyphens and a time with colons. H2 would take those of an offset for them.

@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import static meridian.sql.h2.Functions.isNull;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.DateTimeException;
@@ -23,8 +24,11 @@ import org.h2.expression.ValueExpression;
 import org.h2.expression.function.DateTimeFunction;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
+import org.h2.util.DateTimeUtils;
+import org.h2.util.IntervalUtils;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
+import org.h2.value.ValueInterval;
 import org.h2.value.ValueNumeric;
 import org.h2.value.ValueTimestampTimeZone;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +107,7 @@ public final class DateFunctions {
     Value start = apply(session, DateTimeFunction.DATE_TRUNC, field, local(session, value));
     if (value instanceof ValueTimestampTimeZone) {
       // The offset at the start of a day may differ. An hour that occurs twice keeps its own.
-      Value zoned = field.equals("HOUR") ? start : withoutOffset(session, start);
+      Value zoned = field.equals("HOUR") ? start : localPart(session, start);
       return Duration.between(
               JSR310Utils.valueToInstant(value, session),
               JSR310Utils.valueToInstant(zoned, session))
@@ -115,7 +119,7 @@ public final class DateFunctions {
         .toNanos();
   }
 
-  private static Value withoutOffset(SessionLocal session, Value value) {
+  private static Value localPart(SessionLocal session, Value value) {
     return JSR310Utils.localDateTimeToValue(
         JSR310Utils.valueToOffsetDateTime(value, session).toLocalDateTime());
   }
@@ -148,6 +152,36 @@ public final class DateFunctions {
     } catch (SQLException refused) {
       throw DbException.fromUser(refused.getSQLState(), refused.getMessage());
     }
+  }
+
+  public static @Nullable String withoutOffset(@Nullable String timestamp) {
+    try {
+      return timestamp == null ? null : Zones.withoutOffset(timestamp);
+    } catch (SQLException refused) {
+      throw DbException.fromUser(refused.getSQLState(), refused.getMessage());
+    }
+  }
+
+  /// A TIMESTAMPTZ plus an interval. Months and days keep the local time in the session's zone.
+  public static @Nullable OffsetDateTime shift(Connection connection, Value time, Value interval) {
+    if (isNull(time, interval)) {
+      return null;
+    }
+    SessionLocal session = session(connection);
+    ZoneId zone = ZoneId.of(session.currentTimeZone().getId());
+    var span = (ValueInterval) interval;
+    BigInteger size = IntervalUtils.intervalToAbsolute(span);
+    boolean isMonths = span.getQualifier().isYearMonth();
+    BigInteger[] parts =
+        size.divideAndRemainder(BigInteger.valueOf(isMonths ? 1 : DateTimeUtils.NANOS_PER_DAY));
+    OffsetDateTime start = JSR310Utils.valueToOffsetDateTime(time, session);
+    LocalDateTime day =
+        start
+            .atZoneSameInstant(zone)
+            .toLocalDateTime()
+            .plus(parts[0].longValueExact(), isMonths ? ChronoUnit.MONTHS : ChronoUnit.DAYS);
+    return (parts[0].signum() == 0 ? start : Zones.instant(day, zone))
+        .plusNanos(parts[1].longValue());
   }
 
   public static @Nullable OffsetDateTime inZone(

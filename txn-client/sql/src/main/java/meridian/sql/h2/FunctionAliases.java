@@ -38,7 +38,9 @@ final class FunctionAliases {
               of(Functions.class, "MERIDIAN_BYTEA MERIDIAN_IS_COMPARABLE MERIDIAN_DIFFERS"),
               of(Functions.class, "MERIDIAN_FACTOR MERIDIAN_DIVISOR"),
               of(TextFunctions.class, "STRPOS MERIDIAN_LEFT MERIDIAN_RIGHT MERIDIAN_TEXT"),
-              of(DateFunctions.class, "MERIDIAN_WITH_OFFSET"),
+              of(
+                  DateFunctions.class,
+                  "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT"),
               of(FrameOffset.class, FrameOffset.FUNCTION),
               of(RegexFunctions.class, "MERIDIAN_SUBSTRING"),
               of(

@@ -216,14 +216,14 @@ final class KvTable extends TableBase {
 
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
-    TextInput.convert(getColumns(), row);
+    TextInput.convert(getColumns(), row, session);
     super.convertInsertRow(session, row, overridingSystem);
     TextInput.convertGuards(getColumns(), row, session);
   }
 
   @Override
   public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
-    TextInput.convert(getColumns(), row);
+    TextInput.convert(getColumns(), row, session);
     super.convertUpdateRow(session, row, fromTrigger);
     TextInput.convertGuards(getColumns(), row, session);
   }

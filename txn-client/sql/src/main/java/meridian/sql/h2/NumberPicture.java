@@ -12,12 +12,14 @@ import org.h2.value.Value;
 /// TO_CHAR of a number by PostgreSQL's rules, for digits, separators, one sign, and text around
 /// them.
 final class NumberPicture {
-  private static final String TEXT = "(?:[ $%]|\"[^\"\\\\]*\")*+";
+  private static final String TEXT = "(?:[ $%L]|\"[^\"\\\\]*\")*+";
 
   private static final Pattern PICTURE =
       Pattern.compile(
           "(?i)(?<compact>FM)?(?<before>%s)(?<lead>SG|S|MI)?(?<whole>[09][09,G]*+)".formatted(TEXT)
               + "(?:[.D](?<fraction>[09]++))?(?<trail>SG|S|MI|PR)?(?<after>%s)".formatted(TEXT));
+
+  private static final Pattern QUOTED_OR_CURRENCY = Pattern.compile("\"([^\"]*)\"|[Ll]");
 
   private final Matcher picture;
   private final boolean isCompact;
@@ -64,7 +66,14 @@ final class NumberPicture {
           case "9PR" -> blanks + (isNegative ? "<" + shown + ">" : blank + shown + blank);
           default -> blanks + minus + shown;
         };
-    return (picture.group("before") + signed + picture.group("after")).replace("\"", "");
+    return text(picture.group("before")) + signed + text(picture.group("after"));
+  }
+
+  /// `L` is the currency symbol of US English, the only locale in which it is accepted.
+  private static String text(String written) {
+    return QUOTED_OR_CURRENCY
+        .matcher(written)
+        .replaceAll(one -> one.group(1) == null ? "\\$" : "$1");
   }
 
   /// One character for each of the picture's digits and separators.

@@ -2,10 +2,13 @@ package meridian.sql.h2;
 
 import static meridian.sql.h2.Functions.isNull;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.h2.api.ErrorCode;
 import org.h2.message.DbException;
 import org.h2.value.Value;
@@ -21,6 +24,14 @@ public final class RegexFunctions {
 
   private static final Pattern SPECIAL_IN_TABLES =
       Pattern.compile("(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[:([a-z]+):]|\\[\\^?]?|[]$]");
+
+  /// Plain words that are all the alternatives of a pattern, or of the group that ends it.
+  private static final Pattern LAST_WORDS =
+      Pattern.compile(
+          "(?<=^|^\\(\\?i\\)|(?<!\\\\)\\(|(?<!\\\\)\\(\\?:)[\\w ]++\\|[\\w |]*+(?=\\)*+\\z)");
+
+  /// With a lazy quantifier, PostgreSQL prefers the shortest match.
+  private static final Pattern LAZY_OR_QUOTED = Pattern.compile("[*+?}]\\?|\\\\Q");
 
   private static final Pattern MULTILINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
 
@@ -194,7 +205,24 @@ public final class RegexFunctions {
     };
   }
 
-  private Matcher matcher(Value text, Value pattern, String letters) {
+  /// Java takes the first alternative that matches, and PostgreSQL the longest.
+  private static String longestFirst(String pattern) {
+    if (pattern.indexOf('|') < 0 || LAZY_OR_QUOTED.matcher(pattern).find()) {
+      return pattern;
+    }
+    return LAST_WORDS
+        .matcher(pattern)
+        .replaceFirst(
+            words ->
+                Stream.of(words.group().split("\\|", -1))
+                    .sorted(Comparator.comparingInt(String::length).reversed())
+                    .collect(Collectors.joining("|")));
+  }
+
+  private Matcher matcher(Value text, Value pattern, String written) {
+    // To PostgreSQL, n is another name for m.
+    String letters = isInTable ? written : written.replace('n', 'm');
+    String regex = isInTable ? pattern.getString() : longestFirst(pattern.getString());
     boolean isMultiline =
         letters.contains("m") || (!isInTable && MULTILINE.matcher(pattern.getString()).lookingAt());
     int flags =
@@ -212,7 +240,7 @@ public final class RegexFunctions {
           };
     }
     try {
-      return Pattern.compile(inJavaSyntax(pattern.getString(), letters.contains("m")), flags)
+      return Pattern.compile(inJavaSyntax(regex, letters.contains("m")), flags)
           .matcher(new Interruptible(text.getString()));
     } catch (PatternSyntaxException invalid) {
       throw DbException.fromUser(

@@ -24,7 +24,7 @@ final class TextInput {
 
   private TextInput() {}
 
-  static void convert(Column[] columns, Row row) {
+  static void convert(Column[] columns, Row row, SessionLocal session) {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
       if (value != null) {
@@ -35,8 +35,9 @@ final class TextInput {
         switch (columns[i].getType().getValueType()) {
           case Value.BINARY, Value.VARBINARY -> row.setValue(i, bytes(value.getString()));
           case Value.JSON -> row.setValue(i, json(value));
-          case Value.DATE, Value.TIMESTAMP, Value.TIMESTAMP_TZ ->
-              row.setValue(i, date(value.getString()));
+          case Value.TIMESTAMP ->
+              row.setValue(i, localTime(value.getString(), columns[i], session));
+          case Value.DATE, Value.TIMESTAMP_TZ -> row.setValue(i, date(value.getString()));
           case Value.VARCHAR ->
               row.setValue(i, withoutExcessBlanks(value, columns[i].getType().getPrecision()));
           default -> {}
@@ -79,6 +80,23 @@ final class TextInput {
     } catch (SQLException invalid) {
       throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
     }
+  }
+
+  /// H2 converts a text with an offset to the session's zone, and PostgreSQL ignores the offset. H2
+  /// also converts it in a comparison, so only a text for which both agree is stored.
+  private static Value localTime(String text, Column column, SessionLocal session) {
+    Value given = date(text);
+    Value local = ValueVarchar.get(DateFunctions.withoutOffset(given.getString()));
+    if (!local.equals(given)
+        && !local
+            .convertTo(Value.TIMESTAMP, session)
+            .equals(given.convertTo(Value.TIMESTAMP, session))) {
+      throw DbException.fromUser(
+          "0A000",
+          "'%s' is not in the session's time zone, and the TIMESTAMP column %s cannot keep its offset: leave the offset out, or cast the text to TIMESTAMPTZ to convert it"
+              .formatted(text, column.getName()));
+    }
+    return given;
   }
 
   private static Value bytes(String text) {

@@ -1,0 +1,155 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Arithmetic in calendar days: the difference of two dates, and days or months that are added to a
+/// TIMESTAMPTZ.
+final class Calendars {
+  static final String SHIFT = "MERIDIAN_SHIFT";
+
+  private static final Set<String> BESIDE_INTERVAL =
+      Set.of("+ - = <> != < <= > >= BETWEEN".split(" "));
+
+  private final ColumnTypes columns;
+
+  private Calendars(ColumnTypes columns) {
+    this.columns = columns;
+  }
+
+  /// @param terms of a level whose operators have been translated
+  static List<Term> corrected(List<Term> terms, ColumnTypes columns) throws SQLException {
+    if (!columns.mentionsInterval()) {
+      return terms;
+    }
+    var calendars = new Calendars(columns);
+    List<Term> alike = calendars.withIntervals(terms);
+    return columns.definesTable() ? alike : calendars.shifted(alike);
+  }
+
+  // --- the difference of two dates, which is an interval to H2 ---
+
+  /// The difference as an interval, if a value is one; otherwise the value. PostgreSQL refuses it
+  /// in the place of an interval, but earlier releases accept it.
+  static Term asInterval(Term value, ColumnTypes columns) throws SQLException {
+    return countsDays(value.nodes(), columns)
+        ? Term.of(Node.sql("CAST(# AS INTERVAL DAY(18))", value.nodes()), SqlType.INTERVAL)
+        : value;
+  }
+
+  /// @param value translated
+  static boolean countsDays(List<Node> value, ColumnTypes columns) {
+    if (Operators.isColumn(value) && !value.getLast().is("(")) {
+      return value.getLast().source().has(Source.Trait.DAYS);
+    }
+    Node first = Node.at(value, 0);
+    List<Node> inner = Node.at(value, value.size() - 1).children();
+    if (value.size() == 2 && first.is("CAST")) {
+      int minus = inner.size() - 3;
+      while (minus >= 0 && !inner.get(minus).is("-")) {
+        minus--;
+      }
+      return minus > 0
+          && inner.getLast().is("INTEGER")
+          && Terms.whole(inner.subList(minus + 1, inner.size() - 2), columns).type()
+              == SqlType.DATE;
+    }
+    return ((value.size() == 1 && first.is("("))
+            || (value.size() == 2 && first.isAny(Set.of("SUM", "MIN", "MAX", "ABS"))))
+        && countsDays(inner, columns);
+  }
+
+  private List<Term> withIntervals(List<Term> terms) throws SQLException {
+    var out = new ArrayList<>(terms);
+    for (int i = 0; i < terms.size(); i++) {
+      boolean isFactor =
+          Term.at(terms, i - 1).isAny(Arithmetic.PRODUCTS)
+              || Term.at(terms, i + 1).isAny(Arithmetic.PRODUCTS);
+      if (!isFactor
+          && (meetsInterval(terms, i, 1) || meetsInterval(terms, i, -1))
+          && countsDays(terms.get(i).nodes(), columns)) {
+        out.set(i, asInterval(terms.get(i), columns));
+      }
+    }
+    return out;
+  }
+
+  private static boolean meetsInterval(List<Term> terms, int at, int step) {
+    return Term.at(terms, at + step).isAny(BESIDE_INTERVAL)
+        && Term.at(terms, at + 2 * step).type() == SqlType.INTERVAL;
+  }
+
+  // --- H2 adds days and months at the value's offset, and PostgreSQL in the session's zone ---
+
+  private List<Term> shifted(List<Term> terms) throws SQLException {
+    var out = new ArrayList<Term>();
+    int start = 0; // of the sum that the output ends with
+    for (int i = 0; i < terms.size(); ) {
+      Term term = terms.get(i);
+      boolean followsOperand = !out.isEmpty() && Arithmetic.isOperand(out.getLast());
+      if (!term.isAny(Arithmetic.SUMS) || !followsOperand) {
+        boolean continues =
+            term.isAny(Arithmetic.PRODUCTS)
+                || Term.at(out, out.size() - 1).isAny(Arithmetic.ARITHMETIC);
+        start = continues ? start : out.size();
+        out.add(terms.get(i++));
+        continue;
+      }
+      int end = afterProduct(terms, i + 1);
+      List<Term> sum = out.subList(start, out.size());
+      List<Term> added = terms.subList(i + 1, end);
+      if (hasDays(added) && isZoned(sum)) {
+        replace(sum, shift(sum, term, added));
+      } else if (term.is("+") && isZoned(added) && hasDays(sum)) {
+        replace(sum, shift(added, term, sum));
+      } else {
+        out.addAll(terms.subList(i, end));
+      }
+      i = end;
+    }
+    return out;
+  }
+
+  private static int afterProduct(List<Term> terms, int start) {
+    int at = start - 1;
+    do {
+      do {
+        at++;
+      } while (Term.at(terms, at).isAny(Arithmetic.SUMS));
+      at++;
+    } while (Term.at(terms, at).isAny(Arithmetic.PRODUCTS));
+    return Math.min(at, terms.size());
+  }
+
+  private static void replace(List<Term> terms, Term other) {
+    terms.clear();
+    terms.add(other);
+  }
+
+  private boolean hasDays(List<Term> terms) {
+    columns.work.spend(terms.size());
+    return terms.stream()
+        .anyMatch(term -> Intervals.hasDays(term.nodes()) && term.type() == SqlType.INTERVAL);
+  }
+
+  /// To H2, now() is a TIMESTAMP in the session's zone.
+  private boolean isZoned(List<Term> terms) {
+    columns.work.spend(terms.size());
+    return Arithmetic.typeOf(terms) == SqlType.TIMESTAMPTZ
+        && !Node.any(Term.nodes(terms), node -> node.is("NOW"));
+  }
+
+  /// A view does without our function, so that earlier drivers can read it.
+  private Term shift(List<Term> time, Term sign, List<Term> interval) throws SQLException {
+    String template =
+        columns.definesView()
+            ? "CAST(CAST(# AS TIMESTAMP(9)) # (#) AS TIMESTAMP WITH TIME ZONE)"
+            : SHIFT + "(#, #(#))";
+    return Term.of(
+        Node.sql(template, Term.nodes(time), sign.nodes(), Term.nodes(interval)),
+        SqlType.TIMESTAMPTZ);
+  }
+}
