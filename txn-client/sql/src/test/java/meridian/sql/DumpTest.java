@@ -67,6 +67,7 @@ class DumpTest {
         "create view shares as select round(n, 2) / 3 a, trunc(n, 2) / id b, 3 / round(n, 2) c, round(id, 2) / 3 d, round(id * 1.555, 2) / 3 e, 2 * round(n, 2) / 3 f from t",
         "create table stay(a date, b date, z timestamptz, n numeric(6, 2) check (round(n, 2) > 0), check (b - a < 30))",
         "create view nights as select b - a c, (b - a) / 7 d, extract(day from b - a) e, b - a > interval '1' day f, z + interval '1 day' g, z + interval '24 hours' h from stay",
+        "create table totals as select sum(n) total from t",
         "create table note(s text, p text)",
         "create view parsed as select s::timestamptz a, s::timestamp c, substring(s from p) b from note",
         "create view sorted as select -id n from t where j::text ilike id || '.' order by +n",

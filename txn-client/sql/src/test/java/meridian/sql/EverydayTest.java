@@ -206,6 +206,27 @@ class EverydayTest extends Cases {
   }
 
   @Test
+  void aComputedColumnOfCreateTableAsRefusesToRound() throws SQLException {
+    run(
+        "create table t(n numeric(6, 2))",
+        "insert into t values (1.5)",
+        "create table a as select n, round(n, 2) r, d, e, 0::numeric(5, 1) c, n / 3 q from (select n, n * 2 d, n e from t) s",
+        "create table b(x) as select sum(n) from t",
+        "create table copy as select r from a",
+        "alter table b add column y int");
+    gives("1.50 3.00", "select r, d from a");
+    fails("0A000", "ALTER TABLE", "insert into a(r) values (1.234)");
+    fails("0A000", "2 decimal places", "update a set d = d / 7");
+    fails("0A000", "column x", "insert into b(x) values (?)", "1.234");
+    fails("0A000", "column r", "insert into copy values (1.234)");
+    gives(
+        "1.23 1.23 1.2 0.30 1.23",
+        "insert into a(n, e, c, r, d, q) values (1.234, 1.234, 1.234, 0.1::float8 + 0.2::float8, 1.2300, 1 / 3.0) returning n, e, c, r, d");
+    run("alter table b alter column x type numeric(20, 3)");
+    gives("1.235", "insert into b(x) values (1.2346) returning x");
+  }
+
+  @Test
   void aTableFromARoundedNumericKeepsLaterDigits() throws SQLException {
     run(
         "create table t(n numeric)",

@@ -83,7 +83,12 @@ final class Corrections implements DatabaseEventListener {
           case DataChangeStatement change -> apply(change);
           case Call call -> apply(call);
           case CreateTable table ->
-              H2Release.read(AS_QUERY, table).ifPresent(query -> apply(prepared(query)));
+              H2Release.<Query>read(AS_QUERY, table)
+                  .ifPresent(
+                      query -> {
+                        ComputedScales.define(table, query, engine.session());
+                        apply(query);
+                      });
           default -> {}
         }
       } catch (RuntimeException failed) {

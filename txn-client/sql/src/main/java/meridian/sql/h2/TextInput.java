@@ -28,6 +28,7 @@ final class TextInput {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
       if (value != null) {
+        ComputedScales.check(value, columns[i]);
         value = assigned(value, columns[i]);
         row.setValue(i, value);
       }
