@@ -1,0 +1,41 @@
+package meridian.control;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import meridian.directory.ClusterMap;
+import meridian.directory.Rebuilds;
+import meridian.directory.Refused;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Finds members that a rebuilt directory does not know of (rule N7). The rebuild may have lost the
+/// record of an order, and a shard without a leader cannot report that it has carried it out.
+record UnrecordedMembers(Host host, LocalMap local) {
+  /// Refuses to retire a server that a shard may need for its next election.
+  void checkAbsent(NodeId server) throws Refused {
+    ClusterMap map = local.map();
+    List<String> awaited = Rebuilds.awaited(map);
+    for (ClusterMap.Shard shard : map.shards().values()) {
+      ShardId id = shard.shard().id();
+      if (awaited.contains(id.toString())
+          && newest(id)
+              .filter(found -> found.number() > shard.configuration())
+              .filter(found -> found.isMember(server) || found.before().contains(server))
+              .isPresent()) {
+        throw new Refused(
+            ("%1$s has a replica of %2$s that the rebuilt directory has not recorded: start %1$s."
+                    + " If it is lost, start a new server with --join and --replaces %1$s, and"
+                    + " rebuild %2$s")
+                .formatted(server, id));
+      }
+    }
+  }
+
+  private Optional<Configuration> newest(ShardId id) throws Refused {
+    return host.census().take(host, id, local.servers(), false).values().stream()
+        .flatMap(answer -> answer.configuration().stream())
+        .max(Comparator.comparingInt(Configuration::number));
+  }
+}
