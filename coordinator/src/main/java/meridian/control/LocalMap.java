@@ -84,6 +84,11 @@ public final class LocalMap {
     return Stream.concat(map().nodes().keySet().stream(), host.self().stream()).distinct().toList();
   }
 
+  /// Whether this is a server that its own map lists (rule N18).
+  public boolean listsSelf() {
+    return host.self().flatMap(map()::node).isPresent();
+  }
+
   /// The map that this node would start with after a crash.
   public ClusterMap stored() {
     return stored;

@@ -176,6 +176,7 @@ public final class HostedNode {
     shards.followRoster(features::hasReplacedDisk);
     People people = new People(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);
+    shards.followListing(map::listsSelf);
     Coordinator coordinator = coordinator(self, config, hlc, features, people, map);
     ServerNode node = new ServerNode(shards, coordinator);
     Connections connections = new Connections(config.others());

@@ -71,6 +71,10 @@ public final class MapKeeper implements AutoCloseable {
     return local.servers();
   }
 
+  boolean listsSelf() {
+    return local.listsSelf();
+  }
+
   Enrollment enrollment() {
     return new Enrollment(host, local);
   }

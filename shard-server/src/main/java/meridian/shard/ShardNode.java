@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
@@ -66,6 +67,8 @@ public final class ShardNode implements Node {
 
   /// The last heir whose replica was closed here because its plan was withdrawn.
   private int withdrawnHeir;
+
+  private BooleanSupplier isListed = () -> true;
 
   /// Effects of the start itself, handed out with the first step.
   private final Effects starting = new Effects();
@@ -153,6 +156,7 @@ public final class ShardNode implements Node {
         m.wish() == PaxosMessage.Wish.KEEP
             && log.mayBeIn(m.configuration())
             && !erasures.containsKey(m.shard())
+            && (!m.shard().equals(ShardId.DIRECTORY) || isListed.getAsBoolean())
             && !layout.present().map().isDissolved(m.shard());
     if (isWanted) {
       left.remove(m.shard());
@@ -225,6 +229,12 @@ public final class ShardNode implements Node {
   /// Keeps a shard from starting again as an empty one after the loss of all its disks (rule M4).
   public void followRoster(Predicate<NodeId> hasReplacedDisk) {
     replicas.values().forEach(replica -> replica.replica().followRoster(hasReplacedDisk));
+  }
+
+  /// Accepts a replica of the directory only once this server has a map that lists it. Until then
+  /// it lacks the addresses of the other servers that have joined (rule N18).
+  public void followListing(BooleanSupplier isListedInMap) {
+    isListed = isListedInMap;
   }
 
   /// Limits the replicas to the features that the cluster uses. By default they use all.

@@ -148,6 +148,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
     var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
     server.shards().followRoster(peer.features()::hasReplacedDisk);
+    server.shards().followListing(() -> local().listsSelf());
     return new FirstSleep(
         new Quarantine(server, peer.features()::isConfirmed),
         boot.log().recovered().isEmpty(),

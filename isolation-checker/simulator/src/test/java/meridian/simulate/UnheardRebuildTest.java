@@ -89,12 +89,12 @@ class UnheardRebuildTest {
     play(
         (cluster, operator) -> {
           cluster.world().machine(N3).crash();
-          cluster.interference().begin();
-          cluster.interference().withholdMaps(N4, 25 * SECONDS);
           join(operator, 1);
+          cluster.site(N4).setMapFileBroken(true);
           StalledChangeTest.move(operator, S0, List.of(N1, N2, N4));
           List.of(N1, N2).forEach(cluster::remove);
-          cluster.interference().end();
+          operator.restart(List.of(N4));
+          cluster.site(N4).setMapFileBroken(false);
           cluster.world().machine(N3).boot();
           operator.pause(3 * SECONDS);
           assertEquals(Optional.empty(), cluster.process(N4).orElseThrow().local().map().node(N4));
