@@ -171,6 +171,7 @@ public final class Admin {
     local.refresh();
     Reports reports = local.reports();
     checkEmpty(id, local.map(), reports);
+    new UnrecordedMembers(host, local).checkAbsent(id);
     await(
         () -> {
           List<Planner.Order> expiring = OpenOrders.expiring(local.map(), id);

@@ -67,6 +67,38 @@ class AdminScheduleTest {
         });
   }
 
+  /// N7: the shard has moved to a server that is down, and the directory has lost the order.
+  @Test
+  void aMemberThatARebuiltDirectoryDoesNotKnowIsNotRetired() {
+    play(
+        (cluster, operator) -> {
+          NodeId target = operator.join(new RegionId("r3"));
+          NodeId idle = operator.join(new RegionId("r3"));
+          StalledChangeTest.move(operator, S1, List.of(N3));
+          operator.pause(SECONDS);
+          cluster.site(target).setWithheld(Optional.of(S1));
+          cluster.site(N3).setWithheld(Optional.of(ShardId.DIRECTORY));
+          operator.insist("a move", Operator.ordering(planner -> planner.move(S1, N3, target)));
+          List.of(N1, N2).forEach(cluster::remove);
+          List.of(N3, target).forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+          operator.await(
+              "the end of the move",
+              () ->
+                  StalledChangeTest.replicas(cluster, S1)
+                      .allMatch(one -> one.replica().membership().self().equals(target)));
+          List.of(target, idle).forEach(id -> cluster.world().machine(id).crash());
+          operator.insist("a rebuild", server -> server.admin().rebuild(ShardId.DIRECTORY));
+          operator.set(idle, State.RETIRED);
+          assertEquals(0, operator.map().replicasOf(target));
+          assertEquals(
+              Optional.empty(),
+              operator.ask(N3, server -> server.admin().set(target, State.RETIRED)));
+
+          cluster.world().machine(target).boot();
+          operator.await("the shard's report", () -> operator.map().replicasOf(target) == 1);
+        });
+  }
+
   @Test
   void aDirectoryOnFullDisksCanStillMove() {
     play(
