@@ -219,33 +219,45 @@ public final class Admin {
     return planRebuild(id, local.map(), census(id, false));
   }
 
-  private Map<NodeId, Holding> census(ShardId id, boolean isClaim) throws Refused {
-    if (id.equals(ShardId.DIRECTORY)) {
-      checkAllAreKnown();
-    }
-    return host.census().take(host, id, local.servers(), isClaim);
+  /// The same as the first step of a command that will go on to `rebuild`. Even if it is refused,
+  /// this node repeats any lost announcement of the directory that it finds (rule N17).
+  public Rebuild planForcedRebuild(ShardId id) throws Refused {
+    return planRebuild(id, local.map(), census(id, id.equals(ShardId.DIRECTORY)));
   }
 
-  /// The census reaches only the servers in this node's map, which cannot be refreshed without the
-  /// directory. A server that has joined since may have the newest replica (rule N15).
-  private void checkAllAreKnown() throws Refused {
-    Optional<NodeId> newest = unlisted(local.map()).max(Comparator.naturalOrder());
+  private Map<NodeId, Holding> census(ShardId id, boolean isClaim) throws Refused {
+    Map<NodeId, Holding> answers = host.census().take(host, id, local.servers(), isClaim);
+    if (id.equals(ShardId.DIRECTORY)) {
+      checkNoNewerMap(answers);
+    }
+    return answers;
+  }
+
+  /// This node's map cannot be refreshed without the directory. A server that has joined since has
+  /// a newer one, and may reach more replicas, unless it has not read any (rule N15).
+  private void checkNoNewerMap(Map<NodeId, Holding> answers) throws Refused {
+    Optional<NodeId> unlistedSelf = host.self().filter(self -> !local.listsSelf());
+    Stream<NodeId> others =
+        unlistedSelf.isPresent()
+            ? local.servers().stream()
+                .filter(host::isUp)
+                .filter(Predicate.not(unlistedSelf.get()::equals))
+            : local.unlisted(local.map());
+    Optional<NodeId> newest =
+        others
+            .filter(server -> !answers.containsKey(server) || !answers.get(server).lacksMap())
+            .max(Comparator.naturalOrder());
     if (newest.isPresent()) {
       throw new Refused(
-          "this node's map is too old to list %1$s, which is running: give this command --at %1$s"
-              .formatted(newest.get()));
+          "this node's map is too old to list %s, which is running: give this command --at %s"
+              .formatted(unlistedSelf.orElse(newest.get()), newest.get()));
     }
-  }
-
-  /// The running servers that a map lacks.
-  private Stream<NodeId> unlisted(ClusterMap map) {
-    return host.roundTripMicros().keySet().stream()
-        .filter(server -> host.isUp(server) && map.node(server).isEmpty());
   }
 
   /// A running server that has yet to tell a rebuilt directory what it knows.
   private Optional<NodeId> unreported(ClusterMap map) {
-    return Stream.concat(unlisted(map), Rebuilds.awaitedServers(map).stream().filter(host::isUp))
+    return Stream.concat(
+            local.unlisted(map), Rebuilds.awaitedServers(map).stream().filter(host::isUp))
         .findFirst();
   }
 

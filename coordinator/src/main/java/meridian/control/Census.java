@@ -31,7 +31,7 @@ public final class Census {
   public void overhear(NodeId from, Message message) {
     switch (message) {
       case Holding holding -> add(from, holding);
-      case PaxosMessage.AskStanding m when m.isCensus() && m.life() % 2 != 0 ->
+      case PaxosMessage.AskStanding m when m.isCensus() && isClaim(m.life()) ->
           directoryRebuilds.claimed(from);
       case PaxosMessage.Members m
           when from.isServer()
@@ -40,6 +40,10 @@ public final class Census {
           directoryRebuilds.announced(m.configuration());
       default -> {}
     }
+  }
+
+  private static boolean isClaim(long census) {
+    return census % 2 != 0;
   }
 
   DirectoryRebuilds directoryRebuilds() {
@@ -79,7 +83,8 @@ public final class Census {
     if (answers != null) {
       answers.put(from, holding);
     }
-    if (holding.shard().equals(ShardId.DIRECTORY)) {
+    // This node repeats the rebuild that it finds, and a dry run must change nothing.
+    if (isClaim(holding.census())) {
       holding.configuration().filter(Configuration::isRebuilt).ifPresent(directoryRebuilds::found);
     }
   }

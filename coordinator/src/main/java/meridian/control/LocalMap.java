@@ -78,10 +78,20 @@ public final class LocalMap {
     return map.changes() == 0 ? first() : map;
   }
 
-  /// The servers of the map, and this one. A new server may get replicas before it has read a map
-  /// that lists it (rule N15).
+  /// The servers of the map, this one, and those that are connected to it. A new server may get
+  /// replicas before any map here lists it (rule N15).
   public List<NodeId> servers() {
-    return Stream.concat(map().nodes().keySet().stream(), host.self().stream()).distinct().toList();
+    ClusterMap known = map();
+    return Stream.of(known.nodes().keySet().stream(), host.self().stream(), unlisted(known))
+        .flatMap(servers -> servers)
+        .distinct()
+        .toList();
+  }
+
+  /// The running servers that a map lacks.
+  Stream<NodeId> unlisted(ClusterMap read) {
+    return host.roundTripMicros().keySet().stream()
+        .filter(server -> host.isUp(server) && read.node(server).isEmpty());
   }
 
   /// Whether this is a server that its own map lists (rule N18).

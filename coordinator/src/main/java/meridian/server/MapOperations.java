@@ -49,6 +49,9 @@ final class MapOperations {
   /// With this, an operation only tells what it would do.
   static final String DRY = "dry";
 
+  /// With this, the dry run of a rebuild is the first step of the command itself.
+  static final String FORCED = "forced";
+
   /// Said in place of a plan.
   static final String NOTHING = "there is nothing to do";
 
@@ -229,7 +232,12 @@ final class MapOperations {
   private String rebuild(MultiMap asked) throws Refused {
     ShardId id = MapFile.shard(text(asked, "shard"));
     Admin admin = node.map().admin();
-    Admin.Rebuild rebuild = asked.contains(DRY) ? admin.planRebuild(id) : admin.rebuild(id);
+    Admin.Rebuild rebuild;
+    if (asked.contains(DRY)) {
+      rebuild = asked.contains(FORCED) ? admin.planForcedRebuild(id) : admin.planRebuild(id);
+    } else {
+      rebuild = admin.rebuild(id);
+    }
     JsonObject answer = new JsonObject();
     admin.obstacleToRebuild(rebuild.shard()).ifPresent(why -> answer.put("obstacle", why));
     return answer

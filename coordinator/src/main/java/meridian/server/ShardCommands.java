@@ -340,7 +340,9 @@ final class ShardCommands {
     int run() throws IOException, InterruptedException {
       String name = MapFile.shard(shard).toString();
       String path = MapOperations.REBUILD + "?shard=" + name;
-      JsonObject plan = new JsonObject(admin.call(at).send(path + "&" + MapOperations.DRY));
+      String forced = isForced && !isDry ? "&" + MapOperations.FORCED : "";
+      JsonObject plan =
+          new JsonObject(admin.call(at).send(path + "&" + MapOperations.DRY + forced));
       checkSurvivors(name, plan);
       String loss = loss(name, plan);
       if (!isForced && !isDry) {

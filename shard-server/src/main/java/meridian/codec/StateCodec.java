@@ -59,6 +59,7 @@ final class StateCodec {
     out.message(5, holding.logBallot(), RecordCodec::ballot);
     out.number(6, holding.slotLast());
     out.flag(7, holding.leads());
+    out.flag(8, holding.lacksMap());
   }
 
   private static Holding holding(WireReader in) throws BadMessage {
@@ -69,7 +70,8 @@ final class StateCodec {
         in.optional(4, RecordCodec::configuration),
         in.message(5, RecordCodec::ballot),
         in.natural(6),
-        in.flag(7));
+        in.flag(7),
+        in.flag(8));
   }
 
   private static void snapshotOffer(WireWriter out, SnapshotOffer offer) {

@@ -134,6 +134,7 @@ public sealed interface StateMessage extends Message {
   ///
   /// @param census repeats the number of the question
   /// @param configuration the newest that the server knows, also if its replica has left
+  /// @param lacksMap whether the server has joined, and has no map that lists it
   record Holding(
       ShardId shard,
       long census,
@@ -141,8 +142,21 @@ public sealed interface StateMessage extends Message {
       Optional<Configuration> configuration,
       Ballot logBallot,
       long slotLast,
-      boolean leads)
-      implements StateMessage {}
+      boolean leads,
+      boolean lacksMap)
+      implements StateMessage {
+    /// The answer of a server whose map lists it.
+    public Holding(
+        ShardId shard,
+        long census,
+        Condition condition,
+        Optional<Configuration> configuration,
+        Ballot logBallot,
+        long slotLast,
+        boolean leads) {
+      this(shard, census, condition, configuration, logBallot, slotLast, leads, false);
+    }
+  }
 
   /// What a replica can contribute to its group.
   enum Condition {

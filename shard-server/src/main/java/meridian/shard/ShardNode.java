@@ -390,6 +390,7 @@ public final class ShardNode implements Node {
 
   /// Rule N15.
   private StateMessage.Holding holding(ShardId shard, long census) {
+    boolean lacksMap = !isListed.getAsBoolean();
     ShardReplica held = replicas.get(shard);
     if (held == null) {
       Optional<Configuration> successors =
@@ -397,7 +398,14 @@ public final class ShardNode implements Node {
               .configuration()
               .filter(later -> !later.members().isEmpty());
       return new StateMessage.Holding(
-          shard, census, StateMessage.Condition.ABSENT, successors, Ballot.ZERO, 0, false);
+          shard,
+          census,
+          StateMessage.Condition.ABSENT,
+          successors,
+          Ballot.ZERO,
+          0,
+          false,
+          lacksMap);
     }
     return new StateMessage.Holding(
         shard,
@@ -407,7 +415,8 @@ public final class ShardNode implements Node {
         // The state may be ahead of the log (rule N13).
         Ballot.max(held.replica().acceptor().logBallot(), held.ledger().barrier()),
         held.replica().acceptor().log().slotLast(),
-        held.replica().leader().isPresent());
+        held.replica().leader().isPresent(),
+        lacksMap);
   }
 
   /// The asker may know only of members that have all left since. Without a word from one of them

@@ -83,7 +83,7 @@ class UnheardRebuildTest {
         });
   }
 
-  /// n3 has an old replica, and refers the operator to n4, whose map does not list n4.
+  /// n3 has an old replica. n4 has the newest, and no map that lists it.
   @Test
   void aServerWithoutAMapKeepsItsOwnReplica() {
     play(
@@ -95,12 +95,16 @@ class UnheardRebuildTest {
           List.of(N1, N2).forEach(cluster::remove);
           operator.restart(List.of(N4));
           cluster.site(N4).setMapFileBroken(false);
-          cluster.world().machine(N3).boot();
           operator.pause(3 * SECONDS);
           assertEquals(Optional.empty(), cluster.process(N4).orElseThrow().local().map().node(N4));
+          assertEquals(
+              Optional.of(List.of(N4)),
+              operator.ask(N4, any -> any.admin().planRebuild(S0).shard().members()));
 
-          assertEquals(Optional.empty(), rebuild(operator, N3, S0));
-          assertEquals(List.of(N4), rebuild(operator, N4, S0).orElseThrow().shard().members());
+          cluster.world().machine(N3).boot();
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), rebuild(operator, N4, S0));
+          assertEquals(List.of(N4), rebuild(operator, N3, S0).orElseThrow().shard().members());
           List.of(S1, S2).forEach(id -> insistOnRebuild(operator, id));
           List.of(N1, N2).forEach(id -> operator.set(id, State.RETIRED));
         });
@@ -130,7 +134,15 @@ class UnheardRebuildTest {
           survivors.forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
           operator.pause(4 * SECONDS);
 
-          assertEquals(Optional.empty(), rebuild(operator, N1, S0));
+          operator.ask(N1, any -> any.admin().planRebuild(S0));
+          operator.pause(3 * SECONDS);
+          assertTrue(
+              StalledChangeTest.replicas(cluster, S0)
+                  .noneMatch(one -> one.group().configuration().isRebuilt()),
+              "a dry run changes nothing");
+
+          assertEquals(
+              Optional.empty(), operator.ask(N1, any -> any.admin().planForcedRebuild(S0)));
           operator.await("the rebuild", () -> operator.map().directory().equals(survivors));
           operator.set(lost, State.RETIRED);
         });
