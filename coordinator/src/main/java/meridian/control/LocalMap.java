@@ -94,9 +94,9 @@ public final class LocalMap {
         .filter(server -> host.isUp(server) && read.node(server).isEmpty());
   }
 
-  /// Whether this is a server that its own map lists (rule N18).
+  /// Whether this is a server that its stored map lists (rule N18).
   public boolean listsSelf() {
-    return host.self().flatMap(map()::node).isPresent();
+    return host.self().flatMap(stored::node).isPresent();
   }
 
   /// The map that this node would start with after a crash.
@@ -126,17 +126,29 @@ public final class LocalMap {
     }
   }
 
-  /// Servers do not dial a standalone coordinator. It may lack the address of the directory's
-  /// leader, and must then learn it from another replica.
+  /// A node that the directory's leader does not dial may lack that leader's address, and must then
+  /// learn it from another replica (rule N18).
   private ClusterMap look() {
     try {
       return directory.look();
     } catch (MeridianException noLeader) {
-      if (host.self().isEmpty()) {
-        take(directory.peek());
+      if (!isDialled()) {
+        ClusterMap recent = directory.peek();
+        // A server first gives a rebuilt directory what that has lost (rule N9).
+        if (host.self().isEmpty() || Rebuilds.generation(recent) == Rebuilds.generation(map)) {
+          take(recent);
+        }
       }
       throw noLeader;
     }
+  }
+
+  /// Whether this is a server that listens where its map says. A founder's address is fixed.
+  private boolean isDialled() {
+    return host.self()
+        .flatMap(map()::node)
+        .filter(own -> own.disk() == 0 || host.address().stream().allMatch(own.address()::equals))
+        .isPresent();
   }
 
   /// Changes the map, and returns the result.

@@ -90,11 +90,11 @@ class UnheardRebuildTest {
         (cluster, operator) -> {
           cluster.world().machine(N3).crash();
           join(operator, 1);
-          cluster.site(N4).setMapFileBroken(true);
           StalledChangeTest.move(operator, S0, List.of(N1, N2, N4));
           List.of(N1, N2).forEach(cluster::remove);
+          // An earlier release accepted the directory without a stored map.
+          cluster.site(N4).store(cluster.plan().firstMap());
           operator.restart(List.of(N4));
-          cluster.site(N4).setMapFileBroken(false);
           operator.pause(3 * SECONDS);
           assertEquals(Optional.empty(), cluster.process(N4).orElseThrow().local().map().node(N4));
           assertEquals(
