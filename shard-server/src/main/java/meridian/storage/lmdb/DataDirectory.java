@@ -114,7 +114,7 @@ public final class DataDirectory implements AutoCloseable {
               + where
               + " cannot be used ("
               + failure
-              + "). Check that its disk is mounted for writing and that this user owns it.",
+              + "). Check that its disk is mounted for writing and has free space, and that this user owns it.",
           failure);
     }
   }
@@ -250,7 +250,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     try {
       long bytes = new LmdbFile(state()).bytesUsed();
-      if (usableBytes() < bytes) {
+      if (freeBytes(path) < bytes) {
         throw new IOException("the disk has no room for another " + bytes + " bytes beside it");
       }
       for (Path store : List.of(log(), state())) {

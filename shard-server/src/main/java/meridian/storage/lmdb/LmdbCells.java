@@ -80,7 +80,11 @@ final class LmdbCells implements Cells {
     Files.createDirectories(folder);
     LmdbFile file = new LmdbFile(folder);
     file.delete();
-    environment(folder, mapBytes).close();
+    try {
+      environment(folder, mapBytes).close();
+    } catch (LmdbException failure) {
+      throw new IOException("cannot create " + folder + ": " + failure.getMessage(), failure);
+    }
     file.sync();
   }
 

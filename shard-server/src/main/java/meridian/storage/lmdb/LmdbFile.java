@@ -78,11 +78,11 @@ final class LmdbFile {
     }
   }
 
-  /// How much of it is in use, or all of it if it does not tell.
+  /// The size of the pages that hold data, or of the whole file if its header is unreadable.
   long bytesUsed() throws IOException {
     try {
       Meta meta = check();
-      return (meta.lastPage() + 1) * meta.pageBytes();
+      return (meta.lastPage() + 1) * meta.pageBytes() - freedBytes();
     } catch (StoreUnusable unreadable) {
       return Files.exists(path) ? Files.size(path) : 0;
     }

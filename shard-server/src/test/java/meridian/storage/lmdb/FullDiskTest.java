@@ -64,6 +64,22 @@ class FullDiskTest {
   }
 
   @Test
+  void aFirstStartWithoutRoomIsRefusedAndCanBeRepeated() throws IOException {
+    Path data = folder.resolve("data");
+    Path ballast = Files.write(folder.resolve("ballast"), new byte[DISK_BYTES - 12 * 1024]);
+    var refusal =
+        assertThrows(
+            StoreUnusable.class, () -> DataDirectory.open(data, LmdbStoresTest.NODE).close());
+    assertTrue(refusal.toString().contains("free space"), refusal.toString());
+
+    Files.delete(ballast);
+    try (DataDirectory directory = DataDirectory.open(data, LmdbStoresTest.NODE);
+        LogStore log = LmdbStores.openLog(directory, MapLimits.DEFAULT)) {
+      assertTrue(fits(log, 1));
+    }
+  }
+
+  @Test
   void refusesToStartOnADiskThatIsReadOnly() throws Exception {
     Path data = folder.resolve("data");
     DataDirectory.open(data, LmdbStoresTest.NODE).close();

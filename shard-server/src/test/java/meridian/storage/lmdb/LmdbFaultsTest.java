@@ -301,6 +301,36 @@ class LmdbFaultsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"log", "state"})
+  void aStoreWithADamagedHeaderIsSetAside(String store) throws IOException {
+    storeMuch();
+    try (var file = new RandomAccessFile(folder.resolve(store + "/data.mdb").toFile(), "rw")) {
+      file.write(new byte[64]);
+    }
+    try (var opened = new Closing(LmdbStores.open(directory, SMALL, true))) {
+      assertTrue(opened.stores.log().recovered().isEmpty());
+    }
+    assertTrue(Files.readString(folder.resolve("damaged/WHY")).contains("header is damaged"));
+  }
+
+  /// A folder in place of its lock file makes LMDB fail as a full disk does, and needs no mount.
+  @Test
+  void aFirstStartThatCannotCreateAStoreIsRefusedAndCanBeRepeated(@TempDir Path data)
+      throws IOException {
+    Path obstacle = Files.createDirectories(data.resolve("state/lock.mdb"));
+    String refusal =
+        assertThrows(StoreUnusable.class, () -> DataDirectory.open(data, LmdbStoresTest.NODE))
+            .toString();
+    assertTrue(refusal.contains("cannot create") && refusal.contains("free space"), refusal);
+
+    Files.delete(obstacle);
+    try (DataDirectory repeated = DataDirectory.open(data, LmdbStoresTest.NODE);
+        var opened = new Closing(LmdbStores.open(repeated, SMALL, false))) {
+      assertTrue(opened.stores.log().recovered().isEmpty());
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
   void aReplacementThatWasInterruptedIsFinished(int moved) throws IOException {
     storeMuch();
