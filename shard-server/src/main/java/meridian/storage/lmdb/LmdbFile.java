@@ -20,8 +20,6 @@ import meridian.storage.lmdb.FailingDisk.Damaged;
 final class LmdbFile {
   private static final int MAGIC = 0xbeefc0de;
   private static final int VERSION = 1;
-  private static final short FLAG_BRANCH = 1;
-  private static final short FLAG_LEAF = 2;
   private static final short FLAG_META = 8;
   private static final long NO_ROOT = -1;
 
@@ -32,8 +30,10 @@ final class LmdbFile {
   private static final int VERSION_AT = 20;
   private static final int MAP_BYTES_AT = 32;
   private static final int PAGE_BYTES_AT = 40;
+  private static final int FREE_DEPTH_AT = 46;
   private static final int FREE_PAGES_AT = 48;
   private static final int FREE_ROOT_AT = 80;
+  private static final int MAIN_DEPTH_AT = 94;
   private static final int MAIN_PAGES_AT = 96;
   private static final int MAIN_RECORDS_AT = 120;
   private static final int MAIN_ROOT_AT = 128;
@@ -66,7 +66,9 @@ final class LmdbFile {
       long mapBytes,
       long lastPage,
       long freeRoot,
+      int freeDepth,
       long mainRoot,
+      int mainDepth,
       long records) {}
 
   /// Whether it holds anything, as far as it can be read.
@@ -188,8 +190,14 @@ final class LmdbFile {
     if (Files.size(path) < bytesNeeded) {
       throw new Damaged("it has " + Files.size(path) + " bytes of " + bytesNeeded);
     }
-    checkRoot(file, newer, newer.freeRoot());
-    checkRoot(file, newer, newer.mainRoot());
+    Meta older = first.txn() >= second.txn() ? second : first;
+    boolean isNew = newer.txn() == 0 && newer.lastPage() < META_PAGES && newer.equals(older);
+    if (!isNew && !follows(file, newer, older)) {
+      throw new Damaged("its header is damaged");
+    }
+    if (newer.mainRoot() != NO_ROOT) {
+      new PageCheck(file, newer).checkMainDepth();
+    }
     return newer;
   }
 
@@ -212,22 +220,22 @@ final class LmdbFile {
         page.getLong(MAP_BYTES_AT),
         page.getLong(LAST_PAGE_AT),
         page.getLong(FREE_ROOT_AT),
+        page.getShort(FREE_DEPTH_AT),
         page.getLong(MAIN_ROOT_AT),
+        page.getShort(MAIN_DEPTH_AT),
         page.getLong(MAIN_RECORDS_AT));
   }
 
-  private static void checkRoot(FailingDisk file, Meta meta, long root) throws IOException {
-    if (root == NO_ROOT) {
-      return;
-    }
-    if (root < 2 || root > meta.lastPage()) {
-      throw new Damaged("its header is damaged");
-    }
-    ByteBuffer page = read(file, root * meta.pageBytes(), FLAGS_AT + Short.BYTES);
-    boolean tree = (page.getShort(FLAGS_AT) & (FLAG_BRANCH | FLAG_LEAF)) != 0;
-    if (page.getLong(0) != root || !tree) {
-      throw new Damaged("its first page is damaged");
-    }
+  /// LMDB starts from the header with the higher transaction number, which has no checksum. It
+  /// writes the headers in turn, never lowers the last page, and lists freed pages under the number
+  /// of their transaction (rule M9). The trees of the older header prove nothing: after a failed
+  /// write of a header, LMDB leaves the new roots there with the old number.
+  private static boolean follows(FailingDisk file, Meta newer, Meta older) throws IOException {
+    return newer.txn() == older.txn() + 1
+        && newer.lastPage() >= older.lastPage()
+        && ((newer.freeRoot() == NO_ROOT && newer.txn() == 1)
+            || newer.freeRoot() == older.freeRoot()
+            || new PageCheck(file, newer).lastFreeingTxn() == newer.txn());
   }
 
   private static ByteBuffer read(FailingDisk file, long at, int bytes) throws IOException {

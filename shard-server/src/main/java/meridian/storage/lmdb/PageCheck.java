@@ -59,24 +59,73 @@ final class PageCheck {
     }
   }
 
-  private void checkTree(long number, int depth) throws IOException {
+  /// Reads one path of the tree of the cells.
+  ///
+  /// @throws Damaged if its length is not the header's depth: the root may be a page from below
+  void checkMainDepth() throws IOException {
+    var _ = lastLeaf(meta.mainRoot(), meta.mainDepth());
+  }
+
+  /// The last key of the tree of free pages, which is the number of a transaction.
+  long lastFreeingTxn() throws IOException {
+    ByteBuffer leaf = lastLeaf(meta.freeRoot(), meta.freeDepth());
+    int key = nodeAt(leaf, nodes(leaf) - 1) + NODE_BYTES;
+    if (key + Long.BYTES > meta.pageBytes()) {
+      throw damaged(leaf.getLong(0));
+    }
+    return leaf.getLong(key);
+  }
+
+  private ByteBuffer lastLeaf(long number, int depth) throws IOException {
+    ByteBuffer page = treePage(number);
+    if (depth > DEPTH_MAX || flags(page) != (depth > 1 ? FLAG_BRANCH : FLAG_LEAF)) {
+      throw damaged(number);
+    }
+    return depth > 1 ? lastLeaf(child(page, nodeAt(page, nodes(page) - 1)), depth - 1) : page;
+  }
+
+  private ByteBuffer treePage(long number) throws IOException {
     ByteBuffer page = read(number, 1);
-    int flags = page.getShort(FLAGS_AT) & (FLAG_BRANCH | FLAG_LEAF | FLAG_OVERFLOW);
-    int nodes = (Short.toUnsignedInt(page.getShort(LOWER_AT)) - HEADER_BYTES) / Short.BYTES;
     if (page.getLong(0) != number
-        || (flags != FLAG_BRANCH && flags != FLAG_LEAF)
-        || nodes < 1
-        || HEADER_BYTES + nodes * Short.BYTES > meta.pageBytes()
-        || depth > DEPTH_MAX
-        || ++treePages > meta.lastPage()) {
+        || (flags(page) != FLAG_BRANCH && flags(page) != FLAG_LEAF)
+        || nodes(page) < 1
+        || HEADER_BYTES + nodes(page) * Short.BYTES > meta.pageBytes()) {
+      throw damaged(number);
+    }
+    return page;
+  }
+
+  private static int flags(ByteBuffer page) {
+    return page.getShort(FLAGS_AT) & (FLAG_BRANCH | FLAG_LEAF | FLAG_OVERFLOW);
+  }
+
+  private static int nodes(ByteBuffer page) {
+    return (Short.toUnsignedInt(page.getShort(LOWER_AT)) - HEADER_BYTES) / Short.BYTES;
+  }
+
+  private int nodeAt(ByteBuffer page, int index) throws Damaged {
+    int at = Short.toUnsignedInt(page.getShort(HEADER_BYTES + index * Short.BYTES));
+    if (at < HEADER_BYTES || at + NODE_BYTES > meta.pageBytes()) {
+      throw damaged(page.getLong(0));
+    }
+    return at;
+  }
+
+  private static long child(ByteBuffer branch, int at) {
+    long high = Short.toUnsignedLong(branch.getShort(at + 4));
+    return Integer.toUnsignedLong(branch.getInt(at)) | high << Integer.SIZE;
+  }
+
+  private void checkTree(long number, int depth) throws IOException {
+    ByteBuffer page = treePage(number);
+    int flags = flags(page);
+    int nodes = nodes(page);
+    if (depth > DEPTH_MAX || ++treePages > meta.lastPage()) {
       throw damaged(number);
     }
     records += flags == FLAG_LEAF ? nodes : 0;
     for (int i = 0; i < nodes; i++) {
-      int at = Short.toUnsignedInt(page.getShort(HEADER_BYTES + i * Short.BYTES));
-      if (at < HEADER_BYTES || at + NODE_BYTES > meta.pageBytes()) {
-        throw damaged(number);
-      }
+      int at = nodeAt(page, i);
       long size = Integer.toUnsignedLong(page.getInt(at));
       int nodeFlags = Short.toUnsignedInt(page.getShort(at + 4));
       int data = at + NODE_BYTES + Short.toUnsignedInt(page.getShort(at + 6));
@@ -85,7 +134,7 @@ final class PageCheck {
         throw damaged(number);
       }
       if (flags == FLAG_BRANCH) {
-        checkTree(size | (long) nodeFlags << Integer.SIZE, depth + 1);
+        checkTree(child(page, at), depth + 1);
       } else if (nodeFlags == NODE_ELSEWHERE) {
         checkOverflow(page.getLong(data), size);
       }

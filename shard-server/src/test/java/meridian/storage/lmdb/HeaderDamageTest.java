@@ -1,0 +1,106 @@
+package meridian.storage.lmdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import meridian.storage.StoreUnusable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// LMDB's two headers have no checksum, and choose the state that a server starts from (rule M9).
+class HeaderDamageTest {
+  private static final MapLimits SMALL = new MapLimits(64 * 1024, 1L << 30);
+  private static final int MAIN_ROOT_AT = 128;
+  private static final int LAST_PAGE_AT = 136;
+  private static final int TXN_AT = 144;
+
+  private @TempDir Path folder;
+
+  @Test
+  void aFlippedTransactionNumberIsDamage() throws IOException {
+    LmdbCells.create(folder, SMALL.bytesFirst());
+    LmdbFile file = new LmdbFile(folder);
+    for (int commit = 1; commit <= 12; commit++) {
+      put(commit, 1);
+      LmdbFile.Meta intact = file.check();
+      assertEquals(commit, intact.txn());
+      for (int header = 0; header < 2; header++) {
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+          if (header == commit % 2 && (commit ^ (1L << bit)) == commit - 2) {
+            continue; // A failed write leaves the same header; see the next test.
+          }
+          long at = (long) header * intact.pageBytes() + TXN_AT;
+          flip(at, 1L << bit);
+          assertDamaged("commit " + commit + ", header " + header + ", bit " + bit);
+          flip(at, 1L << bit);
+        }
+      }
+    }
+  }
+
+  /// A full copy-on-write file system can refuse that write on all servers at once. LMDB then puts
+  /// back only the header's transaction number and last page.
+  @Test
+  void aFailedWriteOfAHeaderIsNoDamage() throws IOException {
+    LmdbCells.create(folder, SMALL.bytesFirst());
+    LmdbFile file = new LmdbFile(folder);
+    put(0, 1);
+    put(1, 1);
+    LmdbFile.Meta overwritten = file.check();
+    put(2, 1);
+    LmdbFile.Meta durable = file.check();
+    put(3, 500);
+    LmdbFile.Meta failed = file.check();
+    flip(TXN_AT, failed.txn() ^ overwritten.txn());
+    flip(LAST_PAGE_AT, failed.lastPage() ^ overwritten.lastPage());
+    assertEquals(durable, file.check());
+    put(3, 1);
+    file.checkPages();
+  }
+
+  /// A large file is not read through at startup, and most of its pages are valid leaves.
+  @Test
+  void aLeafIsNotTakenForTheRoot() throws IOException {
+    LmdbCells.create(folder, SMALL.bytesFirst());
+    put(0, 500);
+    LmdbFile.Meta intact = new LmdbFile(folder).check();
+    assertTrue(intact.lastPage() > 10);
+    for (long page = 2; page <= intact.lastPage(); page++) {
+      if (page != intact.mainRoot()) {
+        flip(intact.pageBytes() + MAIN_ROOT_AT, page ^ intact.mainRoot());
+        assertDamaged("page " + page);
+        flip(intact.pageBytes() + MAIN_ROOT_AT, page ^ intact.mainRoot());
+      }
+    }
+  }
+
+  private void assertDamaged(String damage) {
+    var refusal = assertThrows(StoreUnusable.class, new LmdbFile(folder)::check, damage);
+    assertTrue(refusal.isDamage(), damage);
+  }
+
+  private void put(int first, int count) {
+    try (LmdbCells cells = LmdbCells.open(folder, SMALL)) {
+      cells.update(
+          writer -> {
+            for (int i = first; i < first + count; i++) {
+              writer.put(ByteBuffer.allocate(Integer.BYTES).putInt(i).array(), new byte[100]);
+            }
+          });
+    }
+  }
+
+  private void flip(long at, long bits) throws IOException {
+    try (var file = new RandomAccessFile(folder.resolve("data.mdb").toFile(), "rw")) {
+      ByteBuffer field = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+      file.getChannel().read(field, at);
+      file.getChannel().write(field.putLong(0, field.getLong(0) ^ bits).clear(), at);
+    }
+  }
+}
