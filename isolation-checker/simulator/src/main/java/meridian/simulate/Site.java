@@ -21,6 +21,7 @@ final class Site implements SimDisk.Stores {
   private boolean isMapFileBroken;
   private Optional<ShardId> withheld = Optional.empty();
   private boolean isFull;
+  private boolean refusesWrites;
 
   Site(NodeId id, RegionId region, HostPort address, Volume volume) {
     this.id = id;
@@ -48,6 +49,7 @@ final class Site implements SimDisk.Stores {
   /// Only while no process runs.
   void mount(Volume other) {
     volume = other;
+    volume.stores().setFull(refusesWrites);
   }
 
   ClusterMap load(ClusterMap first) {
@@ -55,7 +57,7 @@ final class Site implements SimDisk.Stores {
   }
 
   void store(ClusterMap map) {
-    if (isMapFileBroken) {
+    if (isMapFileBroken || refusesWrites) {
       throw new StoreUnusable("MAP cannot be written");
     }
     if (id.isServer()) {
@@ -69,7 +71,7 @@ final class Site implements SimDisk.Stores {
 
   /// Whether the disk is filled into its headroom.
   boolean isFull() {
-    return isFull;
+    return isFull || refusesWrites;
   }
 
   void setScarce(boolean isScarce) {
@@ -98,6 +100,12 @@ final class Site implements SimDisk.Stores {
   @Override
   public void wipe() {
     mount(new Volume());
+  }
+
+  @Override
+  public void setFull(boolean full) {
+    refusesWrites = full;
+    volume.stores().setFull(full);
   }
 
   @Override
