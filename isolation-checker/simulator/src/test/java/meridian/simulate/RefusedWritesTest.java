@@ -1,0 +1,41 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Room;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
+import meridian.storage.LogStore;
+import meridian.storage.LogWrite;
+import org.junit.jupiter.api.Test;
+
+/// Disks with 0 bytes left, under the production control plane.
+class RefusedWritesTest {
+  @Test
+  void aClusterServesAgainWhenItsDisksAcceptWrites() {
+    ControlCluster cluster =
+        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      Operator operator = new Operator(cluster, 25 * SECONDS);
+      operator.awaitSetup();
+      cluster.servers().forEach(id -> cluster.world().machine(id).disk().room(Room.NONE));
+      operator.pause(SECONDS);
+
+      NodeId first = cluster.servers().getFirst();
+      cluster.world().machine(first).crash();
+      LogStore log = cluster.site(first).openLog();
+      List<LogWrite> cut = List.of(new LogWrite.Cut(new ShardId(1), 1));
+      assertThrows(LogStore.NoSpace.class, () -> log.commit(cut));
+      cluster.world().machine(first).boot();
+
+      cluster.servers().forEach(id -> cluster.setFull(id, false));
+      operator.awaitService();
+    } finally {
+      cluster.close();
+    }
+  }
+}
