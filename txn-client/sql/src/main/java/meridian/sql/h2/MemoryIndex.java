@@ -69,7 +69,17 @@ final class MemoryIndex extends Index {
     Value from = first == null ? null : first.getValue(column.getColumnId());
     Value to = last == null ? null : last.getValue(column.getColumnId());
     // H2 looks at each row again.
-    return new Rows(from != null && from.equals(to) ? table.with(from) : table.rows);
+    if (from == null || to == null) {
+      return new Rows(table.rows);
+    }
+    // H2 merges an equality and a range into one pair of bounds. They cross if the value is outside
+    // the range, and a NULL leaves the range as it is or becomes its open end.
+    if (from.containsNull() || to.containsNull()) {
+      return new Rows(table.with(from.containsNull() ? from : to));
+    }
+    int order = from.equals(to) ? 0 : session.compare(from, to);
+    return new Rows(
+        order == 0 ? table.with(from) : order > 0 ? List.of() : table.between(from, to));
   }
 
   private DbException tooLarge() {
@@ -88,7 +98,7 @@ final class MemoryIndex extends Index {
             .findFirst();
     private final List<Row> rows = new ArrayList<>();
     private final Map<Value, List<Row>> hashed = new HashMap<>();
-    private final Map<Value, List<Row>> sorted = new TreeMap<>(kv.session());
+    private final TreeMap<Value, List<Row>> sorted = new TreeMap<>(kv.session());
     private long rowsMax = ROWS_AT_FIRST + kv.estimate().rows();
     private long bytes;
     private boolean isWhole;
@@ -116,7 +126,16 @@ final class MemoryIndex extends Index {
 
     /// NULL is looked for as well, by IS NULL and by IS NOT DISTINCT FROM.
     List<Row> with(Value value) {
-      Map<Value, List<Row>> byValue = isHashable(value) ? hashed : sorted;
+      return filled(isHashable(value) ? hashed : sorted).getOrDefault(value, List.of());
+    }
+
+    List<Row> between(Value from, Value to) {
+      return filled(sorted).subMap(from, true, to, true).values().stream()
+          .flatMap(List::stream)
+          .toList();
+    }
+
+    private <M extends Map<Value, List<Row>>> M filled(M byValue) {
       if (byValue.isEmpty()) {
         for (Row row : rows) {
           byValue
@@ -124,7 +143,7 @@ final class MemoryIndex extends Index {
               .add(row);
         }
       }
-      return byValue.getOrDefault(value, List.of());
+      return byValue;
     }
   }
 
