@@ -28,7 +28,7 @@ final class BatchKeys {
     while (keys.next()) {
       var row = new Object[columns];
       for (int i = 0; i < columns; i++) {
-        row[i] = keys.getObject(i + 1);
+        row[i] = LegacyTimes.inDefaultZone(keys.getObject(i + 1), keys, i + 1);
       }
       all.addRow(row);
     }

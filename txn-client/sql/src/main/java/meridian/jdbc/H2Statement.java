@@ -71,9 +71,14 @@ final class H2Statement implements AutoCloseable {
   }
 
   /// Has H2 execute it once, within a run of the session.
-  Outcome execute(Parameters values, Request request) throws SQLException {
+  Outcome execute(Parameters given, Request request) throws SQLException {
+    var times = plan.orElseThrow().spoken().times();
+    Parameters values = given.placed(times);
     Plan current = session.willExecute(plan.orElseThrow(), values::get);
     plan = Optional.of(current);
+    if (!current.spoken().times().equals(times)) {
+      return execute(given, request); // the type of a column has changed
+    }
     if (current.kind() != Plan.Kind.QUERY && current.kind() != Plan.Kind.CHANGE) {
       close(); // H2 alters a definition's parsed form as it runs it
     }

@@ -7,19 +7,19 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.Blob;
 import java.sql.Clob;
-import java.sql.Date;
 import java.sql.SQLException;
 import java.sql.SQLType;
-import java.sql.Time;
-import java.sql.Timestamp;
 import java.sql.Types;
 import java.util.Arrays;
 import java.util.Calendar;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.TimeZone;
 import meridian.model.Limits;
+import meridian.sql.dialect.ParameterTimes;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
-import org.h2.util.LegacyDateTimeUtils;
 import org.h2.value.DataType;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
@@ -35,6 +35,9 @@ final class Parameters {
 
   private final @Nullable Value[] values;
 
+  /// By number, the timestamps whose instant is not that of their local time in the session's zone.
+  private final Map<Integer, Value> instants = new HashMap<>();
+
   Parameters(int count) {
     this.values = new Value[count];
   }
@@ -44,11 +47,36 @@ final class Parameters {
   }
 
   Parameters copy() {
-    return new Parameters(values.clone());
+    var copy = new Parameters(values.clone());
+    copy.instants.putAll(instants);
+    return copy;
+  }
+
+  /// The same parameters, with each timestamp as the local time or the instant that its place
+  /// takes.
+  Parameters placed(Map<Integer, ParameterTimes.Kind> places) throws SQLException {
+    if (instants.isEmpty()) {
+      return this;
+    }
+    var placed = new Parameters(values.clone());
+    for (int number : instants.keySet()) {
+      placed.values[number - 1] =
+          switch (places.getOrDefault(number, ParameterTimes.Kind.UNKNOWN)) {
+            case UNKNOWN, LOCAL -> get(number);
+            case INSTANT -> instants.get(number);
+            case AMBIGUOUS ->
+                throw new SQLException(
+                    "parameter %d is a Timestamp outside the session's time zone, and may stand for a local time or an instant: cast it to TIMESTAMP or TIMESTAMPTZ, or pass a LocalDateTime or an OffsetDateTime"
+                        .formatted(number),
+                    "0A000");
+          };
+    }
+    return placed;
   }
 
   void clear() {
     Arrays.fill(values, null);
+    instants.clear();
   }
 
   void checkComplete() throws SQLException {
@@ -81,6 +109,10 @@ final class Parameters {
     try {
       boolean isNull = method.equals("setNull") || given[1] == null;
       values[number - 1] = isNull ? ValueNull.INSTANCE : value(h2, method, given);
+      instants.remove(number);
+      if (!isNull && given[1] instanceof Date time) {
+        LegacyTimes.otherInstant(h2, time, get(number)).ifPresent(one -> instants.put(number, one));
+      }
     } catch (IOException e) {
       throw new SQLException(
           "parameter " + number + " cannot be read: " + e.getMessage(), "58030", e);
@@ -92,14 +124,6 @@ final class Parameters {
   private static Value value(JdbcConnection h2, String method, Object[] given)
       throws SQLException, IOException {
     Object third = given.length > 2 ? given[2] : null;
-    if (third instanceof Calendar calendar) {
-      TimeZone zone = calendar.getTimeZone();
-      return switch (given[1]) {
-        case Date date -> LegacyDateTimeUtils.fromDate(h2, zone, date);
-        case Time time -> LegacyDateTimeUtils.fromTime(h2, zone, time);
-        default -> LegacyDateTimeUtils.fromTimestamp(h2, zone, (Timestamp) given[1]);
-      };
-    }
     boolean isObject = method.equals("setObject");
     long length = !isObject && third instanceof Number most ? most.longValue() : -1;
     Object content =
@@ -107,11 +131,20 @@ final class Parameters {
     if (method.equals("setAsciiStream") && content instanceof byte[] ascii) {
       content = new String(ascii, StandardCharsets.US_ASCII);
     }
-    Value value = ValueToObjectConverter.objectToValue(h2.getSession(), content, Value.UNKNOWN);
+    Value value =
+        content instanceof Date time
+            ? LegacyTimes.local(
+                h2,
+                time,
+                third instanceof Calendar calendar ? calendar.getTimeZone() : TimeZone.getDefault())
+            : ValueToObjectConverter.objectToValue(h2.getSession(), content, Value.UNKNOWN);
     if (!isObject || third == null) {
       return value;
     }
     int type = third instanceof SQLType named ? named.getVendorTypeNumber() : (Integer) third;
+    if (type == Types.TIMESTAMP_WITH_TIMEZONE && content instanceof Date time) {
+      value = LegacyTimes.otherInstant(h2, time, value).orElse(value);
+    }
     return switch (type) {
       // The column or the cast decides what these are.
       case Types.OTHER, Types.JAVA_OBJECT -> value;

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Optional;
 import meridian.sql.SqlSession;
 import org.h2.jdbc.JdbcConnection;
@@ -73,8 +74,12 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
       case "hashCode" -> System.identityHashCode(self);
       case "unwrap" -> Proxies.unwrap(self, given[0]);
       case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
-      case "getString", "getObject", "getBigDecimal" ->
-          plain(Proxies.pass(method, rows, given), rows, given[0]);
+      case "getString", "getObject", "getBigDecimal", "getDate", "getTime", "getTimestamp" -> {
+        Object value = plain(Proxies.pass(method, rows, given), rows, given[0]);
+        yield given[given.length - 1] instanceof Calendar
+            ? value
+            : LegacyTimes.inDefaultZone(value, rows, given[0]);
+      }
       case "absolute", "relative", "last", "afterLast", "first" -> {
         if (isStreaming || rowsBefore > 0 || failure.isPresent()) {
           throw new SQLException("a streamed result can only be read with next()", "24000");

@@ -105,6 +105,10 @@ final class Calendars {
         replace(sum, shift(sum, term, added));
       } else if (term.is("+") && isZoned(added) && hasDays(sum)) {
         replace(sum, shift(added, term, sum));
+      } else if (hasDays(added)
+          && added.stream().anyMatch(Intervals::givesTimestamp)
+          && mayBeZoned(sum)) {
+        replace(sum, shiftIfZoned(sum, term, added));
       } else {
         out.addAll(terms.subList(i, end));
       }
@@ -139,7 +143,26 @@ final class Calendars {
   private boolean isZoned(List<Term> terms) {
     columns.work.spend(terms.size());
     return Arithmetic.typeOf(terms) == SqlType.TIMESTAMPTZ
-        && !Node.any(Term.nodes(terms), node -> node.is("NOW"));
+        && (!Node.any(Term.nodes(terms), node -> node.is("NOW"))
+            || Node.any(Term.nodes(terms), node -> node.source().type() == SqlType.TIMESTAMPTZ));
+  }
+
+  /// Whether a value has been widened to a timestamp, and a parameter may give it a time zone.
+  private static boolean mayBeZoned(List<Term> terms) {
+    return Arithmetic.typeOf(terms) == SqlType.UNKNOWN
+        && terms.getFirst().first().isAny(Set.of("COALESCE", "DATEADD"))
+        && Node.any(Term.nodes(terms), node -> node.kind() == Node.Kind.PARAMETER);
+  }
+
+  /// A function of ours has one result type, and DATEADD has that of its argument.
+  private static Term shiftIfZoned(List<Term> time, Term sign, List<Term> interval)
+      throws SQLException {
+    List<Node> start = Term.nodes(time);
+    List<Node> span = Node.sql("#(#)", sign.nodes(), Term.nodes(interval));
+    return Term.of(
+        Node.sql(
+            "DATEADD(NANOSECOND, MERIDIAN_SHIFT_CORRECTION(#, #), # #)", start, span, start, span),
+        SqlType.UNKNOWN);
   }
 
   /// A view does without our function, so that earlier drivers can read it.

@@ -146,6 +146,12 @@ final class Calls {
           "CAST(MERIDIAN_SECONDS(#, %d) AS NUMERIC(17, 6))".formatted(SECONDS.get(field.key())),
           value.nodes());
     }
+    if (field.key().equals("EPOCH")
+        && value.type() == SqlType.TIMESTAMPTZ
+        && Node.any(value.nodes(), node -> node.is("NOW"))) {
+      // To H2, now() is a TIMESTAMP, whose epoch is that of the same local time in UTC.
+      return Node.sql("EXTRACT(# FROM CAST(# AS TIMESTAMP WITH TIME ZONE))", field, value.nodes());
+    }
     SqlType type = ZONELESS.matcher(field.key()).matches() ? SqlType.TIMESTAMP : value.type();
     List<Node> call;
     if (type == SqlType.TIMESTAMPTZ) {

@@ -2,7 +2,9 @@ package meridian.sql.dialect;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -36,12 +38,23 @@ public final class Dialect {
   /// @param asOf as of when it reads, as it was written; nothing for now
   /// @param returning if it has a RETURNING clause, the change without it
   /// @param readsAfterWriting whether H2 may evaluate one of its subqueries after a write
+  /// @param times what each parameter takes if it is a timestamp, by the user's numbers
   public record Spoken(
       H2Text text,
       Optional<String> asOf,
       Optional<Conflict> conflict,
       Optional<H2Text> returning,
-      boolean readsAfterWriting) {
+      boolean readsAfterWriting,
+      Map<Integer, ParameterTimes.Kind> times) {
+    public Spoken(
+        H2Text text,
+        Optional<String> asOf,
+        Optional<Conflict> conflict,
+        Optional<H2Text> returning,
+        boolean readsAfterWriting) {
+      this(text, asOf, conflict, returning, readsAfterWriting, Map.of());
+    }
+
     public Spoken(
         H2Text text,
         Optional<String> asOf,
@@ -86,8 +99,9 @@ public final class Dialect {
     }
     Optional<String> asOf = removeAsOf(nodes);
     List<Node> statement;
+    var times = new HashMap<Integer, ParameterTimes.Kind>();
     try {
-      statement = rewritten(nodes, new Work(written));
+      statement = rewritten(nodes, new Work(written), times);
     } catch (Work.Exceeded complex) {
       throw new SQLException(complex.getMessage(), "54001", complex);
     } catch (StackOverflowError | PatternSyntaxException deep) {
@@ -99,7 +113,8 @@ public final class Dialect {
     }
     Optional<Change> change = Change.of(statement);
     if (change.isEmpty()) {
-      return new Spoken(H2Text.of(statement), asOf, Optional.empty(), Optional.empty());
+      return new Spoken(
+          H2Text.of(statement), asOf, Optional.empty(), Optional.empty(), false, times);
     }
     if (asOf.isPresent()) {
       throw Node.syntax("AS OF SYSTEM TIME belongs to a query, not to a change");
@@ -109,10 +124,13 @@ public final class Dialect {
         asOf,
         change.get().conflict(),
         change.get().returnsRows() ? Optional.of(H2Text.of(change.get().bare())) : Optional.empty(),
-        change.get().readsAfterWriting());
+        change.get().readsAfterWriting(),
+        times);
   }
 
-  private List<Node> rewritten(List<Node> written, Work work) throws SQLException {
+  /// @param times receives what the parameters take
+  private List<Node> rewritten(
+      List<Node> written, Work work, Map<Integer, ParameterTimes.Kind> times) throws SQLException {
     List<Node> statement = Clauses.ofDefinitions(Node.everywhere(written, Clauses::escapes));
     statement = Clauses.ofSettings(statement, schema);
     statement = new WithQueries(true).renamed(statement);
@@ -125,6 +143,7 @@ public final class Dialect {
     statement = Node.everywhere(statement, level -> MergedColumns.qualified(level, joins));
     statement = new Groupings(joins, work).byInputColumns(statement);
     statement = Names.resolved(statement, columns, types);
+    times.putAll(ParameterTimes.of(statement, columns));
     statement = Node.everywhere(statement, level -> SetOperations.unpadded(level, types));
     statement = Node.everywhere(statement, Frames::cancellable);
     statement = Node.everywhere(statement, work.bounded(Orderings::rewritten));

@@ -48,6 +48,10 @@ final class ExpressionTypes {
           Casts.IN_ZONE,
           Calendars.SHIFT ->
           SqlType.TIMESTAMPTZ;
+      case "DATE_TRUNC" ->
+          each.size() == 2 && Terms.whole(each.getLast(), columns).type() == SqlType.TIMESTAMPTZ
+              ? SqlType.TIMESTAMPTZ
+              : SqlType.UNKNOWN;
       case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
       case "DATE", "MAKE_DATE", "TO_DATE" -> SqlType.DATE;
       case Casts.BYTEA, Operators.JSON_GET, JsonKeys.KEY -> SqlType.BINARY;

@@ -29,11 +29,15 @@ record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
       return this == DATE || this == TIMESTAMP || this == TIMESTAMPTZ;
     }
 
-    /// The type that several values share; integers beside a NUMERIC do not count.
+    /// The type that several values share; integers beside a NUMERIC do not count, nor do dates and
+    /// timestamps beside a TIMESTAMPTZ.
     static SqlType common(List<SqlType> types) {
       Set<SqlType> distinct = Set.copyOf(types);
       if (distinct.equals(Set.of(NUMERIC, INTEGER))) {
         return NUMERIC;
+      }
+      if (distinct.contains(TIMESTAMPTZ) && distinct.stream().allMatch(SqlType::isPoint)) {
+        return TIMESTAMPTZ;
       }
       return distinct.size() == 1 ? types.getFirst() : UNKNOWN;
     }

@@ -19,6 +19,7 @@ import java.time.temporal.IsoFields;
 import java.util.Optional;
 import meridian.sql.dialect.Zones;
 import org.h2.engine.SessionLocal;
+import org.h2.expression.BinaryOperation;
 import org.h2.expression.TimeZoneOperation;
 import org.h2.expression.ValueExpression;
 import org.h2.expression.function.DateTimeFunction;
@@ -182,6 +183,25 @@ public final class DateFunctions {
             .plus(parts[0].longValueExact(), isMonths ? ChronoUnit.MONTHS : ChronoUnit.DAYS);
     return (parts[0].signum() == 0 ? start : Zones.instant(day, zone))
         .plusNanos(parts[1].longValue());
+  }
+
+  /// The nanoseconds from H2's sum of a value and an interval to that of [#shift].
+  public static long shiftCorrection(Connection connection, Value time, Value interval) {
+    OffsetDateTime shifted =
+        time instanceof ValueTimestampTimeZone ? shift(connection, time, interval) : null;
+    if (shifted == null) {
+      return 0;
+    }
+    SessionLocal session = session(connection);
+    Value sum =
+        new BinaryOperation(
+                BinaryOperation.OpType.PLUS,
+                ValueExpression.get(time),
+                ValueExpression.get(interval))
+            .optimize(session)
+            .getValue(session);
+    return Duration.between(JSR310Utils.valueToInstant(sum, session), shifted.toInstant())
+        .toNanos();
   }
 
   public static @Nullable OffsetDateTime inZone(

@@ -40,7 +40,7 @@ final class FunctionAliases {
               of(TextFunctions.class, "STRPOS MERIDIAN_LEFT MERIDIAN_RIGHT MERIDIAN_TEXT"),
               of(
                   DateFunctions.class,
-                  "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT"),
+                  "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT MERIDIAN_SHIFT_CORRECTION"),
               of(FrameOffset.class, FrameOffset.FUNCTION),
               of(RegexFunctions.class, "MERIDIAN_SUBSTRING"),
               of(

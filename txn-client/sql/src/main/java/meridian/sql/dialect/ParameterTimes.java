@@ -1,0 +1,169 @@
+package meridian.sql.dialect;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Finds whether each parameter of a statement stands for a local time or for an instant. A
+/// `java.sql.Timestamp` can be either, so the nearest dates and timestamps decide.
+public final class ParameterTimes {
+  /// What a place in a statement takes.
+  public enum Kind {
+    UNKNOWN,
+    LOCAL,
+    INSTANT,
+    AMBIGUOUS;
+
+    private Kind and(Kind other) {
+      return this == UNKNOWN ? other : (other == UNKNOWN || other == this) ? this : AMBIGUOUS;
+    }
+
+    private Kind or(Kind fallback) {
+      return this == UNKNOWN ? fallback : this;
+    }
+
+    private static Kind of(SqlType type) {
+      return type == SqlType.TIMESTAMPTZ ? INSTANT : type.isPoint() ? LOCAL : UNKNOWN;
+    }
+  }
+
+  private static final Set<String> SEPARATORS =
+      Set.of(
+          ", AND OR SELECT FROM ON WHERE GROUP HAVING ORDER SET VALUES RETURNING WHEN THEN ELSE"
+              .split(" "));
+
+  private final Function<String, List<Dialect.Column>> columnsOf;
+  private final Map<Integer, Kind> found = new HashMap<>();
+  private final IdentityHashMap<Node, Kind> groups = new IdentityHashMap<>();
+
+  /// The parameters and groups that an INSERT assigns to a column.
+  private final IdentityHashMap<Node, Kind> targets = new IdentityHashMap<>();
+
+  private ParameterTimes(Function<String, List<Dialect.Column>> columnsOf) {
+    this.columnsOf = columnsOf;
+  }
+
+  /// @param statement resolved, but not translated
+  /// @return by the user's numbers
+  static Map<Integer, Kind> of(
+      List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) {
+    var times = new ParameterTimes(columnsOf);
+    if (Node.any(statement, node -> node.kind() == Node.Kind.PARAMETER)) {
+      times.findTargets(statement);
+      times.visit(statement, Kind.UNKNOWN);
+    }
+    return Map.copyOf(times.found);
+  }
+
+  private void findTargets(List<Node> level) {
+    int insert = Node.find(level, 0, "INSERT");
+    int rows = Math.min(Node.find(level, insert, "VALUES"), Node.find(level, insert, "SELECT"));
+    if (rows == level.size()) {
+      return;
+    }
+    List<Kind> columns = columns(level.subList(insert, rows));
+    if (level.get(rows).is("SELECT")) {
+      Select.allOf(level).forEach(select -> assign(select.items(), columns));
+    }
+    for (int i = rows; Node.at(level, i + 1).is("("); i += 2) {
+      assign(Node.split(level.get(i + 1).children(), ","), columns);
+    }
+  }
+
+  /// @param head an INSERT up to its rows
+  private List<Kind> columns(List<Node> head) {
+    int list = Node.find(head, 0, "(");
+    if (list < head.size()) {
+      return Node.split(head.get(list).children(), ",").stream().map(this::shown).toList();
+    }
+    return columnsOf.apply(Node.at(head, Node.at(head, 3).is(".") ? 4 : 2).value()).stream()
+        .map(column -> Kind.of(SqlType.named(column.type())))
+        .toList();
+  }
+
+  private void assign(List<List<Node>> values, List<Kind> columns) {
+    for (int i = 0; i < Math.min(values.size(), columns.size()); i++) {
+      for (Node node : values.get(i)) {
+        targets.put(node, columns.get(i));
+      }
+    }
+  }
+
+  private void visit(List<Node> level, Kind around) {
+    Kind ofLevel = shown(level).or(around);
+    for (List<Node> expression : expressions(level)) {
+      Kind beside = shown(expression);
+      for (int i = 0; i < expression.size(); i++) {
+        Node node = expression.get(i);
+        Kind kind = beside.or(targets.getOrDefault(node, Kind.UNKNOWN)).or(ofLevel);
+        if (node.kind() != Node.Kind.PARAMETER) {
+          visit(node.children(), kind);
+        } else if (!Node.at(expression, i + 1).is("IS")) {
+          found.merge(node.number(), cast(expression, i + 1).or(kind), Kind::and);
+        }
+      }
+    }
+  }
+
+  private static List<List<Node>> expressions(List<Node> level) {
+    var expressions = new ArrayList<List<Node>>();
+    boolean isInBetween = false;
+    int start = 0;
+    for (int i = 0; i < level.size(); i++) {
+      Node node = level.get(i);
+      if (node.isAny(SEPARATORS) && !isInBetween && !Node.at(level, i - 1).is("DISTINCT")) {
+        expressions.add(level.subList(start, i));
+        start = i + 1;
+      }
+      isInBetween = node.is("BETWEEN") || (isInBetween && !node.is("AND"));
+    }
+    expressions.add(level.subList(start, level.size()));
+    return expressions;
+  }
+
+  /// The kind of the columns, casts and clocks among some nodes.
+  private Kind shown(List<Node> nodes) {
+    Kind kind = Kind.UNKNOWN;
+    for (int i = 0; i < nodes.size(); i++) {
+      Node node = nodes.get(i);
+      Kind cast = cast(nodes, i + 1);
+      if (cast != Kind.UNKNOWN) {
+        kind = kind.and(cast);
+      } else if (node.is("NOW") || node.is("CURRENT_TIMESTAMP")) {
+        kind = kind.and(Kind.INSTANT);
+      } else if (Node.startsWith(nodes, i, "AT", "TIME", "ZONE")) {
+        kind = Kind.AMBIGUOUS;
+      } else if (node.is("(")) {
+        kind = kind.and(Node.at(nodes, i - 1).is("DATE") ? Kind.LOCAL : shownWithin(node));
+      } else {
+        kind = kind.and(Kind.of(node.source().type()));
+      }
+    }
+    return kind;
+  }
+
+  private Kind shownWithin(Node group) {
+    Kind kind = groups.get(group);
+    if (kind == null) {
+      kind = shown(group.children());
+      groups.put(group, kind);
+    }
+    return kind;
+  }
+
+  /// The kind of the type that a cast at a position names.
+  private static Kind cast(List<Node> level, int at) {
+    if (!Node.at(level, at).is("::") && !Node.at(level, at).is("AS")) {
+      return Kind.UNKNOWN;
+    }
+    Kind named = Kind.of(SqlType.named(Node.at(level, at + 1).word().toUpperCase(Locale.ROOT)));
+    boolean hasZone = Node.at(level, at + (Node.at(level, at + 2).is("(") ? 3 : 2)).is("WITH");
+    return named == Kind.LOCAL && hasZone ? Kind.INSTANT : named;
+  }
+}

@@ -1,0 +1,118 @@
+package meridian.sql;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.Date;
+import java.sql.SQLException;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.sql.Types;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.GregorianCalendar;
+import java.util.TimeZone;
+import org.junit.jupiter.api.Test;
+
+/// Sessions whose time zone is neither UTC nor that of the JVM.
+class SessionZoneTest extends Cases {
+  private static final Timestamp NOON = Timestamp.valueOf("2024-01-01 12:00:00");
+
+  private void createTable() throws SQLException {
+    run(
+        "set time zone 'Pacific/Marquesas'",
+        "create table t(id int primary key, ts timestamp, at timestamptz)");
+  }
+
+  @Test
+  void datesAndTimesOfJdbcAreInTheZoneOfTheJvm() throws SQLException {
+    createTable();
+    Date day = Date.valueOf("2024-01-01");
+    Time time = Time.valueOf("01:02:03");
+    gives("2024-01-01 01:02:03 2024-01-01 12:00:00", "select ?, ?, ?", day, time, NOON);
+    try (var query =
+        c.prepareStatement(
+            "select date '2024-01-01' d, time '01:02:03', timestamp '2024-01-01 12:00:00'")) {
+      var rows = query.executeQuery();
+      assertTrue(rows.next());
+      assertEquals(day, rows.getDate("d"));
+      assertEquals(time, rows.getTime(2));
+      assertEquals(NOON, rows.getTimestamp(3));
+      assertEquals(NOON, rows.getObject(3));
+    }
+  }
+
+  @Test
+  void aTimestampIsALocalTimeOrAnInstantAsItsPlaceNeeds() throws SQLException {
+    createTable();
+    gives("1 changed", "insert into t values (1, ?, ?)", NOON, NOON);
+    gives("1 changed", "insert into t(at, id, ts) select ?, 2, ?", NOON, NOON);
+    run("insert into t(id) values (3), (4)");
+    gives(
+        "1 changed",
+        "insert into t(id) values (3) on conflict (id) do update set ts = ?, at = ?",
+        NOON,
+        NOON);
+    gives(
+        "1 changed",
+        "update t set ts = coalesce(?, ts), at = coalesce(?, at) where id = 4",
+        NOON,
+        NOON);
+    gives(
+        "2024-01-01 12:00:00 " + NOON.toInstant().getEpochSecond(),
+        "select distinct ts, extract(epoch from at)::bigint from t");
+    gives(
+        "4",
+        "select count(*) from t where (? is null or ts in (?)) and at between ? and ? and at = ?::timestamptz",
+        NOON,
+        NOON,
+        NOON,
+        NOON,
+        NOON);
+    fails("0A000", "OffsetDateTime", "select coalesce(ts, at, ?) from t", NOON);
+  }
+
+  @Test
+  void aCalendarDoesNotMoveAnInstant() throws SQLException {
+    createTable();
+    var given = Timestamp.from(Instant.ofEpochSecond(1_700_000_000));
+    var utc = new GregorianCalendar(TimeZone.getTimeZone("UTC"));
+    try (var insert = c.prepareStatement("insert into t values (?, ?, ?)")) {
+      insert.setInt(1, 1);
+      insert.setTimestamp(2, given, utc);
+      insert.setTimestamp(3, given, utc);
+      insert.addBatch();
+      insert.setInt(1, 2);
+      insert.setObject(3, given, Types.TIMESTAMP_WITH_TIMEZONE);
+      insert.addBatch();
+      insert.executeBatch();
+    }
+    gives(
+        "2023-11-14 22:13:20 1700000000",
+        "select distinct ts, extract(epoch from at)::bigint from t");
+  }
+
+  @Test
+  void monthsKeepTheLocalTimeOfAnyInstant() throws SQLException {
+    createTable();
+    run(
+        "set time zone 'America/New_York'",
+        "insert into t(id, at) values (1, '2024-11-01 04:00:00+00')");
+    String inAMonth = "select (%s + interval '1 month')::timestamp from t";
+    String midnight = "2024-12-01 00:00:00";
+    for (String value :
+        new String[] {"date_trunc('month', at)", "coalesce(at, now())", "coalesce(at, ts)"}) {
+      gives(midnight, inAMonth.formatted(value));
+    }
+    for (String value :
+        new String[] {"?", "greatest(at, ?)", "? - interval '1 year' + interval '12 months'"}) {
+      gives(midnight, inAMonth.formatted(value), OffsetDateTime.parse("2024-11-01T04:00Z"));
+    }
+  }
+
+  @Test
+  void theEpochOfNowIsTheSameInEveryZone() throws SQLException {
+    createTable();
+    gives("0", "select (extract(epoch from now()) - extract(epoch from current_timestamp))::int");
+  }
+}
