@@ -93,7 +93,7 @@ final class ControlFaults {
     }
   }
 
-  private void breakMapFile(NodeId node, long micros) {
+  void breakMapFile(NodeId node, long micros) {
     world.tally().count("fault: MAP file not writable");
     cluster.site(node).setMapFileBroken(true);
     world.after(micros, () -> cluster.site(node).setMapFileBroken(false));

@@ -18,6 +18,10 @@ import meridian.simulate.Episodes.Kind;
 /// history must be strictly serializable.
 public final class ControlSimulation {
   private static final int EPISODES_MAX = 4;
+
+  /// The number of other episodes that a turnover displaces, so that the run takes no longer.
+  private static final int TURNOVER_COST = 3;
+
   private static final long DEADLINE_MICROS = 120 * SECONDS;
 
   private ControlSimulation() {}
@@ -69,12 +73,20 @@ public final class ControlSimulation {
       episodes.play(Kind.AUTOMATE);
     }
     // Few kinds in one run, so that each meets itself and the others often.
-    List<Kind> all = Stream.of(Kind.values()).filter(kind -> kind != Kind.DISASTER).toList();
+    List<Kind> all =
+        Stream.of(Kind.values())
+            .filter(kind -> kind != Kind.TURNOVER && kind != Kind.DISASTER)
+            .toList();
     List<Kind> kinds = List.of(chance.pick(all), chance.pick(all), chance.pick(all));
     if (cluster.has(Ingredient.LOST_ORDERS) && chance.flip()) {
       episodes.play(Kind.RETIRE_COPYING);
     }
-    for (long left = chance.between(2, EPISODES_MAX); left > 0; left--) {
+    long count = chance.between(2, EPISODES_MAX);
+    if (cluster.servers().size() == 3 && chance.split("turnover").percent(20)) {
+      episodes.play(Kind.TURNOVER);
+      count -= TURNOVER_COST;
+    }
+    for (long left = count; left > 0; left--) {
       if (cluster.has(Ingredient.DISK_DAMAGE) && chance.percent(30)) {
         episodes.play(Kind.DAMAGE_DISK);
       }

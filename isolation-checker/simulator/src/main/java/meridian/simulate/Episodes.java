@@ -3,6 +3,7 @@ package meridian.simulate;
 import static meridian.simulate.Operator.SECONDS;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,6 +44,7 @@ final class Episodes {
     UNMOUNT,
     LOST_CLUSTER,
     FINISH_UPGRADE,
+    TURNOVER,
     DISASTER
   }
 
@@ -86,6 +88,7 @@ final class Episodes {
       case UNMOUNT -> disks.startUnmounted();
       case LOST_CLUSTER -> disks.greetFromLostCluster();
       case FINISH_UPGRADE -> operator.finishUpgrade();
+      case TURNOVER -> turnOver();
       case DISASTER -> new Disaster(cluster, operator, faults, this).play();
     }
   }
@@ -121,6 +124,37 @@ final class Episodes {
     operator.set(server, State.DRAINING);
     retire(server);
     cluster.count("drain");
+  }
+
+  /// New servers take the place of all others. They read the map late, or cannot store it and then
+  /// restart (rule N18).
+  private void turnOver() {
+    List<NodeId> old = cluster.servers();
+    boolean isMapLate = chance.flip();
+    long micros = chance.between(5 * SECONDS, 25 * SECONDS);
+    long due = cluster.world().nowMicros() + micros;
+    List<NodeId> next = new ArrayList<>();
+    for (NodeId server : old) {
+      // A new server would read the map to carry out a command.
+      NodeId added = operator.joinThrough(old, cluster.site(server).region());
+      next.add(added);
+      if (isMapLate) {
+        cluster.interference().withholdMaps(added, micros);
+      } else {
+        faults.breakMapFile(added, micros);
+      }
+    }
+    var drain = Operator.ordering(planner -> planner.drain(old));
+    while (cluster.world().nowMicros() < due && !next.containsAll(operator.map().directory())) {
+      var _ = operator.ask(chance.pick(old), drain);
+      operator.pause(SECONDS / 2);
+    }
+    if (!isMapLate) {
+      operator.restart(next);
+    }
+    old.forEach(server -> operator.set(server, State.DRAINING));
+    old.forEach(this::retire);
+    cluster.count("turnover");
   }
 
   /// Waits until a server has no replicas, retires it, and stops it.

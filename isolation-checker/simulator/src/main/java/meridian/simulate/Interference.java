@@ -126,7 +126,7 @@ final class Interference implements SimNetwork.Tampering {
   /// Keeps new maps from a node for some time.
   void withholdMaps(NodeId node, long micros) {
     world.tally().count("fault: stale map");
-    staleUntilMicros.put(node, world.nowMicros() + micros);
+    staleUntilMicros.merge(node, world.nowMicros() + micros, Math::max);
   }
 
   /// Whether new maps are kept from a node.

@@ -39,6 +39,11 @@ final class Operator {
     T run(ControlledNode server) throws Refused;
   }
 
+  /// Chooses a server, and gives it a command.
+  private interface Asking<T> {
+    Optional<T> ask(Command<T> command);
+  }
+
   interface Planning {
     List<Planner.Order> plan(Planner planner) throws Refused;
   }
@@ -161,12 +166,16 @@ final class Operator {
 
   /// Repeats a command until a server has carried it out.
   <T> T insist(String what, Command<T> command) {
+    return insist(what, command, this::ask);
+  }
+
+  private <T> T insist(String what, Command<T> command, Asking<T> asking) {
     cluster.trace("operator", NodeId.NONE, what);
     List<T> result = new ArrayList<>();
     await(
         what,
         () -> {
-          ask(command).ifPresentOrElse(result::add, () -> pause(SECONDS / 2));
+          asking.ask(command).ifPresentOrElse(result::add, () -> pause(SECONDS / 2));
           return !result.isEmpty();
         });
     return result.getFirst();
@@ -254,6 +263,12 @@ final class Operator {
     return join(region, ControlPlan.address(NodeId.SERVER_MAX + disks), Replaces.NONE);
   }
 
+  /// Starts a new server that asks only some servers to admit it.
+  NodeId joinThrough(List<NodeId> servers, RegionId region) {
+    HostPort address = ControlPlan.address(NodeId.SERVER_MAX + disks);
+    return join(region, address, Replaces.NONE, command -> ask(chance.pick(servers), command));
+  }
+
   /// Starts a new server with `--replaces`, at the address of the lost one.
   NodeId joinInPlaceOf(NodeId lost) {
     Site site = cluster.site(lost);
@@ -262,8 +277,12 @@ final class Operator {
   }
 
   private NodeId join(RegionId region, HostPort address, Replaces replaces) {
+    return join(region, address, replaces, this::ask);
+  }
+
+  private NodeId join(RegionId region, HostPort address, Replaces replaces, Asking<Site> asking) {
     var candidate = new Succession.Candidate(region, address, ++disks, NodeId.NONE);
-    Site site = insist("a join in " + region, server -> server.enroll(candidate, replaces));
+    Site site = insist("a join in " + region, server -> server.enroll(candidate, replaces), asking);
     Invariant.check(!cluster.exists(site.id()), "a new server got the number of %s", site.id());
     cluster.add(site);
     cluster.count("join");
