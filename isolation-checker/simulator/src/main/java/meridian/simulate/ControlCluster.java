@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import meridian.directory.ClusterMap;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.net.HostPort;
 import meridian.node.Input;
 import meridian.node.Room;
 import meridian.shard.ShardReplica;
@@ -152,12 +153,17 @@ final class ControlCluster implements Observer, Topology {
             site.id(),
             site,
             boot -> {
-              ControlledNode process = new ControlledNode(this, site, boot);
+              ControlledNode process = new ControlledNode(this, site(site.id()), boot);
               processes.put(site.id(), process);
               return process;
             })
         .boot();
     clients.added(site.id());
+  }
+
+  /// A server that has joined listens at another address from its next start on.
+  void readdress(NodeId id, HostPort address) {
+    sites.put(id, new Site(id, site(id).region(), address, site(id).volume()));
   }
 
   /// A node is gone for good.

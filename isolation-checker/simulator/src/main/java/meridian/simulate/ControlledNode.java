@@ -328,7 +328,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   @Override
   public Optional<HostPort> address() {
-    return Optional.empty();
+    return Optional.of(site.address());
   }
 
   @Override

@@ -4,9 +4,7 @@ import static meridian.simulate.Operator.SECONDS;
 import static meridian.simulate.StalledChangeTest.play;
 
 import java.util.List;
-import meridian.directory.Succession;
 import meridian.model.NodeId;
-import meridian.runtime.NodeAdmission.Replaces;
 import org.junit.jupiter.api.Test;
 
 /// Servers that are to keep the directory before they have read its map (rule N18).
@@ -34,19 +32,37 @@ class NewDirectoryMembersTest {
         });
   }
 
+  @Test
+  void theDirectoryMovesOnlyToServersThatHaveStoredTheMap() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> founders = cluster.servers();
+          List<NodeId> next =
+              founders.stream().map(old -> joinWithBrokenMapFile(cluster, operator, old)).toList();
+          var drain = Operator.ordering(planner -> planner.drain(founders));
+          for (int i = 0; i < 6; i++) {
+            var _ = operator.ask(founders.getFirst(), drain);
+            operator.pause(SECONDS);
+          }
+          operator.restart(next);
+          next.forEach(id -> cluster.site(id).setMapFileBroken(false));
+          operator.repeat(
+              "the directory on the new servers", drain, map -> map.directory().containsAll(next));
+        });
+  }
+
+  private static NodeId joinWithBrokenMapFile(
+      ControlCluster cluster, Operator operator, NodeId replaced) {
+    NodeId added = operator.join(cluster.site(replaced).region());
+    cluster.site(added).setMapFileBroken(true);
+    return added;
+  }
+
   /// Joins through a founder: a new server that admitted another would read the map to do so.
   private static NodeId joinWithLateMap(
       ControlCluster cluster, Operator operator, NodeId replaced) {
-    long disk = 20 + replaced.number();
-    var candidate =
-        new Succession.Candidate(
-            cluster.site(replaced).region(), ControlPlan.address(disk), disk, NodeId.NONE);
-    Site site =
-        operator
-            .ask(new NodeId(1), server -> server.enroll(candidate, Replaces.NONE))
-            .orElseThrow();
-    cluster.interference().withholdMaps(site.id(), 5 * SECONDS);
-    cluster.add(site);
-    return site.id();
+    NodeId added = operator.joinThrough(List.of(new NodeId(1)), cluster.site(replaced).region());
+    cluster.interference().withholdMaps(added, 5 * SECONDS);
+    return added;
   }
 }
