@@ -6,6 +6,7 @@ import static meridian.simulate.StalledChangeTest.move;
 import static meridian.simulate.StalledChangeTest.play;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.directory.ClusterMap.State;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -42,6 +43,38 @@ class ChangedAddressesTest {
           NodeId last = moving.getLast();
           cluster.readdress(last, operator.map().node(last).orElseThrow().address());
           operator.restart(List.of(last));
+        });
+  }
+
+  /// Only n4 knows of a join that the rebuild has lost, and it reaches only a follower.
+  @Test
+  void aServerThatHasMovedKeepsWhatARebuildHasLost() {
+    play(
+        (cluster, operator) -> {
+          NodeId witness = join(operator, 1).getFirst();
+          List<NodeId> lost = List.of(N1, new NodeId(2));
+          NodeId survivor = new NodeId(3);
+          operator.pause(SECONDS);
+          cluster.world().machine(survivor).crash();
+          NodeId forgotten = join(operator, 1).getFirst();
+          operator.pause(2 * SECONDS);
+          Stream.concat(lost.stream(), Stream.of(forgotten)).forEach(cluster::remove);
+          cluster.world().machine(witness).crash();
+          cluster.world().machine(survivor).boot();
+          operator.insist("a rebuild", server -> server.admin().rebuild(ShardId.DIRECTORY));
+          List<NodeId> next = join(operator, 2);
+          move(operator, ShardId.DIRECTORY, next);
+          move(operator, ShardId.DIRECTORY, List.of(next.get(0), next.get(1), survivor));
+
+          restartElsewhere(cluster, operator, List.of(witness));
+          operator.pause(8 * SECONDS);
+          move(operator, ShardId.DIRECTORY, List.of(survivor));
+          operator.await("the lost join", () -> operator.map().node(forgotten).isPresent());
+          operator.set(forgotten, State.RETIRED);
+          for (ShardId id : List.of(new ShardId(1), new ShardId(2))) {
+            operator.insist("the rebuild of " + id, server -> server.admin().rebuild(id));
+          }
+          lost.forEach(id -> operator.set(id, State.RETIRED));
         });
   }
 
