@@ -91,7 +91,10 @@ final class Interference implements SimNetwork.Tampering {
       occupyLinks(chance.pick(plan.servers()), 100 * MILLIS + chance.skewed(5 * SECONDS));
     }
     if (plan.has(Ingredient.STALE_MAPS) && chance.percent(60)) {
-      withholdMaps(chance.pick(plan.coordinators()), chance.between(0, 5 * SECONDS));
+      NodeId node = chance.pick(plan.coordinators());
+      // An episode may have withheld them for longer.
+      long left = staleUntilMicros.getOrDefault(node, 0L) - world.nowMicros();
+      withholdMaps(node, Math.max(left, chance.between(0, 5 * SECONDS)));
     }
     if (plan.has(Ingredient.LOST_ORDERS) && chance.percent(15)) {
       ordersLostUntilMicros = world.nowMicros() + chance.between(0, 15 * SECONDS);
@@ -126,7 +129,7 @@ final class Interference implements SimNetwork.Tampering {
   /// Keeps new maps from a node for some time.
   void withholdMaps(NodeId node, long micros) {
     world.tally().count("fault: stale map");
-    staleUntilMicros.merge(node, world.nowMicros() + micros, Math::max);
+    staleUntilMicros.put(node, world.nowMicros() + micros);
   }
 
   /// Whether new maps are kept from a node.

@@ -160,10 +160,13 @@ class ControlPlaneTest {
         (cluster, operator) -> {
           lose(cluster, operator, nodes(1, 2));
           recover(operator, nodes(1, 2));
-          for (int i = 1; i <= 2; i++) {
-            cluster.site(operator.join(region(i))).setMapFileBroken(true);
-          }
+          List.of(region(1), region(2)).forEach(operator::join);
           resize(operator, S0, 3);
+          // An earlier release accepted the directory without a stored map.
+          for (NodeId id : nodes(4, 5)) {
+            cluster.site(id).store(cluster.plan().firstMap());
+            cluster.site(id).setMapFileBroken(true);
+          }
           operator.restart(cluster.nodes());
           nodes(4, 5).forEach(id -> cluster.site(id).setMapFileBroken(false));
         });
