@@ -51,6 +51,10 @@ final class Requests {
     return exchange;
   }
 
+  boolean awaits(Reply reply) {
+    return underWay.containsKey(reply.id());
+  }
+
   /// An answer; one that nobody waits for is ignored.
   void onReply(int endpoint, Reply reply) {
     Exchange exchange = underWay.get(reply.id());

@@ -120,11 +120,11 @@ public final class Session {
         onWelcome(endpoint, welcome);
       }
       case ClientMessage.ReadDone done -> {
-        learn(done.clock());
+        learnIfAwaited(done, done.clock());
         isServerQuiet = done.isQuiet();
       }
-      case ClientMessage.Ended ended -> learn(ended.clock());
-      case ClientMessage.Refused refused -> learn(refused.clock());
+      case ClientMessage.Ended ended -> learnIfAwaited(ended, ended.clock());
+      case ClientMessage.Refused refused -> learnIfAwaited(refused, refused.clock());
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
@@ -392,6 +392,13 @@ public final class Session {
 
   Keeping keeping() {
     return keeping;
+  }
+
+  /// The answer to a request that has ended may be arbitrarily late (rule C16).
+  private void learnIfAwaited(ClientMessage.Reply reply, Timestamp reading) {
+    if (requests.awaits(reply)) {
+      learn(reading);
+    }
   }
 
   private void learn(Timestamp reading) {

@@ -55,6 +55,27 @@ class SessionTest extends SessionBench {
     assertEquals(2, result().txn().sequence());
   }
 
+  @Test
+  void ignoresTheClockInALateAnswer() {
+    transact(write(A));
+    world.run(5 * SECOND);
+    TxnResult first = result();
+    session.onReply(
+        0,
+        new ClientMessage.Ended(
+            client.commitsSent().getFirst().id(),
+            first.txn(),
+            new Outcome.Committed(session.seen()),
+            first.shards(),
+            first.txn().begin(),
+            Optional.empty()));
+    transact(write(A));
+    world.run(SECOND);
+
+    long millisBetween = result().txn().begin().millis() - first.txn().begin().millis();
+    assertTrue(Math.abs(5_000 - millisBetween) < 50, millisBetween + " ms");
+  }
+
   /// "The coordinator refuses ids too far off": nothing has happened, so that the same attempt goes
   /// out again under an id from the clock that the refusal shows.
   @Test
