@@ -4,6 +4,7 @@ import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.Optional;
+import org.h2.jdbc.JdbcConnection;
 import org.h2.tools.SimpleResultSet;
 
 /// The keys that the statements of a batch have made, as one result.
@@ -12,7 +13,7 @@ final class BatchKeys {
   private int columns;
 
   /// Adds those of one statement.
-  void add(ResultSet keys) throws SQLException {
+  void add(JdbcConnection h2, ResultSet keys) throws SQLException {
     ResultSetMetaData meta = keys.getMetaData();
     if (columns == 0) {
       columns = meta.getColumnCount();
@@ -28,7 +29,7 @@ final class BatchKeys {
     while (keys.next()) {
       var row = new Object[columns];
       for (int i = 0; i < columns; i++) {
-        row[i] = LegacyTimes.inDefaultZone(keys.getObject(i + 1), keys, i + 1);
+        row[i] = LegacyTimes.inCallersZone(h2, keys.getObject(i + 1), keys, i + 1);
       }
       all.addRow(row);
     }

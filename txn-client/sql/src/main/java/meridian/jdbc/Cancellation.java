@@ -15,6 +15,12 @@ final class Cancellation {
   private final SqlSession session;
   private Optional<Call> running = Optional.empty();
 
+  /// Whether there has been a request since the last execution began.
+  private boolean isRequested;
+
+  /// The duration of that execution and of the calls that have resumed it.
+  private Duration spent = Duration.ZERO;
+
   private enum Reason {
     REQUEST,
     TIMEOUT,
@@ -27,8 +33,26 @@ final class Cancellation {
 
   /// @param timeout zero for none
   <T> T run(Duration timeout, SqlSession.Work<T> work) throws SQLException {
-    var call = new Call(timeout);
     synchronized (this) {
+      isRequested = false;
+    }
+    return resume(timeout, false, work);
+  }
+
+  /// Continues the last execution, whose rows are streamed. A request between two calls ends it
+  /// too.
+  ///
+  /// @param isTotal whether the earlier calls count towards the timeout
+  <T> T resume(Duration timeout, boolean isTotal, SqlSession.Work<T> work) throws SQLException {
+    Call call;
+    synchronized (this) {
+      if (isRequested) {
+        throw error(Reason.REQUEST, timeout);
+      }
+      call = new Call(timeout, isTotal ? spent : Duration.ZERO);
+      if (isTotal && call.isLate()) { // the watchdog misses most short calls
+        throw error(Reason.TIMEOUT, timeout);
+      }
       running = Optional.of(call);
     }
     Watchdog.watch(call);
@@ -43,19 +67,40 @@ final class Cancellation {
   }
 
   synchronized void cancel() {
+    isRequested = true;
     running.ifPresent(call -> call.stop(Reason.REQUEST));
+  }
+
+  private static SQLException error(Reason why, Duration timeout) {
+    return switch (why) {
+      case REQUEST -> new SQLException("the statement was cancelled", CANCELLED);
+      case TIMEOUT ->
+          new SQLTimeoutException(
+              "the statement was cancelled at its timeout of " + timeout.toMillis() + " ms",
+              CANCELLED);
+      case MEMORY ->
+          new SQLException(
+              "the statement needs more memory than the heap has left: select fewer rows, sort by"
+                  + " an index, or give Java more (-Xmx)",
+              "53200");
+    };
   }
 
   private final class Call implements Watchdog.Watched {
     private final Thread thread = Thread.currentThread();
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private final Duration timeout;
     private final HeapBudget heap = new HeapBudget();
     private Optional<Reason> reason = Optional.empty();
     private boolean isOver;
 
-    Call(Duration timeout) {
+    Call(Duration timeout, Duration before) {
       this.timeout = timeout;
+      this.startNanos = System.nanoTime() - before.toNanos();
+    }
+
+    boolean isLate() {
+      return !timeout.isZero() && System.nanoTime() - startNanos >= timeout.toNanos();
     }
 
     @Override
@@ -63,7 +108,7 @@ final class Cancellation {
       Optional<Reason> known = reason();
       if (known.isPresent()) {
         stop(known.get()); // H2 forgets a cancellation that ends one run of several
-      } else if (!timeout.isZero() && System.nanoTime() - startNanos >= timeout.toNanos()) {
+      } else if (isLate()) {
         stop(Reason.TIMEOUT);
       } else if (thread.getState() == Thread.State.RUNNABLE && heap.isExceeded()) {
         stop(Reason.MEMORY);
@@ -92,6 +137,7 @@ final class Cancellation {
     void end() {
       synchronized (Cancellation.this) {
         isOver = true;
+        spent = Duration.ofNanos(System.nanoTime() - startNanos);
         running = Optional.empty();
         if (reason.isPresent()) {
           session.clearCancellation();
@@ -107,20 +153,9 @@ final class Cancellation {
       if (why.isEmpty() || !CANCELLED.equals(error.getSQLState())) {
         return error;
       }
-      return switch (why.get()) {
-        case REQUEST -> new SQLException("the statement was cancelled", CANCELLED, error);
-        case TIMEOUT ->
-            new SQLTimeoutException(
-                "the statement was cancelled at its timeout of " + timeout.toMillis() + " ms",
-                CANCELLED,
-                error);
-        case MEMORY ->
-            new SQLException(
-                "the statement needs more memory than the heap has left: select fewer rows, sort by"
-                    + " an index, or give Java more (-Xmx)",
-                "53200",
-                error);
-      };
+      SQLException explained = error(why.get(), timeout);
+      explained.initCause(error);
+      return explained;
     }
   }
 }

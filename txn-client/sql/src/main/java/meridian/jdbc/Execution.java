@@ -12,6 +12,7 @@ import meridian.jdbc.H2Statement.Request;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Plan;
+import org.h2.jdbc.JdbcConnection;
 
 /// One call of an `execute` method: it runs statements through the session.
 ///
@@ -108,7 +109,7 @@ record Execution(
             Outcome outcome = one.statement().execute(one.values(), request);
             counts.add(outcome.count());
             if (outcome.keys().isPresent()) {
-              keys.add(outcome.keys().get());
+              keys.add((JdbcConnection) session.h2(), outcome.keys().get());
             }
           }
           return new Counts(counts, keys.all());

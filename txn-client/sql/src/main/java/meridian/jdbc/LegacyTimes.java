@@ -8,14 +8,17 @@ import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Calendar;
-import java.util.GregorianCalendar;
 import java.util.Optional;
 import java.util.TimeZone;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.jdbc.JdbcResultSet;
+import org.h2.util.DateTimeUtils;
 import org.h2.util.JSR310Utils;
 import org.h2.util.LegacyDateTimeUtils;
 import org.h2.value.Value;
+import org.h2.value.ValueTime;
+import org.h2.value.ValueTimestamp;
+import org.h2.value.ValueTimestampTimeZone;
 import org.jspecify.annotations.Nullable;
 
 /// Converts `java.util.Date` and its subclasses. JDBC gives their fields in the zone of the
@@ -34,12 +37,18 @@ final class LegacyTimes {
     };
   }
 
-  /// A timestamp as a TIMESTAMPTZ, if the session would read its local time as another instant.
-  static Optional<Value> otherInstant(JdbcConnection h2, java.util.Date given, Value local) {
-    if (local.getValueType() != Value.TIMESTAMP || given instanceof Date || given instanceof Time) {
+  /// A timestamp, or the start of a date in a zone, as a TIMESTAMPTZ, if the session would read its
+  /// local time as another instant.
+  static Optional<Value> otherInstant(
+      JdbcConnection h2, java.util.Date given, TimeZone zone, Value local) {
+    if (given instanceof Time
+        || (local.getValueType() != Value.TIMESTAMP && local.getValueType() != Value.DATE)) {
       return Optional.empty();
     }
-    Instant instant = given.toInstant();
+    Instant instant =
+        given instanceof Date || local.getValueType() == Value.DATE
+            ? LegacyDateTimeUtils.toTimestamp(h2, zone, local).toInstant()
+            : given.toInstant();
     int offset = h2.currentTimeZone().getTimeZoneOffsetUTC(instant.getEpochSecond());
     return JSR310Utils.valueToInstant(local, h2).equals(instant)
         ? Optional.empty()
@@ -47,21 +56,35 @@ final class LegacyTimes {
             JSR310Utils.offsetDateTimeToValue(instant.atOffset(ZoneOffset.ofTotalSeconds(offset))));
   }
 
-  /// What H2 has returned for a column, with a date or a time read again in the JVM's zone.
+  /// What H2 has returned for a column, with a date or a time read again in the right zone.
   ///
-  /// @param column a number or a label
-  static @Nullable Object inDefaultZone(@Nullable Object value, ResultSet rows, Object column)
+  /// @param arguments of the getter: a column's number or label, and perhaps a calendar
+  @SuppressWarnings("JavaUtilDate") // JDBC's own types
+  static @Nullable Object inCallersZone(
+      JdbcConnection h2, @Nullable Object value, ResultSet rows, Object... arguments)
       throws SQLException {
-    if (!(value instanceof java.util.Date) || !(rows instanceof JdbcResultSet)) {
+    if (!(value instanceof java.util.Date) || !(rows instanceof JdbcResultSet result)) {
       return value;
     }
-    int index = column instanceof String label ? rows.findColumn(label) : (Integer) column;
-    Calendar calendar = new GregorianCalendar();
+    int index =
+        arguments[0] instanceof String label ? rows.findColumn(label) : (Integer) arguments[0];
+    TimeZone zone =
+        arguments[arguments.length - 1] instanceof Calendar calendar
+            ? calendar.getTimeZone()
+            : TimeZone.getDefault();
+    Value stored = result.getInternal(index);
+    if (stored instanceof ValueTime time) {
+      stored =
+          ValueTimestamp.fromDateValueAndNanos(DateTimeUtils.EPOCH_DATE_VALUE, time.getNanos());
+    } else if (stored instanceof ValueTimestampTimeZone
+        && (value instanceof Date || value instanceof Time)) {
+      stored = local(h2, LegacyDateTimeUtils.toTimestamp(h2, zone, stored), zone);
+    }
     return switch (value) {
-      case Date _ -> rows.getDate(index, calendar);
-      case Time _ -> rows.getTime(index, calendar);
-      case Timestamp _ -> rows.getTimestamp(index, calendar);
-      default -> java.util.Date.from(rows.getTimestamp(index, calendar).toInstant());
+      case Date _ -> LegacyDateTimeUtils.toDate(h2, zone, stored);
+      case Time _ -> LegacyDateTimeUtils.toTime(h2, zone, stored);
+      case Timestamp _ -> LegacyDateTimeUtils.toTimestamp(h2, zone, stored);
+      default -> new java.util.Date(LegacyDateTimeUtils.toTimestamp(h2, zone, stored).getTime());
     };
   }
 }

@@ -35,7 +35,8 @@ final class Parameters {
 
   private final @Nullable Value[] values;
 
-  /// By number, the timestamps whose instant is not that of their local time in the session's zone.
+  /// By number, the dates and timestamps whose instant is not that of their local time in the
+  /// session's zone.
   private final Map<Integer, Value> instants = new HashMap<>();
 
   Parameters(int count) {
@@ -60,15 +61,21 @@ final class Parameters {
     }
     var placed = new Parameters(values.clone());
     for (int number : instants.keySet()) {
+      boolean isDate = get(number).getValueType() == Value.DATE;
       placed.values[number - 1] =
           switch (places.getOrDefault(number, ParameterTimes.Kind.UNKNOWN)) {
             case UNKNOWN, LOCAL -> get(number);
             case INSTANT -> instants.get(number);
-            case AMBIGUOUS ->
-                throw new SQLException(
-                    "parameter %d is a Timestamp outside the session's time zone, and may stand for a local time or an instant: cast it to TIMESTAMP or TIMESTAMPTZ, or pass a LocalDateTime or an OffsetDateTime"
-                        .formatted(number),
-                    "0A000");
+            case NEAR_INSTANT -> isDate ? get(number) : instants.get(number);
+            case AMBIGUOUS -> {
+              if (isDate) {
+                yield get(number);
+              }
+              throw new SQLException(
+                  "parameter %d is a Timestamp outside the session's time zone, and may stand for a local time or an instant: cast it to TIMESTAMP or TIMESTAMPTZ, or pass a LocalDateTime or an OffsetDateTime"
+                      .formatted(number),
+                  "0A000");
+            }
           };
     }
     return placed;
@@ -111,7 +118,8 @@ final class Parameters {
       values[number - 1] = isNull ? ValueNull.INSTANCE : value(h2, method, given);
       instants.remove(number);
       if (!isNull && given[1] instanceof Date time) {
-        LegacyTimes.otherInstant(h2, time, get(number)).ifPresent(one -> instants.put(number, one));
+        LegacyTimes.otherInstant(h2, time, zone(given), get(number))
+            .ifPresent(one -> instants.put(number, one));
       }
     } catch (IOException e) {
       throw new SQLException(
@@ -133,17 +141,14 @@ final class Parameters {
     }
     Value value =
         content instanceof Date time
-            ? LegacyTimes.local(
-                h2,
-                time,
-                third instanceof Calendar calendar ? calendar.getTimeZone() : TimeZone.getDefault())
+            ? LegacyTimes.local(h2, time, zone(given))
             : ValueToObjectConverter.objectToValue(h2.getSession(), content, Value.UNKNOWN);
     if (!isObject || third == null) {
       return value;
     }
     int type = third instanceof SQLType named ? named.getVendorTypeNumber() : (Integer) third;
     if (type == Types.TIMESTAMP_WITH_TIMEZONE && content instanceof Date time) {
-      value = LegacyTimes.otherInstant(h2, time, value).orElse(value);
+      value = LegacyTimes.otherInstant(h2, time, zone(given), value).orElse(value);
     }
     return switch (type) {
       // The column or the cast decides what these are.
@@ -157,6 +162,12 @@ final class Parameters {
                   : value.getBigDecimal());
       default -> value.convertTo(DataType.convertSQLTypeToValueType(type), h2);
     };
+  }
+
+  private static TimeZone zone(Object[] given) {
+    return given[given.length - 1] instanceof Calendar calendar
+        ? calendar.getTimeZone()
+        : TimeZone.getDefault();
   }
 
   /// What a stream or a large object holds; any other object itself.

@@ -6,7 +6,6 @@ import java.math.BigDecimal;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.Calendar;
 import java.util.Optional;
 import meridian.sql.SqlSession;
 import org.h2.jdbc.JdbcConnection;
@@ -76,9 +75,7 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
       case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
       case "getString", "getObject", "getBigDecimal", "getDate", "getTime", "getTimestamp" -> {
         Object value = plain(Proxies.pass(method, rows, given), rows, given[0]);
-        yield given[given.length - 1] instanceof Calendar
-            ? value
-            : LegacyTimes.inDefaultZone(value, rows, given[0]);
+        yield LegacyTimes.inCallersZone((JdbcConnection) session.h2(), value, rows, given);
       }
       case "absolute", "relative", "last", "afterLast", "first" -> {
         if (isStreaming || rowsBefore > 0 || failure.isPresent()) {
@@ -98,7 +95,7 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
       return rows.next();
     }
     try {
-      boolean hasRow = statement.cancellable(() -> advance(rows));
+      boolean hasRow = statement.resumed(() -> advance(rows));
       if (!hasRow) {
         endStream();
       }

@@ -270,8 +270,16 @@ final class StatementHandler implements InvocationHandler {
         isToStream);
   }
 
-  <T> T cancellable(SqlSession.Work<T> work) throws SQLException {
+  private <T> T cancellable(SqlSession.Work<T> work) throws SQLException {
     return cancellation.run(connection.limit(Duration.ofSeconds(timeoutSeconds)), work);
+  }
+
+  /// Reads on in a streamed result. Unless the user has asked for streaming, the query's timeout
+  /// covers all of its rows.
+  <T> T resumed(SqlSession.Work<T> work) throws SQLException {
+    Duration timeout = Duration.ofSeconds(timeoutSeconds);
+    Duration limit = connection.limit(timeout);
+    return cancellation.resume(limit, !isToStream && limit.equals(timeout), work);
   }
 
   // --- results ---

@@ -129,6 +129,40 @@ class ContractTest extends Cases {
   }
 
   @Test
+  void aCancelBetweenTwoRowsEndsAStreamedQuery() throws SQLException {
+    try (Statement s = c.createStatement()) {
+      s.setFetchSize(10);
+      ResultSet rows = s.executeQuery("select x from system_range(1, 1000)");
+      assertTrue(rows.next());
+      s.cancel();
+      assertEquals("57014", assertThrows(SQLException.class, rows::next).getSQLState());
+      assertEquals(3, Local.rows(s.executeQuery("select x from system_range(1, 3)")).size());
+    }
+  }
+
+  @Test
+  void aTimeoutCoversAllRowsOfAQueryThatIsTooLargeForATransaction() throws SQLException {
+    run("create table t(v text)");
+    for (int i = 0; i < 10; i++) {
+      run("insert into t select repeat('x', 1000000) from system_range(1, 7)");
+    }
+    try (Statement s = c.createStatement()) {
+      s.setQueryTimeout(2);
+      long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+      assertThrows(
+          SQLTimeoutException.class,
+          () -> {
+            ResultSet rows =
+                s.executeQuery(
+                    "select x from system_range(1, 100000000000) where (select count(v) from t) > 0");
+            while (System.nanoTime() < end) {
+              assertTrue(rows.next());
+            }
+          });
+    }
+  }
+
+  @Test
   void aTimeoutEndsComputingAndWaiting() throws SQLException {
     run("create table t(id int primary key)");
     c.setNetworkTimeout(Runnable::run, 100);

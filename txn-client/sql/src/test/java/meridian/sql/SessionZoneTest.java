@@ -93,6 +93,56 @@ class SessionZoneTest extends Cases {
   }
 
   @Test
+  void rowsCasesSubqueriesAndMergeShowWhatATimestampIs() throws SQLException {
+    createTable();
+    gives(
+        "1 changed",
+        "merge into t using (select 1 i) s on id = i when not matched then insert values (1, ?, ?)",
+        NOON,
+        NOON);
+    gives("1 changed", "update t set at = case when ts is not null then ? else at end", NOON);
+    gives("1 changed", "update t set (ts, at) = (?, ?)", NOON, NOON);
+    gives(
+        "2024-01-01 12:00:00 " + NOON.toInstant().getEpochSecond(),
+        "select ts, extract(epoch from at)::bigint from t");
+    gives("1", "select id from t where (ts, at) = (ts, ?)", NOON);
+    gives("1", "select id from t where (ts, at) in ((?, ?))", NOON, NOON);
+    gives("1", "select id from t where (select at from t where ts is not null) = ?", NOON);
+  }
+
+  @Test
+  @SuppressWarnings("JavaUtilDate") // JDBC's own types
+  void aDateBesideAnInstantIsMidnightInTheZoneOfTheJvm() throws SQLException {
+    createTable();
+    Date day = Date.valueOf("2024-01-01");
+    run("alter table t add note text");
+    gives("1 changed", "insert into t(id, ts, at) values (1, ?, ?)", day, day);
+    gives(
+        "2024-01-01 00:00:00 " + day.getTime() / 1_000,
+        "select ts, extract(epoch from at)::bigint from t");
+    gives("2024-01-01", "select ? from t where at between ? and ?", day, day, day);
+    gives("1", "select id from t where (at at time zone 'UTC')::date <= ?", day);
+    gives("2024-01-01", "insert into t values (2, null, now(), ?) returning note", day);
+  }
+
+  @Test
+  @SuppressWarnings("JavaUtilDate") // JDBC's own types
+  void theDateAndTimeOfAnInstantAreInTheCallersZone() throws SQLException {
+    createTable();
+    var tokyo = new GregorianCalendar(TimeZone.getTimeZone("Asia/Tokyo"));
+    try (var query =
+        c.prepareStatement("select '2024-07-01 22:30:00+00'::timestamptz, time '10:00:00'")) {
+      var rows = query.executeQuery();
+      assertTrue(rows.next());
+      assertEquals(
+          Instant.parse("2024-07-01T15:00:00Z").toEpochMilli(), rows.getDate(1, tokyo).getTime());
+      assertEquals(
+          Instant.parse("1969-12-31T22:30:00Z").toEpochMilli(), rows.getTime(1, tokyo).getTime());
+      assertEquals(Timestamp.valueOf("1970-01-01 10:00:00"), rows.getTimestamp(2));
+    }
+  }
+
+  @Test
   void monthsKeepTheLocalTimeOfAnyInstant() throws SQLException {
     createTable();
     run(

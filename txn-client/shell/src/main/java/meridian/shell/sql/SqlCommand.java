@@ -123,7 +123,8 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long a statement and the first connection may take (${DEFAULT-VALUE}).",
+      description =
+          "How long to wait for the first connection, and for the cluster in each statement (${DEFAULT-VALUE}). Computation, large queries and schema changes in steps can take longer; Ctrl-C ends them.",
       defaultValue = "10")
   private int timeoutSeconds = 10;
 

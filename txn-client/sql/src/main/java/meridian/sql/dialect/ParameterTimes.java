@@ -1,5 +1,7 @@
 package meridian.sql.dialect;
 
+import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -18,10 +20,20 @@ public final class ParameterTimes {
     UNKNOWN,
     LOCAL,
     INSTANT,
+
+    /// The parameter's own expression shows no type, but other parts of its statement are instants.
+    NEAR_INSTANT,
     AMBIGUOUS;
 
     private Kind and(Kind other) {
-      return this == UNKNOWN ? other : (other == UNKNOWN || other == this) ? this : AMBIGUOUS;
+      if (this == UNKNOWN || other == UNKNOWN || other == this) {
+        return or(other);
+      }
+      return distant() == other.distant() ? INSTANT : AMBIGUOUS;
+    }
+
+    private Kind distant() {
+      return this == INSTANT ? NEAR_INSTANT : this;
     }
 
     private Kind or(Kind fallback) {
@@ -38,11 +50,13 @@ public final class ParameterTimes {
           ", AND OR SELECT FROM ON WHERE GROUP HAVING ORDER SET VALUES RETURNING WHEN THEN ELSE"
               .split(" "));
 
+  private static final Set<String> DATE_FUNCTIONS = Set.of("DATE", "MAKE_DATE", "TO_DATE");
+
   private final Function<String, List<Dialect.Column>> columnsOf;
   private final Map<Integer, Kind> found = new HashMap<>();
   private final IdentityHashMap<Node, Kind> groups = new IdentityHashMap<>();
 
-  /// The parameters and groups that an INSERT assigns to a column.
+  /// The parameters and groups that an INSERT assigns to a column, or that face a field of a row.
   private final IdentityHashMap<Node, Kind> targets = new IdentityHashMap<>();
 
   private ParameterTimes(Function<String, List<Dialect.Column>> columnsOf) {
@@ -52,22 +66,47 @@ public final class ParameterTimes {
   /// @param statement resolved, but not translated
   /// @return by the user's numbers
   static Map<Integer, Kind> of(
-      List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) {
+      List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) throws SQLException {
     var times = new ParameterTimes(columnsOf);
     if (Node.any(statement, node -> node.kind() == Node.Kind.PARAMETER)) {
-      times.findTargets(statement);
-      times.visit(statement, Kind.UNKNOWN);
+      List<Node> grouped = Node.everywhere(statement, ParameterTimes::withCasesGrouped);
+      for (int i = 0; i < grouped.size(); i++) {
+        if (grouped.get(i).is("INSERT")) {
+          times.findTargets(grouped, i);
+        }
+      }
+      times.visit(grouped, Kind.UNKNOWN);
     }
     return Map.copyOf(times.found);
   }
 
-  private void findTargets(List<Node> level) {
-    int insert = Node.find(level, 0, "INSERT");
+  /// Puts each CASE, without its END, in parentheses.
+  private static List<Node> withCasesGrouped(List<Node> level) throws SQLException {
+    var grouped = new ArrayList<Node>();
+    var starts = new ArrayDeque<Integer>();
+    for (Node node : level) {
+      if (node.is("END") && !starts.isEmpty()) {
+        List<Node> choice = grouped.subList(starts.pop(), grouped.size());
+        List<Node> group = Node.sql("(#)", List.copyOf(choice));
+        choice.clear();
+        grouped.addAll(group);
+        continue;
+      }
+      if (node.is("CASE")) {
+        starts.push(grouped.size());
+      }
+      grouped.add(node);
+    }
+    return grouped;
+  }
+
+  /// @param insert the position of an INSERT, which may be a clause of a MERGE
+  private void findTargets(List<Node> level, int insert) {
     int rows = Math.min(Node.find(level, insert, "VALUES"), Node.find(level, insert, "SELECT"));
     if (rows == level.size()) {
       return;
     }
-    List<Kind> columns = columns(level.subList(insert, rows));
+    List<Kind> columns = columns(level, level.subList(insert, rows));
     if (level.get(rows).is("SELECT")) {
       Select.allOf(level).forEach(select -> assign(select.items(), columns));
     }
@@ -77,12 +116,14 @@ public final class ParameterTimes {
   }
 
   /// @param head an INSERT up to its rows
-  private List<Kind> columns(List<Node> head) {
+  private List<Kind> columns(List<Node> statement, List<Node> head) {
     int list = Node.find(head, 0, "(");
     if (list < head.size()) {
       return Node.split(head.get(list).children(), ",").stream().map(this::shown).toList();
     }
-    return columnsOf.apply(Node.at(head, Node.at(head, 3).is(".") ? 4 : 2).value()).stream()
+    int into = Node.find(statement, 0, "INTO");
+    Node table = Node.at(statement, into + (Node.at(statement, into + 2).is(".") ? 3 : 1));
+    return columnsOf.apply(table.value()).stream()
         .map(column -> Kind.of(SqlType.named(column.type())))
         .toList();
   }
@@ -90,14 +131,37 @@ public final class ParameterTimes {
   private void assign(List<List<Node>> values, List<Kind> columns) {
     for (int i = 0; i < Math.min(values.size(), columns.size()); i++) {
       for (Node node : values.get(i)) {
-        targets.put(node, columns.get(i));
+        // A parameter for a column of another type must not follow the neighbouring values.
+        boolean isBare = node.kind() == Node.Kind.PARAMETER && values.get(i).size() == 1;
+        targets.put(node, columns.get(i).or(isBare ? Kind.LOCAL : Kind.UNKNOWN));
+      }
+    }
+  }
+
+  /// Pairs the fields in `(a, b) > (?, ?)`, `(a, b) IN ((?, ?))` and `SET (a, b) = (?, ?)`.
+  private void pairFields(List<Node> expression) {
+    List<Node> rest =
+        expression.stream().filter(node -> !node.is("ROW") && !node.is("NOT")).toList();
+    if (rest.size() < 3 || !rest.getFirst().is("(") || !rest.get(2).is("(")) {
+      return;
+    }
+    List<List<Node>> left = Node.split(rest.getFirst().children(), ",");
+    for (Node row : rest.get(1).is("IN") ? rest.get(2).children() : List.of(rest.get(2))) {
+      List<List<Node>> right = Node.split(row.children(), ",");
+      if (left.size() > 1 && right.size() == left.size()) {
+        assign(left, right.stream().map(this::shown).toList());
+        assign(right, left.stream().map(this::shown).toList());
       }
     }
   }
 
   private void visit(List<Node> level, Kind around) {
-    Kind ofLevel = shown(level).or(around);
+    boolean isCase = Node.at(level, 0).is("CASE");
+    boolean isList = level.stream().noneMatch(node -> node.isAny(SEPARATORS) && !node.is(","));
+    Kind ofLevel = shown(isCase ? results(level) : level).or(around);
+    ofLevel = isCase || isList ? ofLevel : ofLevel.distant();
     for (List<Node> expression : expressions(level)) {
+      pairFields(expression);
       Kind beside = shown(expression);
       for (int i = 0; i < expression.size(); i++) {
         Node node = expression.get(i);
@@ -140,7 +204,8 @@ public final class ParameterTimes {
       } else if (Node.startsWith(nodes, i, "AT", "TIME", "ZONE")) {
         kind = Kind.AMBIGUOUS;
       } else if (node.is("(")) {
-        kind = kind.and(Node.at(nodes, i - 1).is("DATE") ? Kind.LOCAL : shownWithin(node));
+        kind =
+            kind.and(Node.at(nodes, i - 1).isAny(DATE_FUNCTIONS) ? Kind.LOCAL : shownWithin(node));
       } else {
         kind = kind.and(Kind.of(node.source().type()));
       }
@@ -151,10 +216,31 @@ public final class ParameterTimes {
   private Kind shownWithin(Node group) {
     Kind kind = groups.get(group);
     if (kind == null) {
-      kind = shown(group.children());
+      kind = shown(results(group.children()));
       groups.put(group, kind);
     }
     return kind;
+  }
+
+  /// The contents of a group without the conditions of a CASE or the clauses of a subquery.
+  private static List<Node> results(List<Node> level) {
+    if (Node.at(level, 0).is("SELECT")) {
+      return Select.allOf(level).stream()
+          .flatMap(select -> level.subList(select.start(), select.from()).stream())
+          .toList();
+    }
+    if (!Node.at(level, 0).is("CASE")) {
+      return level;
+    }
+    var results = new ArrayList<Node>();
+    boolean isCondition = false;
+    for (Node node : level) {
+      isCondition = node.is("WHEN") || (isCondition && !node.is("THEN"));
+      if (!isCondition) {
+        results.add(node);
+      }
+    }
+    return results;
   }
 
   /// The kind of the type that a cast at a position names.
