@@ -191,7 +191,7 @@ final class LmdbFile {
       throw new Damaged("it has " + Files.size(path) + " bytes of " + bytesNeeded);
     }
     Meta older = first.txn() >= second.txn() ? second : first;
-    boolean isNew = newer.txn() == 0 && newer.lastPage() < META_PAGES && newer.equals(older);
+    boolean isNew = isBeforeFirstCommit(newer) && isBeforeFirstCommit(older);
     if (!isNew && !follows(file, newer, older)) {
       throw new Damaged("its header is damaged");
     }
@@ -226,16 +226,23 @@ final class LmdbFile {
         page.getLong(MAIN_RECORDS_AT));
   }
 
+  /// Also true of a header whose first write has failed; see [#follows].
+  private static boolean isBeforeFirstCommit(Meta meta) {
+    return meta.txn() == 0 && meta.lastPage() < META_PAGES;
+  }
+
   /// LMDB starts from the header with the higher transaction number, which has no checksum. It
   /// writes the headers in turn, never lowers the last page, and lists freed pages under the number
-  /// of their transaction (rule M9). The trees of the older header prove nothing: after a failed
-  /// write of a header, LMDB leaves the new roots there with the old number.
+  /// of their transaction (rule M9). A commit frees no page only if the tree was empty, and the
+  /// commit before it has then freed the root. The trees of the older header prove nothing: after a
+  /// failed write of a header, LMDB leaves the new roots there with the old number.
   private static boolean follows(FailingDisk file, Meta newer, Meta older) throws IOException {
-    return newer.txn() == older.txn() + 1
-        && newer.lastPage() >= older.lastPage()
-        && ((newer.freeRoot() == NO_ROOT && newer.txn() == 1)
-            || newer.freeRoot() == older.freeRoot()
-            || new PageCheck(file, newer).lastFreeingTxn() == newer.txn());
+    if (newer.txn() != older.txn() + 1 || newer.lastPage() < older.lastPage()) {
+      return false;
+    }
+    long lastFreeing =
+        newer.freeRoot() == NO_ROOT ? 0 : new PageCheck(file, newer).lastFreeingTxn();
+    return lastFreeing == newer.txn() || lastFreeing == older.txn();
   }
 
   private static ByteBuffer read(FailingDisk file, long at, int bytes) throws IOException {
