@@ -114,7 +114,7 @@ class FalseAlarmTest {
     }
 
     void step() throws IOException {
-      switch (random.nextInt(12)) {
+      switch (random.nextInt(13)) {
         case 0 -> commit(_ -> {});
         case 1, 2 -> commit(FalseAlarmTest::deleteAll);
         case 3 -> commit(changes().andThen(FalseAlarmTest::deleteAll));
@@ -123,6 +123,7 @@ class FalseAlarmTest {
         case 6 -> failHeader();
         case 7 -> commitBesideAReader();
         case 8 -> reopen();
+        case 9 -> commit(this::append);
         default -> commitWithPowerLoss();
       }
     }
@@ -142,6 +143,14 @@ class FalseAlarmTest {
           }
         }
       };
+    }
+
+    /// As a log grows: LMDB then splits pages at their end.
+    private void append(Cells.Writer writer) {
+      for (int i = 0; i < writesMax; i++) {
+        ByteBuffer name = ByteBuffer.allocate(400).put((byte) 1).putLong(durable.txn()).putInt(i);
+        writer.append(name.array(), new byte[SIZES[i % 4]]);
+      }
     }
 
     void commit(Consumer<Cells.Writer> step) {
