@@ -27,9 +27,6 @@ public record ClusterMap(
     SortedMap<ShardId, Shard> shards,
     Wishes wishes,
     Cuts cuts) {
-  /// More servers than join while one replica of the directory lags.
-  private static final int LOST_JOINS_MAX = 100;
-
   /// What is to become of a node.
   public enum State {
     /// It may get replicas.
@@ -213,18 +210,11 @@ public record ClusterMap(
       throw new Refused(
           "the number of %s is taken for good: give the new server another".formatted(wanted));
     }
-    long number = wanted.isServer() ? wanted.number() : nextNumber();
+    long number = wanted.isServer() ? wanted.number() : Rebuilds.nextServerNumber(this);
     if (number > NodeId.SERVER_MAX) {
       throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " numbers of nodes");
     }
     return with(new Node(new NodeId(number), region, address, disk, State.IN, replaces));
-  }
-
-  /// A server that a rebuilt directory has not heard from may know of joins that this map lacks,
-  /// and would take the new server for one of those (rule N9).
-  private long nextNumber() {
-    return nodes.lastKey().number()
-        + (Rebuilds.awaitedServers(this).isEmpty() ? 1 : LOST_JOINS_MAX);
   }
 
   /// The node that has joined with a disk.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -51,6 +52,12 @@ public final class Rebuilds {
   /// report.
   private static final String AWAITED = "rebuild.awaited";
 
+  /// More servers than join while one replica of the directory lags.
+  private static final int LOST_JOINS_MAX = 100;
+
+  /// Another such setting: a server number above those of all joins that rebuilds have lost.
+  private static final String UNUSED_NUMBER = "rebuild.unused-number";
+
   private Rebuilds() {}
 
   /// The generation of a configuration's number.
@@ -88,7 +95,29 @@ public final class Rebuilds {
     Stream<NodeId> servers =
         map.nodes().keySet().stream()
             .filter(node -> isUp.test(node) || !map.directory().contains(node));
-    return awaitingShards(awaiting(map.with(ShardId.DIRECTORY, directory), servers));
+    // A lost join may have skipped to the number that the previous rebuild recorded.
+    long unused = Math.max(lastNumber(map), unusedNumber(map).orElse(0L)) + LOST_JOINS_MAX;
+    ClusterMap next = map.with(map.wishes().with(Map.of(UNUSED_NUMBER, String.valueOf(unused))));
+    return awaitingShards(awaiting(next.with(ShardId.DIRECTORY, directory), servers));
+  }
+
+  /// The number of the next server to join. A server that has not reported may know of joins that
+  /// the map lacks, and would take the new server for one of those.
+  static long nextServerNumber(ClusterMap map) {
+    long last = lastNumber(map);
+    if (awaitedServers(map).isEmpty()) {
+      return last + 1;
+    }
+    // Earlier releases record no number when they rebuild.
+    return Math.max(last + 1, unusedNumber(map).orElse(last + LOST_JOINS_MAX));
+  }
+
+  private static long lastNumber(ClusterMap map) {
+    return map.nodes().lastKey().number();
+  }
+
+  private static Optional<Long> unusedNumber(ClusterMap map) {
+    return Optional.ofNullable(map.wishes().settings().get(UNUSED_NUMBER)).map(Long::valueOf);
   }
 
   /// The servers that may know something that the directory has lost.

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
 import meridian.model.Key;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /// What a directory gets back after a rebuild from a replica that lagged (rule N9).
 class RebuildsTest {
+  private static final Map<String, String> SETTLED = Map.of("rebuild.unused-number", "104");
   private static final ShardId S3 = new ShardId(3);
 
   /// The directory goes on from n3. n4 is down, and was not a member.
@@ -51,7 +53,7 @@ class RebuildsTest {
     }
     assertEquals(List.of("n4"), Rebuilds.awaited(heard));
     assertTrue(Rebuilds.awaited(in(State.RETIRED, 4, heard)).isEmpty());
-    assertTrue(Rebuilds.heard(heard, n(4)).wishes().settings().isEmpty());
+    assertEquals(SETTLED, Rebuilds.heard(heard, n(4)).wishes().settings());
   }
 
   @Test
@@ -90,6 +92,28 @@ class RebuildsTest {
   }
 
   @Test
+  void eachRebuildSkipsTheNumbersOfAllJoinsThatItMayHaveLost() throws Refused {
+    ClusterMap map = rebuilt;
+    for (int number = 104; number < 204; number++) {
+      ClusterMap lagging = map;
+      map = map.joined(new RegionId("oregon"), new HostPort("new", number), number);
+      assertEquals(n(number), map.ofDisk(number).orElseThrow().id());
+      for (ClusterMap survivor : List.of(rebuilt, lagging)) {
+        ClusterMap again = Rebuilds.begun(survivor, configuration(2_000, 3), n(3)::equals);
+        assertTrue(Rebuilds.nextServerNumber(again) > number);
+      }
+    }
+  }
+
+  @Test
+  void aRebuildByAnEarlierReleaseSkipsNumbersToo() {
+    ClusterMap map = Maps.ofServers(4);
+    assertEquals(5, Rebuilds.nextServerNumber(map));
+    ClusterMap awaiting = map.with(map.wishes().with(Map.of("rebuild.awaited", "n4")));
+    assertEquals(104, Rebuilds.nextServerNumber(awaiting));
+  }
+
+  @Test
   void aSplitComesBackFromTheLogOfAShard() throws Refused {
     ShardMap planned = planned(Maps.ofServers(4)).shardMap();
     ShardMap made = split(Maps.ofServers(4)).shardMap();
@@ -124,7 +148,7 @@ class RebuildsTest {
     map = Rebuilds.withoutLostHeir(Rebuilds.withoutLostHeir(Rebuilds.heard(map, n(4))));
     assertEquals(rebuilt.shardMap().all(), map.shardMap().all());
     assertTrue(map.shardMap().isDissolved(S3) && map.shardMap().isDissolved(s4));
-    assertTrue(map.wishes().settings().isEmpty());
+    assertEquals(SETTLED, map.wishes().settings());
     assertEquals(map, Rebuilds.withReplicaOf(map, s4), "it may take a while to erase");
   }
 
