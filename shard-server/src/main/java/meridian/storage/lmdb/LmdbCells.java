@@ -72,6 +72,10 @@ final class LmdbCells implements Cells {
   /// Guarded by `gate`.
   private boolean unreadable;
 
+  /// LMDB removes the old map before it creates a larger one. If that fails, the start of any
+  /// transaction reads unmapped memory and crashes the process. Guarded by `gate`.
+  private boolean unmapped;
+
   /// After a failed write or sync what is durable is not known: nothing is written any more.
   private boolean failed;
 
@@ -159,6 +163,10 @@ final class LmdbCells implements Cells {
       if (env.isClosed()) {
         throw new IllegalStateException(folder + " is closed");
       }
+      if (unmapped) {
+        throw new UncheckedIOException(
+            new IOException("enlarging " + folder + " has failed before"));
+      }
       readTxn.renew();
       try {
         reader.renew();
@@ -208,7 +216,9 @@ final class LmdbCells implements Cells {
     try {
       if (!env.isClosed()) {
         reader.close();
-        readTxn.renew(); // LMDB frees a transaction that is active, and would keep one that is not.
+        if (!unmapped) {
+          readTxn.renew(); // LMDB frees an active transaction, and would keep an inactive one.
+        }
         readTxn.close();
         env.close();
         if (!unreadable) {
@@ -262,6 +272,7 @@ final class LmdbCells implements Cells {
       mapBytes = larger;
     } catch (LmdbException failure) {
       failed = true;
+      unmapped = true;
       throw failure("Enlarging", failure);
     } finally {
       gate.unlock();

@@ -1,9 +1,11 @@
 package meridian.storage.lmdb;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +15,9 @@ import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.Samples;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.function.Executable;
 
 /// An LMDB map is given its size when it is opened; ours is to grow without anybody's doing. Makes
 /// its folder itself, so that the bank of mutants can run it.
@@ -38,6 +43,32 @@ class MapGrowthTest {
       }
       try (LogStore log = LmdbStores.openLog(directory, GROWING)) {
         assertEquals(2, Samples.recovered(log, SHARD).slotLast());
+      }
+    } finally {
+      delete(folder);
+    }
+  }
+
+  /// LMDB cannot map a device, just as it cannot map a file once the address space is exhausted.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aStoreThatHasLostItsMapThrowsAndOpensAgain() throws IOException {
+    Path folder = Files.createTempDirectory("meridian-map");
+    byte[] name = {1};
+    try {
+      LmdbCells.create(folder, SMALL);
+      try (LmdbCells cells = LmdbCells.open(folder, GROWING)) {
+        cells.update(writer -> writer.put(name, name));
+        Executable growth = () -> cells.update(writer -> writer.put(name, new byte[2 * SMALL]));
+        FileDescriptors.leadingTo(
+            "/dev/full",
+            FileDescriptors.ofPages(folder.resolve("data.mdb")),
+            () -> assertThrows(UncheckedIOException.class, growth));
+        assertThrows(UncheckedIOException.class, () -> cells.read(reader -> reader.get(name)));
+        assertThrows(UncheckedIOException.class, growth);
+      }
+      try (LmdbCells cells = LmdbCells.open(folder, GROWING)) {
+        assertArrayEquals(name, cells.read(reader -> reader.get(name)).orElseThrow());
       }
     } finally {
       delete(folder);
