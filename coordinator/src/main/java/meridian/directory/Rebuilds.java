@@ -112,8 +112,12 @@ public final class Rebuilds {
     return Math.max(last + 1, unusedNumber(map).orElse(last + LOST_JOINS_MAX));
   }
 
+  /// A shard may have reported a member whose join no surviving map has.
   private static long lastNumber(ClusterMap map) {
-    return map.nodes().lastKey().number();
+    return map.shards().values().stream()
+        .flatMap(shard -> shard.members().stream())
+        .mapToLong(NodeId::number)
+        .reduce(map.nodes().lastKey().number(), Math::max);
   }
 
   private static Optional<Long> unusedNumber(ClusterMap map) {
