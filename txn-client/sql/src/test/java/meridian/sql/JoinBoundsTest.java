@@ -6,8 +6,57 @@ import java.sql.SQLException;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Joins in memory whose column also has a range condition.
+/// Joins and subqueries that must not visit every row of one table for each row of another.
 class JoinBoundsTest extends Cases {
+  @Test
+  void aSubqueryIsNotScannedForEachOuterRow() throws SQLException {
+    run(
+        "create table a(k int)",
+        "create table b(k int, n int)",
+        "insert into a select nullif(i, 1) from generate_series(1, 200) s(i)",
+        "insert into b select nullif(i % 100, 0), i from generate_series(1, 200) s(i)");
+    for (String query :
+        new String[] {
+          "select count(*) from a where exists (select 1 from b where b.k = a.k)",
+          "select count((select max(n) from b where b.k = a.k + 0 and b.k < 150)) from a",
+          "select count(s.k) from a left join (select k, sum(n) from b group by k) s on s.k = a.k"
+        }) {
+      gives("98", query);
+      assertTrue(Local.rows(c, "explain analyze " + query).contains("SCAN_BY_k"), query);
+    }
+    gives("99", "select count(*) from a where exists (select 1 from b where b.k is not distinct from a.k)");
+    gives("2", "select count(*) from a where exists (select 1 from b where b.k in (2, 3) and b.k = a.k)");
+  }
+
+  @Test
+  void aJoinedWindowIsComputedOnce() throws SQLException {
+    c.setNetworkTimeout(Runnable::run, 30_000); // once for each row takes many minutes
+    String ranked =
+        "select x % 10000 k, x, row_number() over (partition by x % 10000 order by x desc) r from system_range(1, 20000)";
+    for (String joined :
+        new String[] {"(%s) s on r = 1 and", "(select * from (%s) w where r = 1) s on"}) {
+      gives(
+          "9999 10001",
+          "select count(k), min(s.x) from system_range(1, 20000) a left join "
+              + joined.formatted(ranked)
+              + " s.k = a.x");
+    }
+  }
+
+  @Test
+  void keptRowsDoNotOutliveTheirStatement() throws SQLException {
+    run("create table t(k int)", "insert into t values (1), (2), (3), (4)");
+    try (var insert =
+        c.prepareStatement(
+            "insert into t select k + 4 from t a where not exists (select 1 from t b where b.k = a.k + 4)")) {
+      insert.addBatch();
+      insert.addBatch();
+      insert.executeBatch();
+      insert.executeUpdate();
+    }
+    gives("16 16", "select count(*), max(k) from t");
+  }
+
   @Test
   void aValueOutsideTheRangeVisitsNoRows() throws SQLException {
     run(

@@ -27,6 +27,7 @@ import org.h2.expression.Parameter;
 import org.h2.expression.analysis.DataAnalysisOperation;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
+import org.h2.index.Index;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RecursiveIndex;
 import org.h2.message.DbException;
@@ -114,7 +115,7 @@ final class Corrections implements DatabaseEventListener {
     var sources = new HashSet<Query>();
     for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
       switch (part) {
-        case TableFilter table when table.getIndex() instanceof QueryExpressionIndex index -> {
+        case TableFilter table when underlying(table) instanceof QueryExpressionIndex index -> {
           // A streamed query has one position, which two references would share.
           if (index.getQuery() != null && !sources.add(index.getQuery())) {
             index.getQuery().setNeverLazy(true);
@@ -138,7 +139,8 @@ final class Corrections implements DatabaseEventListener {
       return List.of(prepared(H2Release.read(CHANGE, changed).orElseThrow()));
     }
     IndexConditions.correct(table);
-    if (!(table.getIndex() instanceof QueryExpressionIndex index)) {
+    IndexConditions.keepWindows(table, engine);
+    if (!(underlying(table) instanceof QueryExpressionIndex index)) {
       return List.of();
     }
     if (index instanceof RecursiveIndex
@@ -163,6 +165,10 @@ final class Corrections implements DatabaseEventListener {
       }
     }
     return List.of(index.getQuery());
+  }
+
+  private static Index underlying(TableFilter table) {
+    return table.getIndex() instanceof RepeatedScan repeated ? repeated.scan() : table.getIndex();
   }
 
   private static Prepared prepared(Object statement) {

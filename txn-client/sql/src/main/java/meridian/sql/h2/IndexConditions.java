@@ -5,9 +5,17 @@ import java.util.AbstractSequentialList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.h2.command.query.Query;
+import org.h2.command.query.Select;
+import org.h2.expression.Parameter;
+import org.h2.index.Index;
+import org.h2.index.RegularQueryExpressionIndex;
+import org.h2.table.Column;
+import org.h2.table.PlanItem;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
@@ -30,6 +38,8 @@ final class IndexConditions {
 
   private static final Field CONDITIONS = H2Release.field(TableFilter.class, "indexConditions");
 
+  private static final Field INDEX = H2Release.field(PlanItem.class, "index");
+
   private IndexConditions() {}
 
   /// For a table that is being planned. H2 still evaluates a removed condition for each row.
@@ -42,6 +52,60 @@ final class IndexConditions {
     removePlanned(filter, IndexConditions::isInexact);
     if (filter.getIndex() instanceof KvIndex index && index.getColumns().length > 1) {
       conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
+    }
+  }
+
+  /// A column that must equal a value which changes between the scans of a table reference: a
+  /// column of another reference, or the parameter with which H2 moves a join's condition into a
+  /// subquery or a view.
+  private static Optional<Column> lookedUp(TableFilter filter) {
+    return conditions(filter).stream()
+        .filter(one -> !one.isCompoundColumns() && varies(one) && one.isEvaluatable())
+        .map(IndexCondition::getColumn)
+        .filter(column -> column.getColumnId() >= 0)
+        .findFirst();
+  }
+
+  private static boolean varies(IndexCondition condition) {
+    int comparison = condition.getCompareType();
+    if (comparison != Comparison.EQUAL && comparison != Comparison.EQUAL_NULL_SAFE) {
+      return false;
+    }
+    Expression value = condition.getExpression();
+    return (comparison == Comparison.EQUAL_NULL_SAFE && value instanceof Parameter)
+        || readsColumn(value);
+  }
+
+  private static boolean readsColumn(Expression value) {
+    return value instanceof ExpressionColumn
+        || IntStream.range(0, value.getSubexpressionCount())
+            .anyMatch(i -> readsColumn(value.getSubexpression(i)));
+  }
+
+  /// Has the first table of a subquery kept in memory, if each outer row would scan it.
+  static void keepScan(TableFilter filter, PlanItem scan, Engine engine) {
+    if (filter.getSelect() != null) {
+      lookedUp(filter)
+          .ifPresent(
+              column ->
+                  H2Release.write(INDEX, scan, new RepeatedScan(engine, scan.getIndex(), column)));
+    }
+  }
+
+  /// H2 computes a subquery with a window function again for each row that is joined to it. This
+  /// has it computed without the join's conditions, and kept.
+  static void keepWindows(TableFilter filter, Engine engine) {
+    if (filter.getIndex() instanceof RegularQueryExpressionIndex index
+        && index.getQuery() instanceof Select select
+        && select.isWindowQuery()) {
+      lookedUp(filter)
+          .ifPresent(
+              column -> {
+                conditions(filter)
+                    .removeIf(one -> one.isCompoundColumns() || !column.equals(one.getColumn()) || !varies(one));
+                Index all = filter.getTable().getScanIndex(filter.getSession());
+                filter.setIndex(new RepeatedScan(engine, all, column), false);
+              });
     }
   }
 

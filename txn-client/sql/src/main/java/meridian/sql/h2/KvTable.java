@@ -318,11 +318,15 @@ final class KvTable extends TableBase {
       filters[filter].getSelect().getExpressions().forEach(RangeOffset::install);
     }
     engine.expect(filter, rowsLeftBy(masks));
-    return indexes.withOffers(
+    PlanItem best = indexes.withOffers(
         filter > 0 ? masks : null,
         () ->
             super.getBestPlanItem(
                 session, masks, filters, filter, sortOrder, allColumnsSet, isSelectCommand));
+    if (masks != null && filter == 0 && best.getIndex().equals(scan())) {
+      IndexConditions.keepScan(filters[0], best, engine);
+    }
+    return best;
   }
 
   // --- what H2 asks ---

@@ -1,0 +1,188 @@
+package meridian.sql.h2;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.h2.command.query.AllColumnsForPlan;
+import org.h2.engine.SessionLocal;
+import org.h2.index.Cursor;
+import org.h2.index.Index;
+import org.h2.index.IndexType;
+import org.h2.message.DbException;
+import org.h2.result.Row;
+import org.h2.result.SearchRow;
+import org.h2.result.SortOrder;
+import org.h2.table.Column;
+import org.h2.table.IndexColumn;
+import org.h2.table.TableFilter;
+import org.h2.value.Value;
+import org.jspecify.annotations.Nullable;
+
+/// A scan that H2 repeats for each row of an outer query, with an equality on one column. Once a
+/// scan has reached its end and shown that the rows fit into memory, they are kept by that column
+/// for the rest of the execution. So it never reads a row that the plain scans would not.
+final class RepeatedScan extends Index {
+  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  private final Engine engine;
+  private final Index scan;
+  private final Column column;
+  private Optional<Seen> seen = Optional.empty();
+
+  /// What one execution has learned.
+  private final class Seen {
+    final long execution = engine.executionId();
+    final TreeMap<Value, List<Row>> byValue = new TreeMap<>(engine.session());
+    boolean fits;
+    boolean isLoaded;
+  }
+
+  RepeatedScan(Engine engine, Index scan, Column column) {
+    super(
+        scan.getTable(),
+        0,
+        "SCAN_BY_" + column.getName(),
+        IndexColumn.wrap(new Column[] {column}),
+        0,
+        IndexType.createNonUnique(false));
+    this.engine = engine;
+    this.scan = scan;
+    this.column = column;
+  }
+
+  Index scan() {
+    return scan;
+  }
+
+  @Override
+  public Cursor find(
+      SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
+    session.checkCanceled();
+    Value from = first == null ? null : first.getValue(column.getColumnId());
+    Value to = last == null ? null : last.getValue(column.getColumnId());
+    if (from == null || to == null || (!from.containsNull() && !to.containsNull() && session.compare(from, to) < 0)) {
+      return scan.find(session, null, null, false);
+    }
+    // H2 merges the equality and any range into one pair of bounds, and checks each row again.
+    Value sought = to.containsNull() ? to : from;
+    if (seen.isEmpty()) {
+      engine.afterRun(() -> seen = Optional.empty()); // H2 keeps plans, and this with them
+    }
+    Seen known = seen.filter(one -> one.execution == engine.executionId()).orElseGet(Seen::new);
+    seen = Optional.of(known);
+    if (!known.fits) {
+      return new Rows(scanned(session, sought, known));
+    }
+    if (!known.isLoaded) {
+      known.byValue.clear();
+      for (Cursor all = scan.find(session, null, null, false); all.next(); ) {
+        known.byValue.computeIfAbsent(key(all.get()), _ -> new ArrayList<>(1)).add(all.get());
+      }
+      known.isLoaded = true;
+    }
+    Iterator<Row> rows = known.byValue.getOrDefault(sought, List.of()).iterator();
+    return new Rows(() -> rows.hasNext() ? Optional.of(rows.next()) : Optional.empty());
+  }
+
+  private Supplier<Optional<Row>> scanned(SessionLocal session, Value sought, Seen known) {
+    Cursor all = scan.find(session, null, null, false);
+    return new Supplier<>() {
+      private long bytes;
+
+      @Override
+      public Optional<Row> get() {
+        while (all.next()) {
+          bytes += all.get().getMemory();
+          if (session.compare(key(all.get()), sought) == 0) {
+            return Optional.of(all.get());
+          }
+        }
+        known.fits = bytes < BYTES_MAX;
+        return Optional.empty();
+      }
+    };
+  }
+
+  private Value key(Row row) {
+    return row.getValue(column.getColumnId());
+  }
+
+  private static final class Rows implements Cursor {
+    private final Supplier<Optional<Row>> source;
+    private Optional<Row> current = Optional.empty();
+
+    Rows(Supplier<Optional<Row>> source) {
+      this.source = source;
+    }
+
+    @Override
+    public Row get() {
+      return current.orElseThrow();
+    }
+
+    @Override
+    public SearchRow getSearchRow() {
+      return get();
+    }
+
+    @Override
+    public boolean next() {
+      current = source.get();
+      return current.isPresent();
+    }
+
+    @Override
+    public boolean previous() {
+      throw DbException.getUnsupportedException("previous");
+    }
+  }
+
+  @Override
+  public double getCost(
+      SessionLocal session,
+      int @Nullable [] masks,
+      TableFilter[] filters,
+      int filter,
+      @Nullable SortOrder sortOrder,
+      @Nullable AllColumnsForPlan allColumnsSet,
+      boolean isSelectCommand) {
+    return scan.getCost(session, masks, filters, filter, sortOrder, allColumnsSet, isSelectCommand);
+  }
+
+  @Override
+  public long getRowCount(SessionLocal session) {
+    return scan.getRowCount(session);
+  }
+
+  @Override
+  public long getRowCountApproximation(SessionLocal session) {
+    return scan.getRowCountApproximation(session);
+  }
+
+  @Override
+  public void add(SessionLocal session, Row row) {
+    throw DbException.getInternalError("it is only read");
+  }
+
+  @Override
+  public void remove(SessionLocal session, Row row) {
+    throw DbException.getInternalError("it is only read");
+  }
+
+  @Override
+  public void remove(SessionLocal session) {}
+
+  @Override
+  public void truncate(SessionLocal session) {}
+
+  @Override
+  public boolean needRebuild() {
+    return false;
+  }
+
+  @Override
+  public void close(SessionLocal session) {}
+}
