@@ -155,6 +155,7 @@ public final class Dialect {
                 level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types)));
     statement = Node.everywhere(statement, work.bounded(level -> JsonKeys.compared(level, types)));
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
+    statement = Node.everywhere(statement, ConstantRows::comparedByField);
     return Pushdown.fenced(Node.everywhere(statement, Series::withVisibleBounds));
   }
 

@@ -1,0 +1,61 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Keeps H2 from making a set of constant rows, as it does for `(a, b) IN ((1, 'x'), (2, 'y'))` and
+/// for such equalities joined by OR. Once it has converted one field of a row for that set, it
+/// converts all later fields to the same type. One field that is not a constant prevents the set,
+/// and an index can still answer the condition.
+final class ConstantRows {
+  private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH", "TABLE");
+  private static final Set<String> BEFORE_ASSIGNMENT = Set.of("SET", ",");
+
+  private ConstantRows() {}
+
+  static List<Node> comparedByField(List<Node> level) throws SQLException {
+    var out = new ArrayList<>(level);
+    for (int i = 1; i + 1 < level.size(); i++) {
+      Node next = level.get(i + 1);
+      if (level.get(i).is("IN") && next.is("(")) {
+        var list = new ArrayList<>(next.children());
+        makeVariable(list, 0, true);
+        out.set(i + 1, next.with(list));
+      } else if (level.get(i).is("=")
+          && level.get(i - 1).is("(")
+          && !Node.at(level, i - 2).isAny(BEFORE_ASSIGNMENT)) {
+        makeVariable(out, i + 1, false);
+      }
+    }
+    return out;
+  }
+
+  /// Replaces a row at a position by one that is not a constant.
+  ///
+  /// @param isAnyField whether a field may change that an index could otherwise look up
+  private static void makeVariable(List<Node> nodes, int at, boolean isAnyField)
+      throws SQLException {
+    int position = Node.at(nodes, at).is("ROW") ? at + 1 : at;
+    Node row = Node.at(nodes, position);
+    List<List<Node>> fields = Node.split(row.children(), ",");
+    if (!row.is("(")
+        || fields.size() < 2
+        || row.children().getFirst().isAny(QUERIES)
+        || Node.any(row.children(), node -> node.kind() == Node.Kind.PARAMETER)) {
+      return;
+    }
+    int start = 0;
+    for (List<Node> field : fields) {
+      if (isAnyField || !Node.any(field, Node::isName)) {
+        var children = new ArrayList<>(row.children());
+        children.subList(start, start + field.size()).clear();
+        children.addAll(start, Node.sql("COALESCE(#, CASE WHEN @none IS NULL THEN NULL END)", field));
+        nodes.set(position, row.with(children));
+        break;
+      }
+      start += field.size() + 1;
+    }
+  }
+}
