@@ -24,8 +24,12 @@ class JoinBoundsTest extends Cases {
       gives("98", query);
       assertTrue(Local.rows(c, "explain analyze " + query).contains("SCAN_BY_k"), query);
     }
-    gives("99", "select count(*) from a where exists (select 1 from b where b.k is not distinct from a.k)");
-    gives("2", "select count(*) from a where exists (select 1 from b where b.k in (2, 3) and b.k = a.k)");
+    gives(
+        "99",
+        "select count(*) from a where exists (select 1 from b where b.k is not distinct from a.k)");
+    gives(
+        "2",
+        "select count(*) from a where exists (select 1 from b where b.k in (2, 3) and b.k = a.k)");
   }
 
   @Test

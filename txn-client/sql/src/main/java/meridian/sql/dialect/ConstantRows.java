@@ -51,7 +51,8 @@ final class ConstantRows {
       if (isAnyField || !Node.any(field, Node::isName)) {
         var children = new ArrayList<>(row.children());
         children.subList(start, start + field.size()).clear();
-        children.addAll(start, Node.sql("COALESCE(#, CASE WHEN @none IS NULL THEN NULL END)", field));
+        children.addAll(
+            start, Node.sql("COALESCE(#, CASE WHEN @none IS NULL THEN NULL END)", field));
         nodes.set(position, row.with(children));
         break;
       }

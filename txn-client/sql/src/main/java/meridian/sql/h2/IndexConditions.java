@@ -11,21 +11,21 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.h2.command.query.Query;
 import org.h2.command.query.Select;
-import org.h2.expression.Parameter;
-import org.h2.index.Index;
-import org.h2.index.RegularQueryExpressionIndex;
-import org.h2.table.Column;
-import org.h2.table.PlanItem;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
 import org.h2.expression.ExpressionVisitor;
+import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
+import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.index.QueryExpressionIndex;
+import org.h2.index.RegularQueryExpressionIndex;
 import org.h2.result.ResultInterface;
+import org.h2.table.Column;
+import org.h2.table.PlanItem;
 import org.h2.table.TableFilter;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
@@ -102,7 +102,11 @@ final class IndexConditions {
           .ifPresent(
               column -> {
                 conditions(filter)
-                    .removeIf(one -> one.isCompoundColumns() || !column.equals(one.getColumn()) || !varies(one));
+                    .removeIf(
+                        one ->
+                            one.isCompoundColumns()
+                                || !column.equals(one.getColumn())
+                                || !varies(one));
                 Index all = filter.getTable().getScanIndex(filter.getSession());
                 filter.setIndex(new RepeatedScan(engine, all, column), false);
               });

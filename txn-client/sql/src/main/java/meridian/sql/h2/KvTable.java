@@ -318,11 +318,12 @@ final class KvTable extends TableBase {
       filters[filter].getSelect().getExpressions().forEach(RangeOffset::install);
     }
     engine.expect(filter, rowsLeftBy(masks));
-    PlanItem best = indexes.withOffers(
-        filter > 0 ? masks : null,
-        () ->
-            super.getBestPlanItem(
-                session, masks, filters, filter, sortOrder, allColumnsSet, isSelectCommand));
+    PlanItem best =
+        indexes.withOffers(
+            filter > 0 ? masks : null,
+            () ->
+                super.getBestPlanItem(
+                    session, masks, filters, filter, sortOrder, allColumnsSet, isSelectCommand));
     if (masks != null && filter == 0 && best.getIndex().equals(scan())) {
       IndexConditions.keepScan(filters[0], best, engine);
     }

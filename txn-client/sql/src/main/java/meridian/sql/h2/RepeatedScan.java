@@ -63,7 +63,9 @@ final class RepeatedScan extends Index {
     session.checkCanceled();
     Value from = first == null ? null : first.getValue(column.getColumnId());
     Value to = last == null ? null : last.getValue(column.getColumnId());
-    if (from == null || to == null || (!from.containsNull() && !to.containsNull() && session.compare(from, to) < 0)) {
+    if (from == null
+        || to == null
+        || (!from.containsNull() && !to.containsNull() && session.compare(from, to) < 0)) {
       return scan.find(session, null, null, false);
     }
     // H2 merges the equality and any range into one pair of bounds, and checks each row again.
