@@ -27,6 +27,7 @@ import org.h2.result.ResultInterface;
 import org.h2.table.Column;
 import org.h2.table.PlanItem;
 import org.h2.table.TableFilter;
+import org.h2.table.TableType;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 
@@ -93,9 +94,11 @@ final class IndexConditions {
   }
 
   /// H2 computes a subquery with a window function again for each row that is joined to it. This
-  /// has it computed without the join's conditions, and kept.
+  /// has it computed without the join's conditions, and kept. A view keeps its own index, which H2
+  /// requires when it streams a join.
   static void keepWindows(TableFilter filter, Engine engine) {
-    if (filter.getIndex() instanceof RegularQueryExpressionIndex index
+    if (filter.getTable().getTableType() != TableType.VIEW
+        && filter.getIndex() instanceof RegularQueryExpressionIndex index
         && index.getQuery() instanceof Select select
         && select.isWindowQuery()) {
       lookedUp(filter)
