@@ -69,6 +69,7 @@ final class LmdbFile {
       int freeDepth,
       long mainRoot,
       int mainDepth,
+      long mainPages,
       long records) {}
 
   /// Whether it holds anything, as far as it can be read.
@@ -141,12 +142,8 @@ final class LmdbFile {
     checking(
         file -> {
           Meta meta = check(file);
-          PageCheck pages = new PageCheck(file, meta);
-          if (meta.freeRoot() != NO_ROOT) {
-            pages.checkTree(meta.freeRoot());
-          }
           if (meta.mainRoot() != NO_ROOT) {
-            pages.checkMain();
+            new PageCheck(file, meta).checkMain();
           }
           return meta;
         });
@@ -198,6 +195,9 @@ final class LmdbFile {
     if (newer.mainRoot() != NO_ROOT) {
       new PageCheck(file, newer).checkMainDepth();
     }
+    if (newer.freeRoot() != NO_ROOT) {
+      new PageCheck(file, newer).checkFree();
+    }
     return newer;
   }
 
@@ -223,6 +223,7 @@ final class LmdbFile {
         page.getShort(FREE_DEPTH_AT),
         page.getLong(MAIN_ROOT_AT),
         page.getShort(MAIN_DEPTH_AT),
+        pages(page, MAIN_PAGES_AT),
         page.getLong(MAIN_RECORDS_AT));
   }
 
@@ -233,16 +234,18 @@ final class LmdbFile {
 
   /// LMDB starts from the header with the higher transaction number, which has no checksum. It
   /// writes the headers in turn, never lowers the last page, and lists freed pages under the number
-  /// of their transaction (rule M9). A commit frees no page only if the tree was empty, and the
-  /// commit before it has then freed the root. The trees of the older header prove nothing: after a
-  /// failed write of a header, LMDB leaves the new roots there with the old number.
+  /// of their transaction (rule M9). A commit frees no page only if it builds the whole tree in
+  /// pages that it adds to the file, and the commit before it has then freed the root. The trees of
+  /// the older header prove nothing: after a failed write of a header, LMDB leaves the new roots
+  /// there with the old number.
   private static boolean follows(FailingDisk file, Meta newer, Meta older) throws IOException {
     if (newer.txn() != older.txn() + 1 || newer.lastPage() < older.lastPage()) {
       return false;
     }
     long lastFreeing =
         newer.freeRoot() == NO_ROOT ? 0 : new PageCheck(file, newer).lastFreeingTxn();
-    return lastFreeing == newer.txn() || lastFreeing == older.txn();
+    boolean isTreeNew = newer.mainPages() == newer.lastPage() - older.lastPage();
+    return lastFreeing == newer.txn() || (isTreeNew && lastFreeing == older.txn());
   }
 
   private static ByteBuffer read(FailingDisk file, long at, int bytes) throws IOException {

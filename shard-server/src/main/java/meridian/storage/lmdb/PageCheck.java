@@ -26,6 +26,7 @@ final class PageCheck {
   private static final int NODE_ELSEWHERE = 1;
   private static final int DEPTH_MAX = 32;
   private static final int PAGES_PER_READ = 256;
+  private static final int NUMBERS_PER_READ = 8_192;
 
   private final FailingDisk file;
   private final LmdbFile.Meta meta;
@@ -41,11 +42,17 @@ final class PageCheck {
     this.meta = meta;
   }
 
-  /// Reads everything below a page.
+  /// Checks one value, given its position in the file and its length.
+  private interface ValueCheck {
+    void check(long position, long bytes) throws IOException;
+  }
+
+  /// Reads the tree of free pages, which has eight bytes for each of them.
   ///
-  /// @throws Damaged at the first page that cannot be read, or is not what leads there says
-  void checkTree(long root) throws IOException {
-    checkTree(root, 0);
+  /// @throws Damaged also if it lists the root of the cells, which is then that of an earlier
+  ///   commit
+  void checkFree() throws IOException {
+    checkTree(meta.freeRoot(), 0, this::checkFreeList);
   }
 
   /// Reads the tree of the cells. A record that has vanished from its page breaks no seal.
@@ -53,7 +60,7 @@ final class PageCheck {
   /// @throws Damaged also if it has another number of records than the header says
   void checkMain() throws IOException {
     records = 0;
-    checkTree(meta.mainRoot());
+    checkTree(meta.mainRoot(), 0, (_, _) -> {});
     if (records != meta.records()) {
       throw new Damaged("it has " + records + " records of " + meta.records());
     }
@@ -116,7 +123,7 @@ final class PageCheck {
     return Integer.toUnsignedLong(branch.getInt(at)) | high << Integer.SIZE;
   }
 
-  private void checkTree(long number, int depth) throws IOException {
+  private void checkTree(long number, int depth, ValueCheck values) throws IOException {
     ByteBuffer page = treePage(number);
     int flags = flags(page);
     int nodes = nodes(page);
@@ -134,9 +141,29 @@ final class PageCheck {
         throw damaged(number);
       }
       if (flags == FLAG_BRANCH) {
-        checkTree(child(page, at), depth + 1);
+        checkTree(child(page, at), depth + 1, values);
       } else if (nodeFlags == NODE_ELSEWHERE) {
         checkOverflow(page.getLong(data), size);
+        values.check(page.getLong(data) * meta.pageBytes() + HEADER_BYTES, size);
+      } else {
+        values.check(number * meta.pageBytes() + data, size);
+      }
+    }
+  }
+
+  /// A list is a count and that many page numbers. LMDB may reserve more space than it fills.
+  private void checkFreeList(long position, long bytes) throws IOException {
+    long count = readAt(position, Long.BYTES).getLong(0);
+    if (count < 0 || count >= bytes / Long.BYTES) {
+      throw damaged(position / meta.pageBytes());
+    }
+    for (long done = 0; done < count; done += NUMBERS_PER_READ) {
+      int numbers = (int) Math.min(NUMBERS_PER_READ, count - done);
+      ByteBuffer list = readAt(position + (1 + done) * Long.BYTES, numbers * Long.BYTES);
+      for (int i = 0; i < numbers; i++) {
+        if (list.getLong(i * Long.BYTES) == meta.mainRoot()) {
+          throw new Damaged("its root is a free page");
+        }
       }
     }
   }
@@ -161,9 +188,12 @@ final class PageCheck {
     if (number < 2 || number + pages - 1 > meta.lastPage()) {
       throw new Damaged("page " + number + " does not exist");
     }
-    ByteBuffer buffer =
-        ByteBuffer.allocate(pages * meta.pageBytes()).order(ByteOrder.nativeOrder());
-    file.read(buffer, number * meta.pageBytes());
+    return readAt(number * meta.pageBytes(), pages * meta.pageBytes());
+  }
+
+  private ByteBuffer readAt(long position, int bytes) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+    file.read(buffer, position);
     return buffer;
   }
 

@@ -9,6 +9,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.function.ToLongFunction;
 import meridian.storage.StoreUnusable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// LMDB's two headers have no checksum, and choose the state that a server starts from (rule M9).
 class HeaderDamageTest {
   private static final MapLimits SMALL = new MapLimits(64 * 1024, 1L << 30);
+  private static final int FREE_ROOT_AT = 80;
   private static final int MAIN_ROOT_AT = 128;
   private static final int LAST_PAGE_AT = 136;
   private static final int TXN_AT = 144;
@@ -76,6 +78,39 @@ class HeaderDamageTest {
         flip(intact.pageBytes() + MAIN_ROOT_AT, page ^ intact.mainRoot());
         assertDamaged("page " + page);
         flip(intact.pageBytes() + MAIN_ROOT_AT, page ^ intact.mainRoot());
+      }
+    }
+  }
+
+  /// LMDB would allocate pages that are in use, and abort the process at every start.
+  @Test
+  void anEarlierListOfFreePagesIsDamage() throws IOException {
+    assertNoOtherPagePasses(FREE_ROOT_AT, LmdbFile.Meta::freeRoot);
+  }
+
+  /// The replica would forget durable writes, and LMDB would overwrite pages of its tree.
+  @Test
+  void anEarlierRootIsDamage() throws IOException {
+    assertNoOtherPagePasses(MAIN_ROOT_AT, LmdbFile.Meta::mainRoot);
+  }
+
+  /// The commits only overwrite, so all earlier roots have the right number of records. The large
+  /// ones free so many pages that their lists need overflow pages.
+  private void assertNoOtherPagePasses(int field, ToLongFunction<LmdbFile.Meta> root)
+      throws IOException {
+    LmdbCells.create(folder, SMALL.bytesFirst());
+    put(0, 10_000);
+    for (int count : new int[] {1, 1, 1, 100, 10_000, 1, 1, 1}) {
+      put(0, count);
+      LmdbFile.Meta intact = new LmdbFile(folder).check();
+      long at = intact.txn() % 2 * intact.pageBytes() + field;
+      for (long page = 2; page <= intact.lastPage(); page++) {
+        long bits = page ^ root.applyAsLong(intact);
+        if (bits != 0) {
+          flip(at, bits);
+          assertDamaged("commit " + intact.txn() + ", page " + page);
+          flip(at, bits);
+        }
       }
     }
   }
