@@ -30,4 +30,26 @@ class ConstantRowsTest extends Cases {
     fails("23513", "", "insert into t values (3, 'c', 0)");
     gives("1 changed", "delete from t where (k, n) in ((1, 1.2), (1, 2))");
   }
+
+  @Test
+  void everySpellingOfAConstantRowKeepsItsTypes() throws SQLException {
+    run(
+        "create table t(k bigint, n numeric(6, 2), primary key(k, n))",
+        "insert into t values (1, 1.5), (1, 2), (2, 2.5), (2, 3)");
+    for (String condition :
+        new String[] {
+          "(1, 1.5) = (k, n) or (2, 2.5) = (k, n)",
+          "row(1, 1.5) = row(k + 0, n) or row(2, 2.5) = row(k + 0, n)",
+          "(k, n) = (1::int, 1.5::numeric(2, 1)) or (k, n) = (2::int, 2.5::numeric(2, 1))",
+          "(k, n) = (abs(1), abs(1.5)) or (k, n) = (abs(2), abs(2.5))",
+          "(k, n) = ((1, 1.5)) or (k, n) = ((2, 2.5))",
+          "(k, n) in (((1, 1.5)), ((2, 2.5)))",
+          "not ((k, n) <> (1, 1.5)) or not ((k, n) <> (2, 2.5))",
+          "not ((k, n) != (1, 1.5) and (k, n) != (2, 2.5))"
+        }) {
+      gives("1.50;2.50", "select n from t where " + condition + " order by n");
+    }
+    String plan = Local.rows(c, "explain select n from t where (1::int, 1.5) = (k, n)");
+    assertTrue(plan.contains("PRIMARY_KEY"), plan);
+  }
 }

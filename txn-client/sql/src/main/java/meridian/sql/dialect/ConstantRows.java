@@ -13,6 +13,9 @@ final class ConstantRows {
   private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH", "TABLE");
   private static final Set<String> BEFORE_ASSIGNMENT = Set.of("SET", ",");
 
+  /// H2 turns `NOT (a <> b)` into an equality.
+  private static final Set<String> EQUALITIES = Set.of("=", "<>", "!=");
+
   private ConstantRows() {}
 
   static List<Node> comparedByField(List<Node> level) throws SQLException {
@@ -23,10 +26,11 @@ final class ConstantRows {
         var list = new ArrayList<>(next.children());
         makeVariable(list, 0, true);
         out.set(i + 1, next.with(list));
-      } else if (level.get(i).is("=")
+      } else if (level.get(i).isAny(EQUALITIES)
           && level.get(i - 1).is("(")
-          && !Node.at(level, i - 2).isAny(BEFORE_ASSIGNMENT)) {
-        makeVariable(out, i + 1, false);
+          && !Node.at(level, i - 2).isAny(BEFORE_ASSIGNMENT)
+          && makeVariable(out, i + 1, false)) {
+        makeVariable(out, i - 1, false);
       }
     }
     return out;
@@ -35,21 +39,27 @@ final class ConstantRows {
   /// Replaces a row at a position by one that is not a constant.
   ///
   /// @param isAnyField whether a field may change that an index could otherwise look up
-  private static void makeVariable(List<Node> nodes, int at, boolean isAnyField)
+  /// @return whether there is a row at that position
+  private static boolean makeVariable(List<Node> nodes, int at, boolean isAnyField)
       throws SQLException {
     int position = Node.at(nodes, at).is("ROW") ? at + 1 : at;
     Node row = Node.at(nodes, position);
+    if (!row.is("(") || Node.at(row.children(), 0).isAny(QUERIES)) {
+      return false;
+    }
+    var children = new ArrayList<>(row.children());
     List<List<Node>> fields = Node.split(row.children(), ",");
-    if (!row.is("(")
-        || fields.size() < 2
-        || row.children().getFirst().isAny(QUERIES)
-        || Node.any(row.children(), node -> node.kind() == Node.Kind.PARAMETER)) {
-      return;
+    if (fields.size() < 2) { // possibly a row in further parentheses
+      boolean isRow = makeVariable(children, 0, isAnyField);
+      nodes.set(position, row.with(children));
+      return isRow;
+    }
+    if (Node.any(children, node -> node.kind() == Node.Kind.PARAMETER)) {
+      return true;
     }
     int start = 0;
     for (List<Node> field : fields) {
-      if (isAnyField || !Node.any(field, Node::isName)) {
-        var children = new ArrayList<>(row.children());
+      if (isAnyField || !isColumn(field)) {
         children.subList(start, start + field.size()).clear();
         children.addAll(
             start, Node.sql("COALESCE(#, CASE WHEN @none IS NULL THEN NULL END)", field));
@@ -58,5 +68,10 @@ final class ConstantRows {
       }
       start += field.size() + 1;
     }
+    return true;
+  }
+
+  private static boolean isColumn(List<Node> field) {
+    return field.stream().allMatch(node -> node.isName() || node.is("."));
   }
 }
