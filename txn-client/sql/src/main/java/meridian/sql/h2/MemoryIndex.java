@@ -9,14 +9,11 @@ import java.util.TreeMap;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
-import org.h2.index.Index;
-import org.h2.index.IndexType;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
 import org.h2.result.SortOrder;
 import org.h2.table.Column;
-import org.h2.table.IndexColumn;
 import org.h2.table.TableFilter;
 import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// The planner may take a huge table for a small one. So where the store has an index on the
 /// column, that answers until there have been enough look-ups to pay for reading the table, and for
 /// good if the table does not fit into memory.
-final class MemoryIndex extends Index {
+final class MemoryIndex extends TransientIndex {
   /// What H2's planner takes a row to cost that is looked up by its key, 230, is five times what
   /// one costs that is read with its neighbours.
   private static final double COST_OF_ROW = 46;
@@ -44,13 +41,7 @@ final class MemoryIndex extends Index {
   private Optional<Loaded> loaded = Optional.empty();
 
   MemoryIndex(KvTable table, Column column) {
-    super(
-        table,
-        0,
-        "IN_MEMORY_BY_" + column.getName(),
-        IndexColumn.wrap(new Column[] {column}),
-        0,
-        IndexType.createNonUnique(false));
+    super(table, "IN_MEMORY_BY_", column);
     this.kv = table;
     this.column = column;
   }
@@ -209,28 +200,4 @@ final class MemoryIndex extends Index {
   public long getRowCountApproximation(SessionLocal session) {
     return kv.getRowCountApproximation(session);
   }
-
-  @Override
-  public void add(SessionLocal session, Row row) {
-    throw DbException.getInternalError("it is only read");
-  }
-
-  @Override
-  public void remove(SessionLocal session, Row row) {
-    throw DbException.getInternalError("it is only read");
-  }
-
-  @Override
-  public void remove(SessionLocal session) {}
-
-  @Override
-  public void truncate(SessionLocal session) {}
-
-  @Override
-  public boolean needRebuild() {
-    return false;
-  }
-
-  @Override
-  public void close(SessionLocal session) {}
 }

@@ -10,13 +10,11 @@ import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
-import org.h2.index.IndexType;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
 import org.h2.result.SortOrder;
 import org.h2.table.Column;
-import org.h2.table.IndexColumn;
 import org.h2.table.TableFilter;
 import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A scan that H2 repeats for each row of an outer query, with an equality on one column. Once a
 /// scan has reached its end and shown that the rows fit into memory, they are kept by that column
 /// for the rest of the execution. So it never reads a row that the plain scans would not.
-final class RepeatedScan extends Index {
+final class RepeatedScan extends TransientIndex {
   private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
   private final Engine engine;
@@ -41,13 +39,7 @@ final class RepeatedScan extends Index {
   }
 
   RepeatedScan(Engine engine, Index scan, Column column) {
-    super(
-        scan.getTable(),
-        0,
-        "SCAN_BY_" + column.getName(),
-        IndexColumn.wrap(new Column[] {column}),
-        0,
-        IndexType.createNonUnique(false));
+    super(scan.getTable(), "SCAN_BY_", column);
     this.engine = engine;
     this.scan = scan;
     this.column = column;
@@ -163,28 +155,4 @@ final class RepeatedScan extends Index {
   public long getRowCountApproximation(SessionLocal session) {
     return scan.getRowCountApproximation(session);
   }
-
-  @Override
-  public void add(SessionLocal session, Row row) {
-    throw DbException.getInternalError("it is only read");
-  }
-
-  @Override
-  public void remove(SessionLocal session, Row row) {
-    throw DbException.getInternalError("it is only read");
-  }
-
-  @Override
-  public void remove(SessionLocal session) {}
-
-  @Override
-  public void truncate(SessionLocal session) {}
-
-  @Override
-  public boolean needRebuild() {
-    return false;
-  }
-
-  @Override
-  public void close(SessionLocal session) {}
 }

@@ -1,0 +1,47 @@
+package meridian.sql.h2;
+
+import org.h2.engine.SessionLocal;
+import org.h2.index.Index;
+import org.h2.index.IndexType;
+import org.h2.message.DbException;
+import org.h2.result.Row;
+import org.h2.table.Column;
+import org.h2.table.IndexColumn;
+import org.h2.table.Table;
+
+/// An index on one column that exists only in query plans. It stores nothing, and H2 only reads it.
+abstract class TransientIndex extends Index {
+  TransientIndex(Table table, String namePrefix, Column column) {
+    super(
+        table,
+        0,
+        namePrefix + column.getName(),
+        IndexColumn.wrap(new Column[] {column}),
+        0,
+        IndexType.createNonUnique(false));
+  }
+
+  @Override
+  public void add(SessionLocal session, Row row) {
+    throw DbException.getInternalError("it is only read");
+  }
+
+  @Override
+  public void remove(SessionLocal session, Row row) {
+    throw DbException.getInternalError("it is only read");
+  }
+
+  @Override
+  public void remove(SessionLocal session) {}
+
+  @Override
+  public void truncate(SessionLocal session) {}
+
+  @Override
+  public boolean needRebuild() {
+    return false;
+  }
+
+  @Override
+  public void close(SessionLocal session) {}
+}
