@@ -64,6 +64,8 @@ final class Corrections implements DatabaseEventListener {
 
   private final Set<Object> corrected = Collections.newSetFromMap(new WeakHashMap<>());
 
+  private final Recursions recursions = new Recursions();
+
   /// The first text that this run has seen of each JSON value.
   private final Map<Value, Value> jsonTexts = new HashMap<>();
 
@@ -79,6 +81,7 @@ final class Corrections implements DatabaseEventListener {
         && engine.session().getCurrentCommand() instanceof CommandContainer command) {
       failure = Optional.empty();
       try {
+        recursions.reset();
         switch (H2Release.read(PREPARED, command).orElseThrow()) {
           case Query query -> apply(query);
           case DataChangeStatement change -> apply(change);
@@ -156,6 +159,7 @@ final class Corrections implements DatabaseEventListener {
       query.setNeverLazy(true);
       H2Release.write(QUERY, index, query);
     }
+    recursions.add(table);
     if (index.getQuery() == null) {
       return List.of();
     }
@@ -167,7 +171,7 @@ final class Corrections implements DatabaseEventListener {
     return List.of(index.getQuery());
   }
 
-  private static Index underlying(TableFilter table) {
+  static Index underlying(TableFilter table) {
     return table.getIndex() instanceof RepeatedScan repeated ? repeated.scan() : table.getIndex();
   }
 

@@ -1,0 +1,54 @@
+package meridian.sql.h2;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.h2.command.query.Query;
+import org.h2.index.QueryExpressionIndex;
+import org.h2.index.RecursiveIndex;
+import org.h2.table.CTE;
+import org.h2.table.TableFilter;
+
+/// The recursive queries in the plans that H2 keeps. If an error or a cancellation ends one, H2
+/// keeps the rows of its last step, and would return those as its next result.
+final class Recursions {
+  /// The references to them, since H2 considers any two of its WITH tables equal.
+  private final Set<TableFilter> references = Collections.newSetFromMap(new WeakHashMap<>());
+
+  /// H2 prepares these when it first reads them, and their plans may hold more recursive queries.
+  private final Set<TableFilter> unprepared = Collections.newSetFromMap(new WeakHashMap<>());
+
+  /// Notes a table reference of a plan.
+  void add(TableFilter table) {
+    if (Corrections.underlying(table) instanceof RecursiveIndex index) {
+      references.add(table);
+      if (index.getQuery() == null) {
+        unprepared.add(table);
+      }
+    }
+  }
+
+  /// Makes each query start from its first term again.
+  void reset() {
+    for (TableFilter table : List.copyOf(unprepared)) {
+      if (query(table).isPresent()) {
+        unprepared.remove(table);
+        var _ = PlanTree.parts(table, this::source);
+      }
+    }
+    references.forEach(table -> ((CTE) table.getTable()).setRecursiveResult(null));
+  }
+
+  private List<Query> source(TableFilter table) {
+    add(table);
+    return query(table).stream().toList();
+  }
+
+  private static Optional<Query> query(TableFilter table) {
+    return Corrections.underlying(table) instanceof QueryExpressionIndex index
+        ? Optional.ofNullable(index.getQuery())
+        : Optional.empty();
+  }
+}
