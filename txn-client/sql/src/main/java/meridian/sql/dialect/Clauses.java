@@ -201,19 +201,41 @@ final class Clauses {
     int start = Node.find(column, 1, "GENERATED");
     int as = Node.find(column, start, "AS");
     if (as == column.size() || !column.get(start + 1).isAny(Set.of("ALWAYS", "BY"))) {
-      return column;
+      return withDefaultFirst(column);
     }
     int end = Node.at(column, as + 1).is("IDENTITY") ? as + 2 : as + 1;
     end += Node.at(column, end).is("(") ? 1 : 0;
-    int first = 1;
-    while (first < start && !column.get(first).isAny(COLUMN_CONSTRAINTS)) {
-      first++;
-    }
+    int first = Math.min(start, nextConstraint(column, 1));
     return Node.sql(
         "# # # #",
         column.subList(0, first),
         column.subList(start, end),
         column.subList(first, start),
         Node.from(column, Node.at(column, end).is("STORED") ? end + 1 : end));
+  }
+
+  private static List<Node> withDefaultFirst(List<Node> column) throws SQLException {
+    int first = nextConstraint(column, 1);
+    for (int start = first; start < column.size(); start++) {
+      // SET DEFAULT is an action of a foreign key.
+      if (column.get(start).is("DEFAULT") && !column.get(start - 1).is("SET")) {
+        int end = nextConstraint(column, start);
+        return Node.sql(
+            "# # # #",
+            column.subList(0, first),
+            column.subList(start, end),
+            column.subList(first, start),
+            Node.from(column, end));
+      }
+    }
+    return column;
+  }
+
+  private static int nextConstraint(List<Node> column, int from) {
+    int at = from;
+    while (at < column.size() && !column.get(at).isAny(COLUMN_CONSTRAINTS)) {
+      at++;
+    }
+    return at;
   }
 }
