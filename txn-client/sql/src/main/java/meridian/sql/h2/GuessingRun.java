@@ -178,7 +178,14 @@ public final class GuessingRun implements Run {
     } else {
       missing.forEach(one -> guess(one, isChecking ? Limits.TXN_KEYS_MAX : guessesMax));
     }
-    return keys.stream().flatMap(key -> known(key).stream()).toList();
+    return keys.stream().flatMap(key -> knownOrOwn(key).stream()).toList();
+  }
+
+  /// A row that this run has inserted is not known until its key is confirmed to have been free.
+  private List<Entry> knownOrOwn(Key key) {
+    Wanted wanted = Wanted.key(key);
+    Known known = tx.known(wanted);
+    return (known.isWhole() ? known : own(wanted)).rows();
   }
 
   @Override
