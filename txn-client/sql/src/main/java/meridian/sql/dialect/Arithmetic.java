@@ -282,6 +282,9 @@ abstract sealed class Arithmetic permits Operators {
     } else if (type == SqlType.UNKNOWN && !isWidened) {
       sum.clear(); // COALESCE has the higher of the two types
       emit(SqlType.UNKNOWN, "COALESCE(#, CAST(NULL AS TIMESTAMP))", nodes);
+    } else if (type.isPoint() && columns.mentionsRecursion()) {
+      sum.clear();
+      out.add(Term.of(Calendars.keptInRecursion(Term.of(nodes, type), columns), type));
     }
   }
 }

@@ -30,6 +30,21 @@ final class Calendars {
     return columns.definesTable() ? alike : calendars.shifted(alike);
   }
 
+  /// The same date or timestamp, in a form that H2 accepts in a recursive term. H2 first checks
+  /// that term as if the query's own columns were texts. COALESCE has the higher of its two types.
+  static List<Node> keptInRecursion(Term value, ColumnTypes columns) throws SQLException {
+    if (!columns.mentionsRecursion()
+        || !value.type().isPoint()
+        || (value.first().is("COALESCE") && Node.any(value.nodes(), node -> node.is("NULL")))) {
+      return value.nodes();
+    }
+    return Node.sql(
+        value.type() == SqlType.DATE
+            ? "COALESCE(#, CAST(NULL AS DATE))"
+            : "COALESCE(#, CAST(NULL AS TIMESTAMP))",
+        value.nodes());
+  }
+
   // --- the difference of two dates, which is an interval to H2 ---
 
   /// The difference as an interval, if a value is one; otherwise the value. PostgreSQL refuses it

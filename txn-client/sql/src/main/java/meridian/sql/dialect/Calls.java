@@ -191,7 +191,7 @@ final class Calls {
           value.nodes(),
           value.nodes());
     }
-    return Node.sql("#(#, #)", name, field, value.nodes());
+    return Node.sql("#(#, #)", name, field, Calendars.keptInRecursion(value, columns));
   }
 
   /// The first argument, as a field of a date. A cast after it, which `pg_dump` writes, is dropped.

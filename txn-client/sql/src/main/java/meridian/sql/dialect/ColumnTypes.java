@@ -18,6 +18,7 @@ final class ColumnTypes {
   private final Set<String> seen = new HashSet<>();
 
   private boolean mentionsInterval;
+  private boolean mentionsRecursion;
   private boolean mentionsTime;
   private boolean mentionsZone;
 
@@ -47,6 +48,11 @@ final class ColumnTypes {
     return mentionsInterval;
   }
 
+  boolean mentionsRecursion() {
+    collectOnce();
+    return mentionsRecursion;
+  }
+
   boolean definesView() {
     return Node.at(statement, 0).is("CREATE")
         && (Node.at(statement, 1).is("VIEW") || Node.at(statement, 3).is("VIEW"));
@@ -73,6 +79,7 @@ final class ColumnTypes {
       mentionsTime |= node.isAny(TIMES) && !Node.at(level, i + 1).is("ZONE");
       mentionsInterval |=
           node.is("INTERVAL") || (node.kind() == Node.Kind.STRING && Node.at(level, i - 1).is("+"));
+      mentionsRecursion |= Node.startsWith(level, i, "WITH", "RECURSIVE");
       mentionsZone |= node.is("TIMESTAMPTZ") || node.is("ZONE");
       if (node.isName() && seen.add(node.key())) {
         for (Dialect.Column column : columnsOf.apply(node.value())) {
