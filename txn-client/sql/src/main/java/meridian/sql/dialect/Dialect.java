@@ -156,6 +156,7 @@ public final class Dialect {
     statement = Node.everywhere(statement, work.bounded(level -> JsonKeys.compared(level, types)));
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     statement = Node.everywhere(statement, ConstantRows::comparedByField);
+    statement = Node.everywhere(statement, RecursiveRounding::kept);
     return Pushdown.fenced(Node.everywhere(statement, Series::withVisibleBounds));
   }
 
