@@ -145,6 +145,7 @@ public final class Dialect {
     statement = Names.resolved(statement, columns, types);
     times.putAll(ParameterTimes.of(statement, columns));
     statement = Node.everywhere(statement, level -> SetOperations.unpadded(level, types));
+    statement = Node.everywhere(statement, level -> ColumnLiterals.typed(level, types));
     statement = Node.everywhere(statement, Frames::cancellable);
     statement = Node.everywhere(statement, work.bounded(Orderings::rewritten));
     statement = Node.everywhere(statement, LetterCase::distinguished);

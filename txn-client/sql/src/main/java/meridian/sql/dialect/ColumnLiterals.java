@@ -1,0 +1,80 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Reads the string literals in a JSON or binary column of a set operation or of VALUES as values
+/// of that type. H2 would convert their texts without reading them.
+final class ColumnLiterals {
+  private static final Set<String> OPERATORS = Set.of("UNION", "EXCEPT", "INTERSECT");
+
+  private ColumnLiterals() {}
+
+  static List<Node> typed(List<Node> level, ColumnTypes columns) throws SQLException {
+    List<List<List<Node>>> rows = rows(level);
+    if (rows.size() < 2 || rows.stream().anyMatch(row -> row.size() != rows.getFirst().size())) {
+      return level;
+    }
+    var typed = new IdentityHashMap<Node, List<Node>>();
+    for (int i = 0; i < rows.getFirst().size(); i++) {
+      int column = i;
+      List<Term> values = rows.stream().map(row -> Terms.whole(row.get(column), columns)).toList();
+      List<Term> literals = values.stream().filter(one -> one.is(Node.Kind.STRING)).toList();
+      SqlType type = literals.isEmpty() ? SqlType.UNKNOWN : typeOf(values);
+      for (Term literal : type == SqlType.UNKNOWN ? List.<Term>of() : literals) {
+        typed.put(literal.first(), Casts.coerced(literal, type).nodes());
+      }
+    }
+    return typed.isEmpty() ? level : Node.everywhere(level, nodes -> replaced(nodes, typed));
+  }
+
+  private static SqlType typeOf(List<Term> values) {
+    return values.stream()
+        .map(Term::type)
+        .filter(type -> type == SqlType.JSON || type == SqlType.BINARY)
+        .findFirst()
+        .orElse(SqlType.UNKNOWN);
+  }
+
+  private static List<Node> replaced(List<Node> level, Map<Node, List<Node>> typed) {
+    return level.stream()
+        .flatMap(node -> typed.getOrDefault(node, List.of(node)).stream())
+        .toList();
+  }
+
+  /// The select lists without `*`, and the rows of VALUES other than those of an INSERT.
+  private static List<List<List<Node>>> rows(List<Node> level) {
+    var rows = new ArrayList<List<List<Node>>>();
+    for (Select select : Select.allOf(level)) {
+      List<List<Node>> items = select.items();
+      if (items.stream().noneMatch(item -> Node.at(item, item.size() - 1).is("*"))) {
+        rows.add(items.stream().map(ColumnLiterals::valueOf).toList());
+      }
+    }
+    for (int i = 0; i < level.size(); i++) {
+      boolean followsOperator =
+          Node.at(level, i - (Node.at(level, i - 1).is("ALL") ? 2 : 1)).isAny(OPERATORS);
+      if (level.get(i).is("VALUES") && (i == 0 || followsOperator)) {
+        for (int row = i + 1; Node.at(level, row).is("("); row += 2) {
+          rows.add(Node.split(level.get(row).children(), ","));
+          if (!Node.at(level, row + 1).is(",")) {
+            break;
+          }
+        }
+      } else if (level.get(i).is("(")
+          && (followsOperator || (i == 0 && Node.at(level, 1).isAny(OPERATORS)))) {
+        rows.addAll(rows(level.get(i).children()));
+      }
+    }
+    return rows;
+  }
+
+  private static List<Node> valueOf(List<Node> item) {
+    return Groupings.valueOf(item.stream().takeWhile(n -> !n.isAny(Joins.AFTER_FROM)).toList());
+  }
+}
