@@ -66,6 +66,8 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.Activity",
           "meridian.coordinate.Contention",
           "meridian.shard.ShardReplica.chosenElsewhere",
+          // Always true: only a server that has joined can lack a map, and none joins here.
+          "meridian.shard.ShardNode.isListed",
           // Asked when a client connects or sends a program: the same at all times.
           "meridian.coordinate.Coordinator.isInUse",
           "meridian.coordinate.Programs.isInUse",
