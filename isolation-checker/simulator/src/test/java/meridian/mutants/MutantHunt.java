@@ -1,9 +1,17 @@
 package meridian.mutants;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Looks for a run that tells a mutant from the store as it is meant to be.
 final class MutantHunt {
@@ -69,12 +77,39 @@ final class MutantHunt {
       Method method = type.getDeclaredMethod(name.substring(at + 1));
       constructor.setAccessible(true);
       method.setAccessible(true);
-      method.invoke(constructor.newInstance());
+      invoke(method, constructor.newInstance());
       return Optional.empty();
     } catch (InvocationTargetException thrown) {
       return Optional.of(String.valueOf(thrown.getCause()));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  /// Supplies the temporary directories that JUnit would.
+  private static void invoke(Method method, Object test) throws ReflectiveOperationException {
+    var folders = new ArrayList<Path>();
+    try {
+      try {
+        for (Field field : test.getClass().getDeclaredFields()) {
+          if (field.isAnnotationPresent(TempDir.class)) {
+            folders.add(Files.createTempDirectory("mutant"));
+            field.setAccessible(true);
+            field.set(test, folders.getLast());
+          }
+        }
+        method.invoke(test);
+      } finally {
+        for (Path folder : folders) {
+          try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.toList().reversed()) {
+              Files.delete(file);
+            }
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
