@@ -14,6 +14,7 @@ import meridian.directory.MapJson;
 import meridian.directory.Policy;
 import meridian.model.Key;
 import meridian.model.RegionId;
+import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.shell.KeyText;
 import picocli.CommandLine.Command;
@@ -344,6 +345,11 @@ final class ShardCommands {
       JsonObject plan =
           new JsonObject(admin.call(at).send(path + "&" + MapOperations.DRY + forced));
       checkSurvivors(name, plan);
+      if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
+        warn(
+            "close every SQL connection that was open before this rebuild. It may have cached lost"
+                + " definitions, and would then use another table's rows");
+      }
       String loss = loss(name, plan);
       if (!isForced && !isDry) {
         throw new IOException(loss + ". To go on all the same, add --force-data-loss");
