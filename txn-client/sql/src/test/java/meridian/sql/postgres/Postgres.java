@@ -81,10 +81,16 @@ final class Postgres implements AutoCloseable {
 
   /// A string parameter takes its type from its place, as in Meridian.
   Connection connect() throws SQLException {
+    return connect("");
+  }
+
+  /// @param options further parameters of the URL, each after an ampersand
+  Connection connect(String options) throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://127.0.0.1:"
             + port
-            + "/postgres?stringtype=unspecified&prepareThreshold=0",
+            + "/postgres?stringtype=unspecified&prepareThreshold=0"
+            + options,
         "test",
         password);
   }

@@ -211,7 +211,7 @@ class PostgresDifferentialTest {
     }
   }
 
-  private static Outcome outcome(PreparedStatement s, Sql sql) throws SQLException {
+  static Outcome outcome(PreparedStatement s, Sql sql) throws SQLException {
     for (int i = 0; i < sql.parameters().size(); i++) {
       s.setObject(i + 1, sql.parameters().get(i));
     }
