@@ -95,7 +95,7 @@ public interface Cells extends AutoCloseable {
     /// Takes a cell away, if it is there.
     void delete(byte[] name);
 
-    /// Takes away the cell gone to.
+    /// Takes away the cell gone to. Afterwards `next` goes to the cell that followed it.
     void deleteHere();
   }
 }

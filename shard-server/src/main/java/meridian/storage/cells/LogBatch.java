@@ -92,7 +92,7 @@ final class LogBatch {
   }
 
   void writeTo(Cells.Writer cells) {
-    deleted.forEach(cell -> cells.delete(LogNames.name(cell)));
+    LogDeletion.delete(cells, deleted);
     clockBound.ifPresent(bound -> put(cells, LogNames.CLOCK, encode(bound)));
     groupsChanged.forEach(
         shard -> put(cells, LogNames.group(shard), index.shard(shard).group.encode()));

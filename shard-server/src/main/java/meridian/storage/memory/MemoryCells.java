@@ -356,7 +356,7 @@ final class MemoryCells {
     @Override
     public void deleteHere() {
       changes.add(new Change(here, Optional.of(cells.remove(here)), true));
-      here = -1;
+      here--;
     }
   }
 }
