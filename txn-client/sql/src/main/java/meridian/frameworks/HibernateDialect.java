@@ -34,6 +34,12 @@ public final class HibernateDialect extends H2Dialect {
     return unit == TemporalUnit.SECOND ? "extract(second from ?2)" : super.extractPattern(unit);
   }
 
+  /// Tables have no row identifier, so an UPDATE or DELETE with a join matches rows by their keys.
+  @Override
+  public @Nullable String rowId(String name) {
+    return null;
+  }
+
   /// Chooses this dialect by the name of the product.
   public static final class Resolver implements DialectResolver {
     private static final long serialVersionUID = 1;

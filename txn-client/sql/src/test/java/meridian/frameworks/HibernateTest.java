@@ -121,6 +121,24 @@ class HibernateTest extends Served {
   }
 
   @Test
+  void updatesAndDeletesThroughAnAssociation() throws SQLException {
+    try (SessionFactory factory = start("create")) {
+      Local.each(
+          c,
+          "insert into author(id, name) values (1, 'Ada'), (2, 'Bob'), (3, 'Cy')",
+          "insert into book(id, version, author_id, price) select id, 0, id, 10 from author");
+      for (String change :
+          List.of(
+              "update Book b set b.price = b.price * 2 where b.author.name = 'Ada'",
+              "delete from Book b where b.author.name = 'Bob'")) {
+        int count = factory.fromTransaction(s -> s.createMutationQuery(change).executeUpdate());
+        assertEquals(1, count, change);
+      }
+    }
+    assertEquals("1 20;3 10", Local.rows(c, "select id, price::int from book order by id"));
+  }
+
+  @Test
   void underJpaAConflictIsTheCauseOfTheRollback() throws SQLException {
     try (var factory =
             new PersistenceConfiguration("authors")
