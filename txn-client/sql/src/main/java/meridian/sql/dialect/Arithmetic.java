@@ -35,6 +35,13 @@ abstract sealed class Arithmetic permits Operators {
     if (ExpressionTypes.isCondition(terms)) {
       return SqlType.BOOLEAN;
     }
+    if (terms.stream().anyMatch(term -> term.is("||"))) {
+      List<Term> typed =
+          terms.stream().filter(term -> !term.is("||") && !Casts.isUntyped(term)).toList();
+      boolean isBinary =
+          !typed.isEmpty() && typed.stream().allMatch(term -> term.type() == SqlType.BINARY);
+      return isBinary ? SqlType.BINARY : SqlType.UNKNOWN;
+    }
     List<SqlType> types =
         terms.stream().filter(term -> !term.isAny(ARITHMETIC)).map(Term::type).toList();
     if (types.isEmpty()) {

@@ -105,7 +105,8 @@ final class Calls {
           Numbers.isUnlimited(all, columns) && !all.getFirst().isAny(Set.of("DISTINCT", "ALL"))
               ? Node.sql("#(#)", name, Numbers.limited(all))
               : List.of();
-      case "COALESCE" -> Node.sql("#(#)", name, joined(Casts.alike(arguments)));
+      case "COALESCE", "GREATEST", "LEAST" ->
+          Node.sql("#(#)", name, joined(Casts.alike(arguments)));
       case "NULLIF" -> hasTwo ? nullIf(Casts.alike(arguments)) : List.of();
       case "JSON_BUILD_OBJECT", "JSONB_BUILD_OBJECT" -> Node.sql("JSON_OBJECT(#)", members());
       case "JSON_BUILD_ARRAY", "JSONB_BUILD_ARRAY" ->
@@ -419,6 +420,10 @@ final class Calls {
 
   private List<Node> position() throws SQLException {
     List<List<Node>> parts = Node.split(all, arguments.size() == 1 ? "IN" : ",");
+    if (parts.stream().anyMatch(one -> Terms.whole(one, columns).type() == SqlType.BINARY)) {
+      // H2 would search the bytes as UTF-8 text.
+      throw Node.unsupported("POSITION in a BYTEA", "compare a substring at a known position");
+    }
     return parts.size() == 2
         ? Node.sql("LOCATE(#, #)", parts.getFirst(), parts.getLast())
         : List.of();

@@ -128,17 +128,13 @@ final class Casts {
   }
 
   /// The branches of a CASE or the like. Beside a binary or JSON one, H2 would convert a text
-  /// without reading it.
-  static List<Term> alike(List<Term> branches) throws SQLException {
+  /// without reading it; beside a TIMESTAMP, it would apply the text's offset.
+  static List<Term> alike(List<Term> written) throws SQLException {
+    List<Term> branches = written.stream().map(Casts::bare).toList();
     if (branches.stream().noneMatch(Casts::isUntyped)) {
       return branches;
     }
-    SqlType type =
-        branches.stream()
-            .map(Term::type)
-            .filter(one -> one == SqlType.JSON || one == SqlType.BINARY)
-            .findFirst()
-            .orElse(SqlType.UNKNOWN);
+    SqlType type = typeOfUntyped(branches);
     var alike = new ArrayList<Term>();
     for (Term branch : branches) {
       alike.add(
@@ -149,6 +145,28 @@ final class Casts {
           });
     }
     return alike;
+  }
+
+  private static SqlType typeOfUntyped(List<Term> branches) {
+    List<SqlType> types =
+        branches.stream()
+            .filter(one -> !isUntyped(one) && !one.is("NULL"))
+            .map(Term::type)
+            .toList();
+    SqlType common = SqlType.common(types);
+    return types.stream()
+        .filter(one -> one == SqlType.JSON || one == SqlType.BINARY)
+        .findFirst()
+        .orElse(common.isPoint() ? common : SqlType.UNKNOWN);
+  }
+
+  /// A string literal or a parameter without the parentheses around it; any other term as it is.
+  static Term bare(Term term) {
+    if (!term.is("(") || term.first().children().size() != 1) {
+      return term;
+    }
+    Term inner = bare(Term.of(term.first().children(), SqlType.UNKNOWN));
+    return isUntyped(inner) ? inner : term;
   }
 
   static boolean isUntyped(Term term) {

@@ -6,15 +6,15 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import meridian.sql.dialect.Term.SqlType;
 
-/// Reads the string literals in a JSON or binary column of a set operation or of VALUES as values
-/// of that type. H2 would convert their texts without reading them.
+/// Gives the string literals and parameters in a column of a set operation or of VALUES the type of
+/// that column. H2 would convert their texts to JSON or bytes without reading them.
 final class ColumnLiterals {
   private static final Set<String> OPERATORS = Set.of("UNION", "EXCEPT", "INTERSECT");
 
   private ColumnLiterals() {}
 
+  /// @param level translated
   static List<Node> typed(List<Node> level, ColumnTypes columns) throws SQLException {
     List<List<List<Node>>> rows = rows(level);
     if (rows.size() < 2 || rows.stream().anyMatch(row -> row.size() != rows.getFirst().size())) {
@@ -24,21 +24,15 @@ final class ColumnLiterals {
     for (int i = 0; i < rows.getFirst().size(); i++) {
       int column = i;
       List<Term> values = rows.stream().map(row -> Terms.whole(row.get(column), columns)).toList();
-      List<Term> literals = values.stream().filter(one -> one.is(Node.Kind.STRING)).toList();
-      SqlType type = literals.isEmpty() ? SqlType.UNKNOWN : typeOf(values);
-      for (Term literal : type == SqlType.UNKNOWN ? List.<Term>of() : literals) {
-        typed.put(literal.first(), Casts.coerced(literal, type).nodes());
+      List<Term> alike = Casts.alike(values);
+      for (int row = 0; row < values.size(); row++) {
+        Term value = Casts.bare(values.get(row));
+        if (Casts.isUntyped(value) && !alike.get(row).nodes().equals(value.nodes())) {
+          typed.put(value.first(), alike.get(row).nodes());
+        }
       }
     }
     return typed.isEmpty() ? level : Node.everywhere(level, nodes -> replaced(nodes, typed));
-  }
-
-  private static SqlType typeOf(List<Term> values) {
-    return values.stream()
-        .map(Term::type)
-        .filter(type -> type == SqlType.JSON || type == SqlType.BINARY)
-        .findFirst()
-        .orElse(SqlType.UNKNOWN);
   }
 
   private static List<Node> replaced(List<Node> level, Map<Node, List<Node>> typed) {
@@ -66,12 +60,19 @@ final class ColumnLiterals {
             break;
           }
         }
-      } else if (level.get(i).is("(")
-          && (followsOperator || (i == 0 && Node.at(level, 1).isAny(OPERATORS)))) {
+      } else if (level.get(i).is("(") && (followsOperator || isFirstOperand(level, i))) {
         rows.addAll(rows(level.get(i).children()));
       }
     }
     return rows;
+  }
+
+  /// Whether parentheses start a query. `INSERT INTO t`, `AS` or a WITH clause may precede them.
+  private static boolean isFirstOperand(List<Node> level, int at) {
+    return level.size() == 1
+        || (Node.at(level, at + 1).isAny(OPERATORS)
+            && level.subList(0, at).stream()
+                .noneMatch(one -> one.is("SELECT") || one.is("VALUES")));
   }
 
   private static List<Node> valueOf(List<Node> item) {

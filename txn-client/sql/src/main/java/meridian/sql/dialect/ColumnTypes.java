@@ -98,7 +98,7 @@ final class ColumnTypes {
         before.isName()
             ? Terms.isFunction(before)
                 && !before.isAny(Set.of("INTO", "TABLE", "REFERENCES", "CASE"))
-            : before.kind() != Node.Kind.SIGN;
+            : before.kind() != Node.Kind.SIGN || Terms.isBytes(before);
     return Terms.isFunction(level.get(at)) && (before.is("AS") || isOperand);
   }
 }

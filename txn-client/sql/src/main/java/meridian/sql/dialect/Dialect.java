@@ -145,7 +145,6 @@ public final class Dialect {
     statement = Names.resolved(statement, columns, types);
     times.putAll(ParameterTimes.of(statement, columns));
     statement = Node.everywhere(statement, level -> SetOperations.unpadded(level, types));
-    statement = Node.everywhere(statement, level -> ColumnLiterals.typed(level, types));
     statement = Node.everywhere(statement, Frames::cancellable);
     statement = Node.everywhere(statement, work.bounded(Orderings::rewritten));
     statement = Node.everywhere(statement, LetterCase::distinguished);
@@ -153,7 +152,10 @@ public final class Dialect {
         Node.everywhere(
             statement,
             work.bounded(
-                level -> Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types)));
+                level ->
+                    ColumnLiterals.typed(
+                        Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types),
+                        types)));
     statement = Node.everywhere(statement, work.bounded(level -> JsonKeys.compared(level, types)));
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     statement = Node.everywhere(statement, ConstantRows::comparedByField);

@@ -52,6 +52,13 @@ final class ExpressionTypes {
           each.size() == 2 && Terms.whole(each.getLast(), columns).type() == SqlType.TIMESTAMPTZ
               ? SqlType.TIMESTAMPTZ
               : SqlType.UNKNOWN;
+      case "SUBSTRING", "SUBSTR" -> {
+        List<Node> value =
+            arguments.stream().takeWhile(one -> !one.isAny(Set.of(",", "FROM", "FOR"))).toList();
+        yield Terms.whole(value, columns).type() == SqlType.BINARY
+            ? SqlType.BINARY
+            : SqlType.UNKNOWN;
+      }
       case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
       case "DATE", "MAKE_DATE", "TO_DATE" -> SqlType.DATE;
       case Casts.BYTEA, Operators.JSON_GET, JsonKeys.KEY -> SqlType.BINARY;

@@ -19,6 +19,9 @@ final class Names {
   private static final Set<String> BEFORE_OPERAND =
       Set.of("", "UNION", "EXCEPT", "INTERSECT", "ALL", "DISTINCT");
 
+  private static final Set<String> NEW_TYPES =
+      Set.of("DATE", "BYTEA", "VARBINARY", "BLOB", "JSON", "JSONB");
+
   /// Each level of `SELECT *, *` doubles the columns, and each takes memory.
   private static final long STEPS_PER_COLUMN = 10;
 
@@ -115,12 +118,14 @@ final class Names {
     return names.level(statement, scope, first -> {}).nodes;
   }
 
-  /// The dates and floats of CREATE TABLE. Exact numbers stay unknown: the general translation of
-  /// their expressions remains correct when the column gets more digits.
+  /// The dates, floats, bytes and JSON of CREATE TABLE. Exact numbers stay unknown: the general
+  /// translation of their expressions remains correct when the column gets more digits.
   private static Relation newColumns(List<Node> statement) {
     return new Relation(
         Node.split(Node.at(statement, Node.find(statement, 0, "(")).children(), ",").stream()
-            .filter(one -> Node.at(one, 1).is("DATE") || Node.at(one, 1).isAny(Numbers.FLOAT_TYPES))
+            .filter(
+                one ->
+                    Node.at(one, 1).isAny(NEW_TYPES) || Node.at(one, 1).isAny(Numbers.FLOAT_TYPES))
             .map(
                 one ->
                     new Output(

@@ -98,11 +98,16 @@ final class Operators extends Arithmetic {
         isLeftOuter ? right : left);
   }
 
-  /// H2 would join the texts of two JSON values.
+  /// H2 would join the texts of two JSON values, and read bytes beside a literal as UTF-8.
   private void concatenate(Term operator) throws SQLException {
     if (isJson(last(1), next(0)) && isJson(next(0), last(1)) && !last(2).is("||")) {
       List<Node> left = out.removeLast().nodes();
       emit(SqlType.JSON, "CAST(MERIDIAN_JSON_CONCAT(#, #) AS JSON)", left, in.get(at++).nodes());
+    } else if (isBytes(last(1), next(0)) || (isBytes(next(0), last(1)) && !last(2).is("||"))) {
+      List<Term> pair = Casts.alike(List.of(out.removeLast(), next(0)));
+      out.add(pair.getFirst());
+      out.add(operator);
+      in.set(at, pair.getLast());
     } else {
       if (!last(2).isAny(ARITHMETIC) && needsText(last(1))) {
         out.add(Casts.text(out.removeLast().nodes()));
@@ -119,6 +124,10 @@ final class Operators extends Arithmetic {
         && !operand.first().is("MERIDIAN_TEXT")
         && !Node.any(operand.nodes(), node -> node.is("ARRAY") || node.is("ARRAY_AGG"))
         && (operand.type() == SqlType.BOOLEAN || Calls.mayPrintFloat(operand, columns));
+  }
+
+  private static boolean isBytes(Term operand, Term untyped) {
+    return Casts.isUntyped(Casts.bare(untyped)) && operand.type() == SqlType.BINARY;
   }
 
   private static boolean isJson(Term operand, Term other) {

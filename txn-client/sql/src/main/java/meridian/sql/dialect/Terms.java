@@ -79,6 +79,10 @@ final class Terms {
     return node.isName() && !node.isAny(KEYWORDS);
   }
 
+  static boolean isBytes(Node literal) {
+    return literal.text().regionMatches(true, 0, "X'", 0, 2);
+  }
+
   private Node peek(int ahead) {
     return Node.at(level, at + ahead);
   }
@@ -189,8 +193,7 @@ final class Terms {
       return new Term(List.of(node), () -> typeOf(node.children()));
     }
     if (!isFunction(node)) {
-      boolean isBytes = node.text().regionMatches(true, 0, "X'", 0, 2);
-      return Term.of(List.of(node), isBytes ? SqlType.BINARY : SqlType.UNKNOWN);
+      return Term.of(List.of(node), isBytes(node) ? SqlType.BINARY : SqlType.UNKNOWN);
     }
     while (peek(0).is(".") && peek(1).isName()) {
       at += 2;
