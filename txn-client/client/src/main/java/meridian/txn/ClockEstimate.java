@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.OptionalLong;
 import meridian.model.Timestamp;
 
 /// What the coordinators' clock says now, as far as can be told: the last reading that one of them
@@ -10,9 +11,17 @@ final class ClockEstimate {
   private Timestamp reading = Timestamp.ZERO;
   private long readAtMicros;
 
-  void learn(Timestamp clock, long nowMicros) {
-    reading = clock;
-    readAtMicros = nowMicros;
+  /// Takes a reading, unless the time in transit may explain why it is behind (rule C16).
+  ///
+  /// @param askedMicros when its request was made, if that is still known
+  void learn(Timestamp clock, OptionalLong askedMicros, long nowMicros) {
+    long behindMillis = at(nowMicros).millis() - clock.millis();
+    long transitMillisMax =
+        askedMicros.isPresent() ? (nowMicros - askedMicros.getAsLong()) / 1_000 : Long.MAX_VALUE;
+    if (!isKnown() || behindMillis <= 0 || behindMillis > transitMillisMax) {
+      reading = clock;
+      readAtMicros = nowMicros;
+    }
   }
 
   /// Whether any reading was ever seen.

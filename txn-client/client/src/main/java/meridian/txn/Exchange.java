@@ -57,6 +57,7 @@ final class Exchange {
 
   private final Requests requests;
   private final Asker asker;
+  private final long madeMicros;
   private final long deadlineMicros;
   private final Timer expiry;
 
@@ -94,6 +95,7 @@ final class Exchange {
   Exchange(Requests requests, Asker asker, long deadlineMicros, long expiresMicros) {
     this.requests = requests;
     this.asker = asker;
+    this.madeMicros = requests.timers().nowMicros();
     this.deadlineMicros = deadlineMicros;
     this.expiry = requests.timers().at(expiresMicros, this::expire);
     this.number = requests.enter(this);
@@ -157,6 +159,10 @@ final class Exchange {
   /// Sends it after a while.
   void sendLater() {
     again = requests.timers().after(requests.jittered(REFUSED_MICROS), this::send);
+  }
+
+  long madeMicros() {
+    return madeMicros;
   }
 
   /// Whether there is no endpoint to send it to.

@@ -3,6 +3,7 @@ package meridian.txn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -51,8 +52,10 @@ final class Requests {
     return exchange;
   }
 
-  boolean awaits(Reply reply) {
-    return underWay.containsKey(reply.id());
+  /// When the request of an answer was made, if it is under way.
+  OptionalLong askedMicros(Reply reply) {
+    Exchange exchange = underWay.get(reply.id());
+    return exchange == null ? OptionalLong.empty() : OptionalLong.of(exchange.madeMicros());
   }
 
   /// An answer; one that nobody waits for is ignored.

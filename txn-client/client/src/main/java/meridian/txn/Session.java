@@ -116,15 +116,15 @@ public final class Session {
     requests.endpoints().onHeard(endpoint, timers.nowMicros());
     switch (reply) {
       case ClientMessage.Welcome welcome -> {
-        learn(welcome.clock());
+        learn(welcome, welcome.clock());
         onWelcome(endpoint, welcome);
       }
       case ClientMessage.ReadDone done -> {
-        learnIfAwaited(done, done.clock());
+        learn(done, done.clock());
         isServerQuiet = done.isQuiet();
       }
-      case ClientMessage.Ended ended -> learnIfAwaited(ended, ended.clock());
-      case ClientMessage.Refused refused -> learnIfAwaited(refused, refused.clock());
+      case ClientMessage.Ended ended -> learn(ended, ended.clock());
+      case ClientMessage.Refused refused -> learn(refused, refused.clock());
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
@@ -394,16 +394,9 @@ public final class Session {
     return keeping;
   }
 
-  /// The answer to a request that has ended may be arbitrarily late (rule C16).
-  private void learnIfAwaited(ClientMessage.Reply reply, Timestamp reading) {
-    if (requests.awaits(reply)) {
-      learn(reading);
-    }
-  }
-
-  private void learn(Timestamp reading) {
+  private void learn(ClientMessage.Reply reply, Timestamp reading) {
     if (reading.isAfter(Timestamp.ZERO)) {
-      clock.learn(reading, timers.nowMicros());
+      clock.learn(reading, requests.askedMicros(reply), timers.nowMicros());
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.Isolation;
+import meridian.model.KeyRange;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -74,6 +75,60 @@ class SessionTest extends SessionBench {
 
     long millisBetween = result().txn().begin().millis() - first.txn().begin().millis();
     assertTrue(Math.abs(5_000 - millisBetween) < 50, millisBetween + " ms");
+  }
+
+  /// C16: the answer is delayed, or the client's process is paused before it reads it.
+  @Test
+  void aSlowAnswerDoesNotMakeTheNextReadStaler() {
+    transact(write(A));
+    world.run(SECOND);
+    world.coordinator(0).busy(true);
+    world.coordinator(1).busy(true);
+    transact(write(Z));
+    world.run(1_000);
+    ClientMessage.Reply slow =
+        world.coordinator(0).inner().answer(client.commitsSent().getLast(), world.nowMicros());
+    world.run(8 * SECOND);
+    session.onReply(0, slow);
+
+    assertInstanceOf(TxnEnd.Committed.class, result().end());
+    assertReadsTwoSecondsAgo();
+  }
+
+  /// C16: a client repeats its greeting, and also greets behind a large request.
+  @Test
+  void aLateWelcomeDoesNotMakeTheNextReadStaler() {
+    transact(write(A));
+    world.run(SECOND);
+    ClientMessage.Reply late =
+        world.coordinator(0).inner().answer(client.sent().getFirst().request(), world.nowMicros());
+    world.run(8 * SECOND);
+    session.onReply(0, assertInstanceOf(ClientMessage.Welcome.class, late));
+
+    assertReadsTwoSecondsAgo();
+  }
+
+  @Test
+  void followsACoordinatorsClockBack() {
+    world.coordinator(0).inner().withClockAhead(5_000);
+    transact(write(A));
+    world.run(SECOND);
+    world.coordinator(0).inner().withClockAhead(0);
+    transact(readAll(KeyRange.ALL));
+    world.run(SECOND);
+
+    assertTrue(Math.abs(world.nowMicros() / 1_000 - session.now().millis()) < 50);
+  }
+
+  private void assertReadsTwoSecondsAgo() {
+    long beganMillis = world.nowMicros() / 1_000;
+    transact(
+        TxnOptions.within(SECOND).readingAsOf(new Moment.Recent(2 * SECOND, false)),
+        readAll(KeyRange.ALL));
+    world.run(1_000);
+    var read = assertInstanceOf(ClientMessage.Read.class, client.sent().getLast().request());
+    long ageMillis = beganMillis - read.at().millis();
+    assertTrue(Math.abs(2_000 - ageMillis) < 50, ageMillis + " ms");
   }
 
   /// "The coordinator refuses ids too far off": nothing has happened, so that the same attempt goes
