@@ -48,7 +48,9 @@ public final class Mover {
   public Optional<Action> next(
       ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
     failures.removeIf(failure -> !isOpen(failure.order(), map));
-    Optional<Step> planned = plan(allowingBalance(map, reports), isUp, reports, nowMillis);
+    Optional<Step> planned =
+        plan(allowingBalance(map, reports), isUp, reports, nowMillis)
+            .map(step -> withUntriedTarget(step, map, isUp, reports, nowMillis));
     Optional<Attempt> open = attempt.filter(last -> isOpen(last.step().order(), map));
     if (open.isEmpty()) {
       attempt = planned.map(step -> new Attempt(step, Long.MAX_VALUE, nowMillis));
@@ -86,6 +88,25 @@ public final class Mover {
         .next(map, isUp, reports, nowMillis, yielding)
         .filter(other -> other.cause() == first.orElseThrow().cause())
         .or(() -> first);
+  }
+
+  /// A server that has not stalled on a shard comes before those that have. Two of those would
+  /// otherwise take turns for ever.
+  private Step withUntriedTarget(
+      Step step, ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
+    ShardId id = step.order().shard();
+    if (failuresOf(id) == 0) {
+      return step;
+    }
+    Steward.Avoided tried =
+        (cause, shard, target) ->
+            cause != step.cause() || !shard.equals(id) || hasStalled(shard, target);
+    return steward.next(map, isUp, reports, nowMillis, tried).orElse(step);
+  }
+
+  private boolean hasStalled(ShardId shard, NodeId target) {
+    return failures.stream()
+        .anyMatch(any -> any.order().shard().equals(shard) && any.targets().contains(target));
   }
 
   private long failuresOf(ShardId shard) {

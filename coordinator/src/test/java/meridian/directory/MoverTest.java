@@ -89,6 +89,18 @@ class MoverTest {
     assertEquals(DRAIN, next(4 * PATIENCE_MILLIS + 2));
   }
 
+  /// The first target has rested long enough by the time that the second one stalls.
+  @Test
+  void aServerThatHasNotStalledIsTriedBeforeOneThatHas() {
+    map = in(State.DRAINING, 2, Maps.ofServers(6));
+    map = map.with(S1, configuration(1, 1, 6, 3)).with(S2, configuration(1, 1, 6, 3));
+    assertEquals(DRAIN, next(0));
+    assertEquals(WITHDRAWAL, next(PATIENCE_MILLIS + 1));
+    assertEquals(new Order(S0, 0, nodes(1, 5, 3)), next(PATIENCE_MILLIS + 2));
+    assertEquals(WITHDRAWAL, next(4 * PATIENCE_MILLIS));
+    assertEquals(new Order(S0, 0, nodes(1, 6, 3)), next(4 * PATIENCE_MILLIS + 1));
+  }
+
   @Test
   void anOrderIsKeptWhileItsCopyGainsOrALargeStateIsUnderWay() {
     for (long round = 0; round < 10; round++) {

@@ -3,7 +3,9 @@ package meridian.paxos;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Configuration;
@@ -32,6 +34,10 @@ final class MemberChange {
   /// What an operator wants, and may have been done.
   private Optional<PaxosMessage.ChangeMembers> order = Optional.empty();
 
+  /// The members of that order, and of the orders that it has displaced. Two senders may repeat
+  /// different orders, and a copy that is erased at each turn never ends (rule N10).
+  private final SortedSet<NodeId> named = new TreeSet<>();
+
   /// The ballot in which this leader had a configuration chosen, or tried to.
   private Ballot configuredIn = Ballot.ZERO;
 
@@ -53,6 +59,10 @@ final class MemberChange {
     if (settled().isEmpty() || configuredIn.equals(replica.ballot())) {
       return;
     }
+    if (wanted().isEmpty()) {
+      named.clear();
+    }
+    named.addAll(m.members());
     List<NodeId> present = membership.newest().members();
     if (!m.members().isEmpty()) {
       order = Optional.of(m).filter(any -> !m.members().equals(present));
@@ -78,8 +88,7 @@ final class MemberChange {
 
   /// What is wanted of a node.
   PaxosMessage.Wish wishOf(NodeId node) {
-    if (membership.newest().isMember(node)
-        || wanted().filter(next -> next.contains(node)).isPresent()) {
+    if (membership.newest().isMember(node) || (wanted().isPresent() && named.contains(node))) {
       return PaxosMessage.Wish.KEEP;
     }
     return settled().isPresent() ? PaxosMessage.Wish.LEAVE : PaxosMessage.Wish.KNOW;

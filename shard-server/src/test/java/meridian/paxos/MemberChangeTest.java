@@ -191,6 +191,23 @@ class MemberChangeTest {
     assertFalse(group.get(D).hasReplica());
   }
 
+  /// N10: E is down, so the change does not end.
+  @Test
+  void aDisplacedCopyStaysUntilTheChangeIsWithdrawn() {
+    group.get(E).crash();
+    Predicate<HandGroup.Letter> arrives = to(E).negate();
+    order(A, D, E);
+    run(3, arrives);
+    order(A, B, E);
+    run(30, arrives);
+    assertTrue(group.get(D).hasReplica());
+
+    order(A, B, C);
+    order(A, B, E);
+    run(30, arrives);
+    assertFalse(group.get(D).hasReplica());
+  }
+
   /// N10: otherwise neither of two dead members of five could ever be replaced.
   @Test
   void aChangeEndsWhileAMemberThatStaysIsDown() {
