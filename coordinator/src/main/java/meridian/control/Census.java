@@ -1,6 +1,7 @@
 package meridian.control;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,20 +55,34 @@ public final class Census {
   ///
   /// @param isClaim whether this server will rebuild the directory by them (rule N17). Such a
   ///   census has an odd number
-  SortedMap<NodeId, Holding> take(Host host, ShardId shard, List<NodeId> servers, boolean isClaim)
+  Map<NodeId, Holding> take(Host host, ShardId shard, List<NodeId> servers, boolean isClaim)
       throws Refused {
+    return takeAll(host, List.of(shard), servers, isClaim).getOrDefault(shard, Map.of());
+  }
+
+  /// The same for several shards, in the time of one census.
+  Map<ShardId, Map<NodeId, Holding>> takeAll(
+      Host host, Collection<ShardId> shards, List<NodeId> servers, boolean isClaim) throws Refused {
     long began = host.monotonicNanos();
-    long census = begin(2 * began + (isClaim ? 1 : 0));
+    SortedMap<ShardId, Long> numbers = new TreeMap<>();
+    shards.forEach(shard -> numbers.put(shard, begin(2 * began + (isClaim ? 1 : 0))));
     try {
       do {
-        host.tellAll(new PaxosMessage.AskStanding(shard, census, true));
+        numbers.forEach(
+            (shard, census) -> host.tellAll(new PaxosMessage.AskStanding(shard, census, true)));
         host.sleep(REPEAT);
-      } while (!answers(census).keySet().containsAll(servers.stream().filter(host::isUp).toList())
+      } while (!haveAnswered(servers.stream().filter(host::isUp).toList(), numbers.values())
           && host.monotonicNanos() - began < WAIT.toNanos());
-      return answers(census);
+      Map<ShardId, Map<NodeId, Holding>> all = new TreeMap<>();
+      numbers.forEach((shard, census) -> all.put(shard, answers(census)));
+      return all;
     } finally {
-      end(census);
+      numbers.values().forEach(this::end);
     }
+  }
+
+  private boolean haveAnswered(List<NodeId> servers, Collection<Long> censuses) {
+    return censuses.stream().allMatch(census -> answers(census).keySet().containsAll(servers));
   }
 
   private synchronized long begin(long first) {

@@ -1,29 +1,33 @@
 package meridian.control;
 
 import java.util.Comparator;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.directory.ClusterMap;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
+import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 
 /// Finds members that a rebuilt directory does not know of (rule N7). The rebuild may have lost the
-/// record of an order, and a shard without a leader cannot report that it has carried it out.
+/// record of an order. The shard may carry it out even after it has reported, and cannot report
+/// again without a leader.
 record UnrecordedMembers(Host host, LocalMap local) {
   /// Refuses to retire a server that a shard may need for its next election.
   void checkAbsent(NodeId server) throws Refused {
     ClusterMap map = local.map();
-    List<String> awaited = Rebuilds.awaited(map);
+    if (Rebuilds.generation(map) == 0) {
+      return;
+    }
+    var answers = host.census().takeAll(host, map.shards().keySet(), local.servers(), false);
     for (ClusterMap.Shard shard : map.shards().values()) {
       ShardId id = shard.shard().id();
-      if (awaited.contains(id.toString())
-          && newest(id)
-              .filter(found -> found.number() > shard.configuration())
-              .filter(found -> found.isMember(server) || found.before().contains(server))
-              .isPresent()) {
+      if (newest(answers.getOrDefault(id, Map.of()))
+          .filter(found -> found.number() > shard.configuration())
+          .filter(found -> found.isMember(server) || found.before().contains(server))
+          .isPresent()) {
         throw new Refused(
             ("%1$s has a replica of %2$s that the rebuilt directory has not recorded: start %1$s."
                     + " If it is lost, start a new server with --join and --replaces %1$s, and"
@@ -33,8 +37,8 @@ record UnrecordedMembers(Host host, LocalMap local) {
     }
   }
 
-  private Optional<Configuration> newest(ShardId id) throws Refused {
-    return host.census().take(host, id, local.servers(), false).values().stream()
+  private static Optional<Configuration> newest(Map<NodeId, Holding> answers) {
+    return answers.values().stream()
         .flatMap(answer -> answer.configuration().stream())
         .max(Comparator.comparingInt(Configuration::number));
   }

@@ -355,7 +355,11 @@ final class ShardCommands {
         throw new IOException(loss + ". To go on all the same, add --force-data-loss");
       }
       spec.commandLine().getErr().println(loss);
-      var _ = send(path);
+      // A server may have stopped or started since the first census.
+      JsonObject done = new JsonObject(send(path));
+      if (!loss(name, done).equals(loss)) {
+        warn("the servers have changed meanwhile: " + loss(name, done));
+      }
       boolean isDone =
           await(
               "rebuilding " + name,
@@ -365,11 +369,11 @@ final class ShardCommands {
                           any ->
                               any.getString("shard").equals(name)
                                   && any.getInteger("configuration")
-                                      >= plan.getInteger("configuration")
+                                      >= done.getInteger("configuration")
                                   && any.getBoolean("isLed", true)));
       say(
           "%s %s on %s alone: give it more replicas with `meridian admin replicas`"
-              .formatted(name, isDone ? "goes on" : "is to go on", plan.getString("left")));
+              .formatted(name, isDone ? "goes on" : "is to go on", done.getString("left")));
       return ExitCode.OK;
     }
 

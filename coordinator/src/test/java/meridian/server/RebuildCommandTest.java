@@ -60,6 +60,25 @@ class RebuildCommandTest {
     assertFalse(errorOutput("rebuild s0", stub).contains("SQL"));
   }
 
+  /// The operator must keep each of them from starting.
+  @Test
+  void aServerThatStopsAfterTheDryRunIsNamedAsLost() throws IOException {
+    HttpHandler stub =
+        exchange -> {
+          boolean isDry = String.valueOf(exchange.getRequestURI().getQuery()).contains("dry");
+          byte[] planAndMap =
+              """
+              {"keys": "all", "left": "n5", "lost": "%s", "nodes": []}"""
+                  .formatted(isDry ? "n1 n2 n3" : "n1 n2 n3 n4")
+                  .getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(200, planAndMap.length);
+          exchange.getResponseBody().write(planAndMap);
+          exchange.close();
+        };
+    assertTrue(errorOutput("rebuild s1 --force-data-loss --no-wait", stub).contains("n3 n4 had"));
+    assertFalse(errorOutput("rebuild s1 --dry-run", stub).contains("meanwhile"));
+  }
+
   private static String errorOutput(String command, HttpHandler stub) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);

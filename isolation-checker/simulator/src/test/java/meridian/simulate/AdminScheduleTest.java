@@ -14,6 +14,7 @@ import meridian.control.Host;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner;
+import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.Succession;
 import meridian.model.NodeId;
@@ -94,6 +95,43 @@ class AdminScheduleTest {
               Optional.empty(),
               operator.ask(N3, server -> server.admin().set(target, State.RETIRED)));
 
+          cluster.world().machine(target).boot();
+          operator.await("the shard's report", () -> operator.map().replicasOf(target) == 1);
+        });
+  }
+
+  /// N7: the same, but the shard reports to the rebuilt directory before its move ends.
+  @Test
+  void aMemberThatALostOrderAddsLaterIsNotRetired() {
+    play(
+        (cluster, operator) -> {
+          NodeId target = operator.join(new RegionId("r3"));
+          StalledChangeTest.move(operator, S1, List.of(N3));
+          operator.pause(SECONDS);
+          cluster.site(target).setWithheld(Optional.of(S1));
+          cluster.site(N3).setWithheld(Optional.of(ShardId.DIRECTORY));
+          operator.insist("a move", Operator.ordering(planner -> planner.move(S1, N3, target)));
+          List.of(N1, N2).forEach(cluster::remove);
+          cluster.site(N3).setWithheld(Optional.empty());
+          operator.insist("a rebuild", server -> server.admin().rebuild(ShardId.DIRECTORY));
+          operator.await("the new map", () -> Rebuilds.generation(operator.map()) > 0);
+          operator.await(
+              "the first report", () -> !Rebuilds.awaited(operator.map()).contains("s1"));
+
+          cluster.site(target).setWithheld(Optional.of(ShardId.DIRECTORY));
+          operator.await(
+              "the end of the move",
+              () ->
+                  StalledChangeTest.replicas(cluster, S1)
+                      .allMatch(one -> one.replica().membership().self().equals(target)));
+          cluster.world().machine(target).crash();
+          operator.pause(5 * SECONDS);
+          assertEquals(0, operator.map().replicasOf(target));
+          assertEquals(
+              Optional.empty(),
+              operator.ask(N3, server -> server.admin().set(target, State.RETIRED)));
+
+          cluster.site(target).setWithheld(Optional.empty());
           cluster.world().machine(target).boot();
           operator.await("the shard's report", () -> operator.map().replicasOf(target) == 1);
         });
