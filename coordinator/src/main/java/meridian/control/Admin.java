@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -107,7 +108,9 @@ public final class Admin {
     local.use(Feature.CONFIGURATIONS);
     // A rebuilt directory may have lost numbers that are in use.
     awaitMergedServers();
-    Node node = local.change(joining).ofDisk(disk).orElseThrow();
+    Set<NodeId> roster = host.roster();
+    ClusterMap after = local.change(map -> joining.apply(Rebuilds.withNumbersUsed(map, roster)));
+    Node node = after.ofDisk(disk).orElseThrow();
     local.note("%s joins in %s at %s".formatted(node.id(), node.region(), node.address()));
     return node;
   }
@@ -168,10 +171,15 @@ public final class Admin {
   /// An order that names the server may be under way, or may have been carried out unrecorded. The
   /// shard first goes on to its next configuration, with which that order expires (rule N7).
   private void retire(NodeId id) throws Refused {
+    boolean hasJoined = host.roster().contains(id);
     local.refresh();
     Reports reports = local.reports();
     checkEmpty(id, local.map(), reports);
     new UnrecordedMembers(host, local).checkAbsent(id);
+    if (hasJoined && local.map().node(id).isEmpty()) {
+      retireUnlisted(id);
+      return;
+    }
     await(
         () -> {
           List<Planner.Order> expiring = OpenOrders.expiring(local.map(), id);
@@ -190,6 +198,14 @@ public final class Admin {
           }
           return in(State.RETIRED, id, map);
         });
+  }
+
+  /// A rebuild has lost the join. Every new feature would wait for that server's greeting.
+  private void retireUnlisted(NodeId id) throws Refused {
+    if (host.isUp(id)) {
+      throw new Refused(id + " is running, and the directory does not list it: stop it first");
+    }
+    host.retireInRoster(id);
   }
 
   private void checkEmpty(NodeId id, ClusterMap map, Reports reports) throws Refused {

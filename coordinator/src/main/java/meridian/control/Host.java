@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import meridian.client.Database;
 import meridian.directory.ClusterMap;
@@ -41,6 +42,14 @@ public interface Host {
 
   /// The measured round trips to other servers.
   SortedMap<NodeId, Long> roundTripMicros();
+
+  /// The servers of this node's roster. Greetings spread a join before maps do.
+  default Set<NodeId> roster() {
+    return Set.of();
+  }
+
+  /// Marks a server of the roster as retired. Greetings tell the other nodes.
+  default void retireInRoster(NodeId server) {}
 
   /// The disk space beyond the headroom, once it is known.
   OptionalLong spareBytes();

@@ -58,6 +58,9 @@ public final class Rebuilds {
   /// Another such setting: a server number above those of all joins that rebuilds have lost.
   private static final String UNUSED_NUMBER = "rebuild.unused-number";
 
+  /// Another such setting: the highest server number that a roster had and the map lacked.
+  private static final String USED_NUMBER = "rebuild.used-number";
+
   private Rebuilds() {}
 
   /// The generation of a configuration's number.
@@ -112,12 +115,22 @@ public final class Rebuilds {
     return Math.max(last + 1, unusedNumber(map).orElse(last + LOST_JOINS_MAX));
   }
 
+  /// The map that gives no new server a number of a roster. A rebuild may have lost that join, and
+  /// servers refuse a second disk under one number.
+  public static ClusterMap withNumbersUsed(ClusterMap map, Collection<NodeId> roster) {
+    long highest = roster.stream().mapToLong(NodeId::number).max().orElse(0);
+    return highest > lastNumber(map)
+        ? map.with(map.wishes().with(Map.of(USED_NUMBER, String.valueOf(highest))))
+        : map;
+  }
+
   /// A shard may have reported a member whose join no surviving map has.
   private static long lastNumber(ClusterMap map) {
+    long used = Long.parseLong(map.wishes().settings().getOrDefault(USED_NUMBER, "0"));
     return map.shards().values().stream()
         .flatMap(shard -> shard.members().stream())
         .mapToLong(NodeId::number)
-        .reduce(map.nodes().lastKey().number(), Math::max);
+        .reduce(Math.max(used, map.nodes().lastKey().number()), Math::max);
   }
 
   private static Optional<Long> unusedNumber(ClusterMap map) {

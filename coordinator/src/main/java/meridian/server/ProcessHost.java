@@ -7,10 +7,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.control.Census;
@@ -18,6 +20,7 @@ import meridian.control.Host;
 import meridian.control.LocalReplica;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
+import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -224,6 +227,25 @@ final class ProcessHost implements Host {
     if (complaint.isPresent()) {
       throw new Refused(complaint.get());
     }
+  }
+
+  @Override
+  public Set<NodeId> roster() {
+    return ask(gatekeeper -> gatekeeper.greeting().identity().roster().disks().keySet());
+  }
+
+  @Override
+  public void retireInRoster(NodeId server) {
+    var _ =
+        ask(
+            gatekeeper -> {
+              gatekeeper.retired(List.of(server));
+              return true;
+            });
+  }
+
+  private <T> T ask(Function<Gatekeeper, T> call) {
+    return server().ask(call).toCompletionStage().toCompletableFuture().join();
   }
 
   @Override
