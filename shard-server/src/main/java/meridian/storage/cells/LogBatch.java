@@ -3,6 +3,7 @@ package meridian.storage.cells;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -94,9 +95,22 @@ final class LogBatch {
   void writeTo(Cells.Writer cells) {
     LogDeletion.delete(cells, deleted);
     clockBound.ifPresent(bound -> put(cells, LogNames.CLOCK, encode(bound)));
-    groupsChanged.forEach(
-        shard -> put(cells, LogNames.group(shard), index.shard(shard).group.encode()));
+    for (ShardId shard : groupsToWrite(cells)) {
+      put(cells, LogNames.group(shard), index.shard(shard).group.encode());
+    }
     appended.forEach((cell, content) -> cells.append(LogNames.name(cell), content));
+  }
+
+  /// The groups that have changed, or all if that would overwrite a damaged record. It may be the
+  /// record of another shard under a damaged name, and its promise would vanish (rule M11).
+  private Collection<ShardId> groupsToWrite(Cells.Reader cells) {
+    return groupsChanged.stream().map(LogNames::group).anyMatch(name -> isDamaged(cells, name))
+        ? index.shards.keySet().stream().filter(shard -> index.shard(shard).known).toList()
+        : groupsChanged;
+  }
+
+  private static boolean isDamaged(Cells.Reader cells, byte[] name) {
+    return cells.get(name).filter(content -> !Seal.isHeadWhole(name, content, 0)).isPresent();
   }
 
   /// Puts the index back to what it was before this batch.

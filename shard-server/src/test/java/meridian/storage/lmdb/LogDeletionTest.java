@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import meridian.log.Ballot;
 import meridian.log.LogEntry;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A flipped bit misleads the lookup of a log record that is being deleted (rule M10).
+/// A flipped bit misleads the lookup of a log record that is being deleted or overwritten (rules
+/// M10 and M11).
 class LogDeletionTest {
   private static final MapLimits SMALL = new MapLimits(1 << 20, 1L << 30);
   private static final ShardId SHARD = Samples.shard(1);
@@ -68,12 +70,26 @@ class LogDeletionTest {
   void aRecordWhoseDamagedNameIsAnothersIsNotDeletedInItsPlace() throws IOException {
     commit(List.of(new LogWrite.Append(OTHER, Samples.entryOf(1, 1, 20))));
     try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
-      flip(namesOfLastLeaf().reversed().get(1) + LOWEST_BYTE);
+      flip(namesOfChild(namesOfRoot().getLast()).reversed().get(1) + LOWEST_BYTE);
       log.commit(List.of(new LogWrite.Truncate(OTHER, 1)));
     }
 
     assertEquals(List.of(), recovered(OTHER).entries());
     assertTrue(recovered(SHARD).damaged(), "an accepted entry has vanished without a trace");
+  }
+
+  /// The numbers of the shards differ in their lowest bit. The second has no record yet.
+  @Test
+  void aNewShardDoesNotOverwriteAPromiseUnderADamagedName() throws IOException {
+    Ballot promised = new Ballot(7, new NodeId(1));
+    commit(List.of(new LogWrite.Ballots(OTHER, promised, promised)));
+    try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
+      flip(namesOfChild(namesOfRoot().getFirst()).get(1) + Integer.BYTES);
+      log.commit(List.of(new LogWrite.Ballots(Samples.shard(3), promised, Ballot.ZERO)));
+    }
+
+    assertEquals(new RecoveredLog(promised, promised, 0, List.of()), recovered(OTHER));
+    assertEquals(promised, recovered(Samples.shard(3)).promised());
   }
 
   private void commit(List<LogWrite> batch) {
@@ -94,8 +110,8 @@ class LogDeletionTest {
     return namesOf(meta.mainRoot());
   }
 
-  private List<Integer> namesOfLastLeaf() throws IOException {
-    return namesOf(content().getInt(namesOfRoot().getLast() - NODE_BYTES));
+  private List<Integer> namesOfChild(int nameInBranch) throws IOException {
+    return namesOf(content().getInt(nameInBranch - NODE_BYTES));
   }
 
   /// The positions of a page's names in the file. See [PageCheck] for the layout.
