@@ -202,6 +202,10 @@ public final class Admin {
 
   /// A rebuild has lost the join. Every new feature would wait for that server's greeting.
   private void retireUnlisted(NodeId id) throws Refused {
+    if (host.self().isEmpty()) {
+      // Servers do not merge the rosters of coordinators.
+      throw new Refused("the directory does not list " + id + ": give this command --at a server");
+    }
     if (host.isUp(id)) {
       throw new Refused(id + " is running, and the directory does not list it: stop it first");
     }
