@@ -59,6 +59,9 @@ final class MemberChange {
     if (settled().isEmpty() || configuredIn.equals(replica.ballot())) {
       return;
     }
+    if (m.present() < membership.newest().number()) {
+      return; // An expired order must not displace the current one (rule N10).
+    }
     if (wanted().isEmpty()) {
       named.clear();
     }

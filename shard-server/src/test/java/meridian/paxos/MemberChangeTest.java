@@ -208,6 +208,21 @@ class MemberChangeTest {
     assertFalse(group.get(D).hasReplica());
   }
 
+  /// N10: E is down, so the second change does not end.
+  @Test
+  void anExpiredOrderDisplacesNoOther() {
+    order(B, A, C);
+    run(10);
+    assertEquals(1, newest(A).number());
+    group.get(E).crash();
+    order(A, D, E);
+    run(3, to(E).negate());
+
+    group.get(A).receive(new PaxosMessage.ChangeMembers(Entries.SHARD, 0, List.of(B, A, C)), A);
+    run(30, to(E).negate());
+    assertTrue(group.get(D).hasReplica());
+  }
+
   /// N10: otherwise neither of two dead members of five could ever be replaced.
   @Test
   void aChangeEndsWhileAMemberThatStaysIsDown() {
