@@ -366,8 +366,11 @@ public final class Attempt {
     public void onRefused(ClientMessage.Refused refused, boolean inDoubt) {
       switch (refused.code()) {
         case INVALID_ARGUMENT -> {
-          if (run.canReadLater() && !run.isPlausible(at)) {
-            // The clocks there have run slower than this session thought; now it knows better.
+          // The session's estimate may still be ahead after a slow request (rule C16).
+          boolean isFuture =
+              refused.clock().isAfter(Timestamp.ZERO)
+                  && at.isAfter(refused.clock().plusMillis(Limits.AHEAD_MILLIS_MAX));
+          if (run.canReadLater() && isFuture) {
             doom(AbortReason.of(AbortReason.Kind.CLOCK_SKEW, refused.message()));
           } else {
             fail(new InvalidRequest(refused.message()));

@@ -11,15 +11,19 @@ final class ClockEstimate {
   private Timestamp reading = Timestamp.ZERO;
   private long readAtMicros;
 
-  /// Takes a reading, unless the time in transit may explain why it is behind (rule C16).
+  /// Takes a reading. One that is behind sets the estimate back only by the part that its time in
+  /// transit cannot explain (rule C16).
   ///
   /// @param askedMicros when its request was made, if that is still known
   void learn(Timestamp clock, OptionalLong askedMicros, long nowMicros) {
     long behindMillis = at(nowMicros).millis() - clock.millis();
     long transitMillisMax =
         askedMicros.isPresent() ? (nowMicros - askedMicros.getAsLong()) / 1_000 : Long.MAX_VALUE;
-    if (!isKnown() || behindMillis <= 0 || behindMillis > transitMillisMax) {
+    if (!isKnown() || behindMillis <= 0) {
       reading = clock;
+      readAtMicros = nowMicros;
+    } else if (behindMillis > transitMillisMax) {
+      reading = clock.plusMillis(transitMillisMax);
       readAtMicros = nowMicros;
     }
   }

@@ -163,11 +163,6 @@ final class Run implements Underway {
     return options.moment() instanceof Moment.Recent;
   }
 
-  /// Whether the coordinators' clock may have come to a time.
-  boolean isPlausible(Timestamp at) {
-    return session.isPlausible(at);
-  }
-
   private Timestamp moment() {
     return switch (options.moment()) {
       case Moment.Exactly(Timestamp at) -> at;

@@ -80,8 +80,22 @@ class SessionTest extends SessionBench {
   /// C16: the answer is delayed, or the client's process is paused before it reads it.
   @Test
   void aSlowAnswerDoesNotMakeTheNextReadStaler() {
+    answerSlowlyAfterAClockThatWasAhead(0);
+    assertReadsTwoSecondsAgo();
+  }
+
+  /// C16: clocks of coordinators differ, and the client's own clock drifts.
+  @Test
+  void aSlowAnswerOfASlightlyEarlierClockDoesNotMakeTheNextReadStaler() {
+    answerSlowlyAfterAClockThatWasAhead(20);
+    assertReadsTwoSecondsAgo();
+  }
+
+  private void answerSlowlyAfterAClockThatWasAhead(long aheadMillis) {
+    world.coordinator(0).inner().withClockAhead(aheadMillis);
     transact(write(A));
     world.run(SECOND);
+    world.coordinator(0).inner().withClockAhead(0);
     world.coordinator(0).busy(true);
     world.coordinator(1).busy(true);
     transact(write(Z));
@@ -92,7 +106,6 @@ class SessionTest extends SessionBench {
     session.onReply(0, slow);
 
     assertInstanceOf(TxnEnd.Committed.class, result().end());
-    assertReadsTwoSecondsAgo();
   }
 
   /// C16: a client repeats its greeting, and also greets behind a large request.
@@ -118,6 +131,34 @@ class SessionTest extends SessionBench {
     world.run(SECOND);
 
     assertTrue(Math.abs(world.nowMicros() / 1_000 - session.now().millis()) < 50);
+  }
+
+  /// C16: the read has waited for a coordinator so long that its refusal leaves the estimate ahead.
+  @Test
+  void repeatsAReadOfTheFutureAfterASlowRefusal() {
+    world.coordinator(0).inner().withClockAhead(15_000);
+    transact(write(A));
+    world.run(SECOND);
+    world.coordinator(0).inner().withClockAhead(0);
+    world.coordinator(0).mute(true);
+    world.coordinator(1).mute(true);
+    transact(
+        TxnOptions.within(20 * SECOND).readingAsOf(new Moment.Recent(SECOND, false)),
+        readAll(KeyRange.ALL));
+    world.run(1_000);
+    var read = assertInstanceOf(ClientMessage.Read.class, client.sent().getLast().request());
+    world.run(8 * SECOND);
+    Timestamp clock = Timestamp.ofMicros(world.nowMicros());
+    world.coordinator(0).mute(false);
+    world.coordinator(1).mute(false);
+    session.onReply(
+        0,
+        new ClientMessage.Refused(
+            read.id(), ClientMessage.Code.INVALID_ARGUMENT, "in the future", 0, clock));
+    world.run(10 * SECOND);
+
+    assertInstanceOf(TxnEnd.Committed.class, result().end());
+    assertEquals(2, result().attempts());
   }
 
   private void assertReadsTwoSecondsAgo() {
