@@ -2,8 +2,9 @@ package meridian.storage.cells;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Deletes entries and votes from the log without trusting a lookup (rule M10).
 ///
@@ -17,7 +18,7 @@ final class LogDeletion {
 
   /// Afterwards none of these cells has an intact record.
   static void delete(Cells.Writer cells, Collection<Long> doomed) {
-    NavigableSet<byte[]> missed = new TreeSet<>(Arrays::compareUnsigned);
+    Set<byte[]> missed = new TreeSet<>(Arrays::compareUnsigned);
     for (long cell : doomed) {
       byte[] name = LogNames.name(cell);
       if (cells.seek(name) && Arrays.equals(cells.name(), name) && isIntact(cells)) {
@@ -26,15 +27,20 @@ final class LogDeletion {
         missed.add(name);
       }
     }
-    boolean more = !missed.isEmpty() && cells.first();
+    deleteByWalking(cells, missed, LogDeletion::isIntact);
+    // These records are damaged. If one stayed, every later start would report it again.
+    deleteByWalking(cells, missed, _ -> true);
+  }
+
+  private static void deleteByWalking(
+      Cells.Writer cells, Set<byte[]> names, Predicate<Cells.Reader> mayDelete) {
+    boolean more = !names.isEmpty() && cells.first();
     while (more) {
-      if (isIntact(cells) && missed.remove(cells.name())) {
+      if (mayDelete.test(cells) && names.remove(cells.name())) {
         cells.deleteHere();
       }
-      more = !missed.isEmpty() && cells.next();
+      more = !names.isEmpty() && cells.next();
     }
-    // These records are damaged. If one stays, the next start reports it.
-    missed.forEach(cells::delete);
   }
 
   /// A record that fails its checksum may be another one, whose damaged name equals this one's.

@@ -78,6 +78,17 @@ class LogDeletionTest {
     assertTrue(recovered(SHARD).damaged(), "an accepted entry has vanished without a trace");
   }
 
+  @Test
+  void repairedDamageIsNotReportedAgain() throws IOException {
+    flip(namesOfChild(namesOfRoot().getLast()).getLast() + LOWEST_BYTE + 1); // Its checksum.
+    flip(namesOfRoot().getLast() + LOWEST_BYTE - 2);
+    assertTrue(recovered(SHARD).damaged());
+    commit(List.of(new LogWrite.Repaired(SHARD)));
+
+    entries.removeLast();
+    assertEquals(new RecoveredLog(Ballot.ZERO, Ballot.ZERO, 0, entries), recovered(SHARD));
+  }
+
   /// The numbers of the shards differ in their lowest bit. The second has no record yet.
   @Test
   void aNewShardDoesNotOverwriteAPromiseUnderADamagedName() throws IOException {
