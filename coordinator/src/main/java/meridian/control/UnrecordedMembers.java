@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import meridian.directory.ClusterMap;
+import meridian.directory.MapText;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.ledger.StateMessage.Holding;
@@ -24,8 +25,10 @@ record UnrecordedMembers(Host host, LocalMap local) {
     var answers = host.census().takeAll(host, map.shards().keySet(), local.servers(), false);
     for (ClusterMap.Shard shard : map.shards().values()) {
       ShardId id = shard.shard().id();
-      if (newest(answers.getOrDefault(id, Map.of()))
-          .filter(found -> found.number() > shard.configuration())
+      Optional<Configuration> later =
+          newest(answers.getOrDefault(id, Map.of()))
+              .filter(found -> found.number() > shard.configuration());
+      if (later
           .filter(found -> found.isMember(server) || found.before().contains(server))
           .isPresent()) {
         throw new Refused(
@@ -33,6 +36,13 @@ record UnrecordedMembers(Host host, LocalMap local) {
                     + " If it is lost, start a new server with --join and --replaces %1$s, and"
                     + " rebuild %2$s")
                 .formatted(server, id));
+      }
+      boolean isSilent = later.isEmpty() && shard.members().stream().noneMatch(host::isUp);
+      if (isSilent && !shard.shard().range().isEmpty()) {
+        throw new Refused(
+            ("%s may have a replica of %s that the rebuilt directory has not recorded, and no member"
+                    + " of that shard is up: start one of %s, and repeat this command")
+                .formatted(server, id, MapText.names(shard.members())));
       }
     }
   }

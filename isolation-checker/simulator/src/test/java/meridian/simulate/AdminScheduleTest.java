@@ -137,6 +137,39 @@ class AdminScheduleTest {
         });
   }
 
+  /// N7: the old member is down too, so no census finds the move. It remembers it after a restart.
+  @Test
+  void noServerIsRetiredWhileNoRecordedMemberOfAShardAnswers() {
+    play(
+        (cluster, operator) -> {
+          NodeId source = operator.join(new RegionId("r3"));
+          NodeId target = operator.join(new RegionId("r3"));
+          StalledChangeTest.move(operator, S1, List.of(source));
+          operator.pause(SECONDS);
+          cluster.site(target).setWithheld(Optional.of(S1));
+          cluster.site(N3).setWithheld(Optional.of(ShardId.DIRECTORY));
+          operator.insist("a move", Operator.ordering(planner -> planner.move(S1, source, target)));
+          List.of(N1, N2).forEach(cluster::remove);
+          List.of(N3, target).forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+          operator.await(
+              "the end of the move",
+              () ->
+                  StalledChangeTest.replicas(cluster, S1)
+                      .allMatch(one -> one.replica().membership().self().equals(target)));
+          List.of(source, target).forEach(id -> cluster.world().machine(id).crash());
+          operator.insist("a rebuild", server -> server.admin().rebuild(ShardId.DIRECTORY));
+          operator.pause(3 * SECONDS);
+          Operator.Command<String> retiring = server -> server.admin().set(target, State.RETIRED);
+          assertEquals(Optional.empty(), operator.ask(N3, retiring));
+
+          cluster.world().machine(source).boot();
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), operator.ask(N3, retiring));
+          cluster.world().machine(target).boot();
+          operator.await("the shard's report", () -> operator.map().replicasOf(target) == 1);
+        });
+  }
+
   @Test
   void aDirectoryOnFullDisksCanStillMove() {
     play(
