@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import meridian.client.Database;
@@ -409,6 +410,16 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   @Override
   public void begin(Feature feature, List<NodeId> lost) throws Refused {
     refuseIf(peer.ask(gatekeeper -> gatekeeper.begin(feature, lost)));
+  }
+
+  @Override
+  public Set<NodeId> roster() {
+    return peer.identity().roster().disks().keySet();
+  }
+
+  @Override
+  public void retireInRoster(NodeId server) {
+    peer.tell(gatekeeper -> gatekeeper.retired(List.of(server)));
   }
 
   /// As `admin finish-upgrade` does.
