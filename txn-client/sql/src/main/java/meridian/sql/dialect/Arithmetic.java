@@ -125,11 +125,15 @@ abstract sealed class Arithmetic permits Operators {
             || divisor.is(Node.Kind.STRING);
     List<Term> product = operandSoFar(PRODUCTS);
     boolean isInterval = product.stream().anyMatch(one -> one.type() == SqlType.INTERVAL);
-    boolean isUnlimited = !isInterval && Numbers.isUnlimited(Term.nodes(product), columns);
+    boolean byPercentile = Numbers.isPercentile(divisor.nodes(), columns);
+    boolean isUnlimited =
+        !isInterval
+            && (Numbers.isUnlimited(Term.nodes(product), columns)
+                || (byPercentile && Numbers.isPercentile(Term.nodes(product), columns)));
     if (!divisor.is(Node.Kind.SIGN)
         && (isUnlimited
             || hasFloatingDividend()
-            || (!isInterval && Numbers.isUnlimited(divisor.nodes(), columns)))) {
+            || (!isInterval && (byPercentile || Numbers.isUnlimited(divisor.nodes(), columns))))) {
       if (isUnlimited) {
         List<Node> dividend = Numbers.limited(Term.nodes(product));
         product.clear();

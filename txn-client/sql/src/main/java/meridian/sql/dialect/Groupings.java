@@ -99,7 +99,7 @@ final class Groupings {
     return Node.sql("NULLIF(#, NULL)", key);
   }
 
-  private static boolean isColumn(List<Node> value) {
+  static boolean isColumn(List<Node> value) {
     return value.size() < 2
         ? !Node.at(value, 0).is("(")
         : value.get(1).is(".") && isColumn(Node.from(value, 2));

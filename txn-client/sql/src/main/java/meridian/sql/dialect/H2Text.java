@@ -20,6 +20,11 @@ public record H2Text(String sql, List<Integer> parameters, List<Integer> inferre
   private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
   private static final Set<String> SEPARATORS = Set.of(",", "");
   private static final Set<String> BRANCHES = Set.of("THEN", "ELSE", "SELECT");
+  private static final Set<String> BEFORE_ITEM = Set.of(",", "DISTINCT", "ALL");
+
+  /// After these, VALUES is a query, whose parameters H2 would take for texts.
+  private static final Set<String> BEFORE_QUERY =
+      Set.of("", "UNION", "EXCEPT", "INTERSECT", "ALL", "FROM", "JOIN", "USING");
 
   /// A statement without parameters.
   public static H2Text plain(String sql) {
@@ -42,17 +47,30 @@ public record H2Text(String sql, List<Integer> parameters, List<Integer> inferre
   }
 
   private static void findInferred(List<Node> level, boolean isCall, List<Integer> inferred) {
+    boolean isRow = false;
+    boolean isSelectList = false;
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
       Node before = Node.at(level, i - 1);
       Node after = Node.at(level, i + 1);
+      isRow =
+          node.is("VALUES")
+              ? before.isAny(BEFORE_QUERY)
+              : isRow && (node.is("(") || node.is(",") || node.is("ROW"));
+      isSelectList =
+          node.is("SELECT")
+              || (isSelectList && !Joins.isFrom(level, i) && !node.isAny(Joins.AFTER_FROM));
       while (node.is("(") && node.children().size() == 1 && !Terms.isFunction(before)) {
         node = node.children().getFirst();
       }
       boolean isArgument = isCall && before.isAny(SEPARATORS) && after.isAny(SEPARATORS);
+      boolean startsItem = before.isAny(BEFORE_ITEM) || Node.at(level, i - 2).is("ON");
+      boolean isColumn = isRow || (isSelectList && startsItem && !after.is("::"));
       if (node.kind() != Node.Kind.PARAMETER) {
-        findInferred(node.children(), Terms.isFunction(before) && !before.is("ROW"), inferred);
+        findInferred(
+            node.children(), isRow || (Terms.isFunction(before) && !before.is("ROW")), inferred);
       } else if (isArgument
+          || isColumn
           || before.isAny(BRANCHES)
           || before.isAny(ARITHMETIC)
           || after.isAny(ARITHMETIC)) {

@@ -51,6 +51,33 @@ final class Numbers {
         .hasOperand(value);
   }
 
+  /// Whether a value has the type of an interpolated percentile of numbers. H2 gives that 50,000
+  /// decimal places, and therefore none to a quotient of two.
+  static boolean isPercentile(List<Node> value, ColumnTypes columns) {
+    return new Numbers(
+            columns,
+            (level, at) ->
+                Node.at(level, at + 1).is("(")
+                    ? interpolatesNumbers(level, at, columns)
+                    : !Node.at(level, at + 1).isAny(Set.of("::", "."))
+                        && level.get(at).source().has(Source.Trait.PERCENTILE))
+        .hasOperand(value);
+  }
+
+  private static boolean interpolatesNumbers(List<Node> level, int call, ColumnTypes columns) {
+    if (!level.get(call).isAny(Set.of("PERCENTILE_CONT", "MEDIAN"))) {
+      return false;
+    }
+    List<Node> key =
+        Node.at(level, call + 2).is("WITHIN")
+            ? Node.from(Node.at(level, call + 4).children(), 2).stream()
+                .takeWhile(node -> !node.isAny(Set.of("ASC", "DESC", "NULLS")))
+                .toList()
+            : level.get(call + 1).children();
+    return !Node.at(level, Terms.afterCall(level, call)).is("::")
+        && Terms.whole(key, columns).type() != Term.SqlType.INTERVAL;
+  }
+
   /// Whether a value reads a float or a NUMERIC without a precision, and does not cast it.
   static boolean isFloat(List<Node> value) {
     for (int i = 0; i < value.size(); i++) {

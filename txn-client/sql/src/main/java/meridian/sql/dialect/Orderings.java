@@ -12,6 +12,9 @@ final class Orderings {
 
   private static final Set<String> PREDICATES = Set.of("IN", "ANY", "SOME", "ALL");
 
+  private static final Set<String> WITHIN_TYPES =
+      Set.of("::", "(", "[", "PRECISION", "VARYING", "WITH", "WITHOUT", "TIME", "ZONE");
+
   private Orderings() {}
 
   static List<Node> rewritten(List<Node> written) throws SQLException {
@@ -139,7 +142,7 @@ final class Orderings {
       List<Node> item = items.get(i);
       Node last = Node.at(item, item.size() - 1);
       if (last.is("*")) {
-        break; // the positions after it are not known
+        return name; // the names within it and the positions after it are not known
       }
       if (last.isName() && last.key().equals(name.key())) {
         boolean isAlias = ColumnTypes.followsOperand(item, item.size() - 1);
@@ -147,6 +150,36 @@ final class Orderings {
       }
       isRenamed |= item.stream().anyMatch(node -> node.key().equals(name.key()));
     }
+    for (int i = 0; i < items.size(); i++) {
+      if (impliedName(items.get(i)).equals(name.key())) {
+        return Node.sql(Integer.toString(i + 1)).getFirst();
+      }
+    }
     return name;
+  }
+
+  /// PostgreSQL names an item without an alias after its column or its function, also through
+  /// casts. H2 would sort by the input column of that name.
+  ///
+  /// @return a key, or an empty text for other items
+  private static String impliedName(List<Node> item) {
+    int cast = Node.find(item, 0, "::");
+    for (int i = cast + 1; i < item.size(); i++) {
+      if (!item.get(i - 1).is("::") && !item.get(i).isAny(WITHIN_TYPES)) {
+        return "";
+      }
+    }
+    List<Node> value = item.subList(0, cast);
+    if (value.size() == 1 && value.getFirst().is("(")) {
+      return impliedName(value.getFirst().children());
+    }
+    if (Node.at(value, 1).is("(") && Terms.afterCall(value, 0) == value.size()) {
+      List<Node> arguments = value.get(1).children();
+      return value.getFirst().is("CAST")
+          ? impliedName(arguments.subList(0, Node.find(arguments, 0, "AS")))
+          : value.getFirst().key();
+    }
+    Node last = Node.at(value, value.size() - 1);
+    return last.isName() && Groupings.isColumn(value) ? last.key() : "";
   }
 }

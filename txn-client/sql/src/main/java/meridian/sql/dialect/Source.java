@@ -20,6 +20,8 @@ sealed interface Source {
     COMPUTED_FLOAT,
     /// A NUMERIC without a precision.
     UNLIMITED,
+    /// Computed from PERCENTILE_CONT or MEDIAN of numbers.
+    PERCENTILE,
     /// A difference of two dates.
     DAYS,
     /// An integer to H2, but not to PostgreSQL.
@@ -47,6 +49,7 @@ sealed interface Source {
                 || name.startsWith("REAL")
                 || name.startsWith("FLOAT");
         case UNLIMITED -> name.startsWith("DECFLOAT") && name.matches("\\w+(\\(\\d{3,}\\))?");
+        case PERCENTILE -> name.matches("NUMERIC\\(\\d+, ?\\d{5,}\\)");
         case COMPUTED_FLOAT, DAYS -> false;
         case FRACTION -> column.hasFraction();
       };
@@ -100,6 +103,7 @@ sealed interface Source {
                 case TEXT -> ExpressionTypes.isText(value, columns);
                 case FLOAT -> Numbers.isFloat(value);
                 case UNLIMITED -> Numbers.isUnlimited(value, columns);
+                case PERCENTILE -> Numbers.isPercentile(value, columns);
                 case COMPUTED_FLOAT -> Numbers.computesFloat(value);
                 case DAYS -> Calendars.countsDays(translated().nodes(), columns);
                 case FRACTION -> Numbers.hasFraction(value, columns);

@@ -79,6 +79,15 @@ final class Terms {
     return node.isName() && !node.isAny(KEYWORDS);
   }
 
+  /// The position after the arguments of a call and its WITHIN GROUP, FILTER and OVER.
+  static int afterCall(List<Node> level, int name) {
+    int at = name + (Node.at(level, name + 2).is("WITHIN") ? 5 : 2);
+    while (Node.at(level, at).isAny(Set.of("FILTER", "OVER"))) {
+      at += 2;
+    }
+    return at;
+  }
+
   static boolean isBytes(Node literal) {
     return literal.text().regionMatches(true, 0, "X'", 0, 2);
   }

@@ -43,6 +43,10 @@ public final class TypedParameters {
           case Value.REAL -> "REAL";
           case Value.DOUBLE -> "DOUBLE PRECISION";
           case Value.DECFLOAT -> "DECFLOAT(" + precision(value.getType().getPrecision()) + ")";
+          case Value.BOOLEAN -> "BOOLEAN";
+          case Value.BINARY, Value.VARBINARY -> "VARBINARY";
+          case Value.UUID -> "UUID";
+          case Value.TIME -> "TIME(9)";
           case Value.DATE -> "DATE";
           case Value.TIMESTAMP -> "TIMESTAMP(9)";
           case Value.TIMESTAMP_TZ -> "TIMESTAMP(9) WITH TIME ZONE";
