@@ -18,13 +18,13 @@ final class LogDeletion {
 
   /// Afterwards none of these cells has an intact record.
   static void delete(Cells.Writer cells, Collection<Long> doomed) {
-    Set<byte[]> missed = new TreeSet<>(Arrays::compareUnsigned);
+    Set<Long> missed = new TreeSet<>();
     for (long cell : doomed) {
       byte[] name = LogNames.name(cell);
       if (cells.seek(name) && Arrays.equals(cells.name(), name) && isIntact(cells)) {
         cells.deleteHere();
       } else {
-        missed.add(name);
+        missed.add(cell);
       }
     }
     deleteByWalking(cells, missed, LogDeletion::isIntact);
@@ -32,14 +32,17 @@ final class LogDeletion {
     deleteByWalking(cells, missed, _ -> true);
   }
 
+  /// Goes by the number in a name, as recovery does: the last byte of a vote's name may be damaged.
   private static void deleteByWalking(
-      Cells.Writer cells, Set<byte[]> names, Predicate<Cells.Reader> mayDelete) {
-    boolean more = !names.isEmpty() && cells.first();
+      Cells.Writer cells, Set<Long> doomed, Predicate<Cells.Reader> mayDelete) {
+    boolean more = !doomed.isEmpty() && cells.first();
     while (more) {
-      if (mayDelete.test(cells) && names.remove(cells.name())) {
+      byte[] name = cells.name();
+      boolean hasNumber = LogNames.isEntry(name) || LogNames.isVote(name);
+      if (hasNumber && mayDelete.test(cells) && doomed.remove(LogNames.cellOf(name))) {
         cells.deleteHere();
       }
-      more = !names.isEmpty() && cells.next();
+      more = !doomed.isEmpty() && cells.next();
     }
   }
 

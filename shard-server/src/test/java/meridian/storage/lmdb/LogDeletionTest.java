@@ -89,6 +89,17 @@ class LogDeletionTest {
     assertEquals(new RecoveredLog(Ballot.ZERO, Ballot.ZERO, 0, entries), recovered(SHARD));
   }
 
+  /// The last byte of a vote's name is not part of its sequence number.
+  @Test
+  void aRepairedVoteIsNotReportedAgain() throws IOException {
+    commit(List.of(new LogWrite.Vote(SHARD, Samples.vote(random))));
+    flip(namesOfChild(namesOfRoot().getLast()).getLast() + LOWEST_BYTE + 1);
+    assertTrue(recovered(SHARD).damaged());
+    commit(List.of(new LogWrite.Repaired(SHARD)));
+
+    assertEquals(new RecoveredLog(Ballot.ZERO, Ballot.ZERO, 0, entries), recovered(SHARD));
+  }
+
   /// The numbers of the shards differ in their lowest bit. The second has no record yet.
   @Test
   void aNewShardDoesNotOverwriteAPromiseUnderADamagedName() throws IOException {
