@@ -3,6 +3,7 @@ package meridian.storage.lmdb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.BitSet;
 import meridian.storage.lmdb.FailingDisk.Damaged;
 
 /// Reads all pages of an LMDB file that are in use, as files are read. LMDB itself reads them by
@@ -131,8 +132,13 @@ final class PageCheck {
       throw damaged(number);
     }
     records += flags == FLAG_LEAF ? nodes : 0;
+    BitSet offsets = new BitSet(meta.pageBytes());
     for (int i = 0; i < nodes; i++) {
       int at = nodeAt(page, i);
+      if (offsets.get(at)) {
+        throw damaged(number); // A damaged offset shows one node twice, and hides another.
+      }
+      offsets.set(at);
       long size = Integer.toUnsignedLong(page.getInt(at));
       int nodeFlags = Short.toUnsignedInt(page.getShort(at + 4));
       int data = at + NODE_BYTES + Short.toUnsignedInt(page.getShort(at + 6));

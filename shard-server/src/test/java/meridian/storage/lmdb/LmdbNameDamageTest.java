@@ -122,6 +122,18 @@ class LmdbNameDamageTest {
     assertTrue(found.isDamage() && found.damage().contains("records of"), found::toString);
   }
 
+  /// The page lists its second record twice. Both are intact, and the number of records is right.
+  @Test
+  void aRecordThatADamagedOffsetHidesIsMissedAtTheNextStart() throws IOException {
+    int pageBytes = new LmdbFile(directory.state()).check().pageBytes();
+    int firstOffset = inLeaves.getLast().offset() / pageBytes * pageBytes + 16;
+    System.arraycopy(whole, firstOffset + 2, whole, firstOffset, 2);
+    Files.write(file(), whole);
+    StoreUnusable found =
+        assertThrows(StoreUnusable.class, () -> LmdbStores.openState(directory, SMALL));
+    assertTrue(found.isDamage(), found::toString);
+  }
+
   private boolean isGivenUp(StateStore store, int trial) {
     try {
       content.write(store, 3);
