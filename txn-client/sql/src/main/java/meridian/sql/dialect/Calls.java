@@ -106,7 +106,7 @@ final class Calls {
               ? Node.sql("#(#)", name, Numbers.limited(all))
               : List.of();
       case "COALESCE", "GREATEST", "LEAST" ->
-          Node.sql("#(#)", name, joined(Casts.alike(arguments)));
+          Node.sql("#(#)", name, Term.joined(Casts.alike(arguments)));
       case "NULLIF" -> hasTwo ? nullIf(Casts.alike(arguments)) : List.of();
       case "JSON_BUILD_OBJECT", "JSONB_BUILD_OBJECT" -> Node.sql("JSON_OBJECT(#)", members());
       case "JSON_BUILD_ARRAY", "JSONB_BUILD_ARRAY" ->
@@ -118,9 +118,10 @@ final class Calls {
   }
 
   /// H2 would compare the texts of JSON, and keep an integer's type beside a NUMERIC.
-  private List<Node> nullIf(List<Term> pair) throws SQLException {
-    Term value = pair.getFirst();
-    Term other = pair.getLast();
+  private List<Node> nullIf(List<Term> written) throws SQLException {
+    Term other = written.getLast();
+    Term value = Comparands.asColumn(written.getFirst(), other, columns);
+    List<Term> pair = List.of(value, other);
     if (!columns.definesTable() && value.type() == SqlType.JSON) {
       return Node.sql(
           "NULLIF(#, CASE WHEN MERIDIAN_JSON_EQUAL(#, #) THEN # END)",
@@ -130,8 +131,9 @@ final class Calls {
           value.nodes());
     }
     return value.type() == SqlType.INTEGER && other.type() == SqlType.NUMERIC
-        ? Node.sql("COALESCE(#(#), NULLIF(#, #))", name, joined(pair), other.nodes(), other.nodes())
-        : Node.sql("#(#)", name, joined(pair));
+        ? Node.sql(
+            "COALESCE(#(#), NULLIF(#, #))", name, Term.joined(pair), other.nodes(), other.nodes())
+        : Node.sql("#(#)", name, Term.joined(pair));
   }
 
   // --- dates ---
@@ -365,7 +367,10 @@ final class Calls {
     return count.is(Node.Kind.NUMBER) || Node.written(count.nodes()).endsWith(" AS NUMERIC(7))")
         ? List.of()
         : Node.sql(
-            "#(#, CAST(# AS NUMERIC(7)))", name, joined(arguments.subList(0, 2)), count.nodes());
+            "#(#, CAST(# AS NUMERIC(7)))",
+            name,
+            Term.joined(arguments.subList(0, 2)),
+            count.nodes());
   }
 
   private List<Node> concat() throws SQLException {
@@ -384,7 +389,7 @@ final class Calls {
       }
     }
     return Node.sql(
-        name.is("CONCAT") && texts.size() == 1 ? "#(#, '')" : "#(#)", name, joined(texts));
+        name.is("CONCAT") && texts.size() == 1 ? "#(#, '')" : "#(#)", name, Term.joined(texts));
   }
 
   /// H2's PERCENTILE_DISC takes the nearest value, and PostgreSQL's the first one that reaches the
@@ -431,7 +436,8 @@ final class Calls {
 
   /// H2 converts the default of LAG and LEAD to the type of the value, so that gets the type of
   /// both.
-  private List<Node> withDefault(Term fallback) throws SQLException {
+  private List<Node> withDefault(Term written) throws SQLException {
+    Term fallback = Comparands.alike(List.of(arguments.getFirst(), written), columns).getLast();
     if (fallback.is(Node.Kind.STRING) || fallback.is("NULL") || fallback.is("0")) {
       return List.of();
     }
@@ -459,13 +465,5 @@ final class Calls {
               arguments.get(i).nodes()));
     }
     return members;
-  }
-
-  private static List<Node> joined(List<Term> terms) throws SQLException {
-    var nodes = new ArrayList<>(terms.getFirst().nodes());
-    for (Term term : terms.subList(1, terms.size())) {
-      nodes.addAll(Node.sql(", #", term.nodes()));
-    }
-    return nodes;
   }
 }

@@ -56,24 +56,27 @@ final class CaseResults {
       old.clear();
       old.addAll(alike.get(i).nodes());
     }
-    out = withJsonKeys(out, columns);
+    out = withComparands(out, columns);
     return mayFold(out) && mayDifferInType(alike) && !dividesByZero(out) ? unfoldable(out) : out;
   }
 
-  /// Makes `CASE j WHEN ...` compare the values of JSON, where H2 would compare texts.
-  private static List<Node> withJsonKeys(List<Node> body, ColumnTypes columns) throws SQLException {
+  /// Makes `CASE x WHEN ...` compare the values of JSON or bytes, where H2 would compare texts.
+  private static List<Node> withComparands(List<Node> body, ColumnTypes columns)
+      throws SQLException {
     int when = Node.find(body, 0, "WHEN");
-    if (when == 0
-        || columns.definesTable()
-        || Terms.whole(body.subList(0, when), columns).type() != SqlType.JSON) {
+    Term operand = Terms.whole(body.subList(0, when), columns);
+    if (when == 0 || columns.definesTable() || !operand.type().isEncoded()) {
       return body;
     }
-    var out = new ArrayList<>(JsonKeys.key(body.subList(0, when)));
+    boolean isJson = operand.type() == SqlType.JSON;
+    var out = new ArrayList<>(isJson ? JsonKeys.key(operand.nodes()) : operand.nodes());
     for (int i = when, open = 0, start = 0; i < body.size(); i++) {
       Node node = body.get(i);
       if (open == 0 && node.is("THEN")) {
         List<Node> value = out.subList(start, out.size());
-        List<Node> key = JsonKeys.key(value);
+        Term written = Terms.whole(List.copyOf(value), columns);
+        List<Node> key =
+            isJson ? JsonKeys.key(value) : Casts.alike(List.of(operand, written)).getLast().nodes();
         value.clear();
         out.addAll(key);
       }

@@ -155,7 +155,7 @@ final class Casts {
             .toList();
     SqlType common = SqlType.common(types);
     return types.stream()
-        .filter(one -> one == SqlType.JSON || one == SqlType.BINARY)
+        .filter(SqlType::isEncoded)
         .findFirst()
         .orElse(common.isPoint() ? common : SqlType.UNKNOWN);
   }

@@ -12,7 +12,7 @@ final class ColumnTypes {
   final Work work;
 
   private final boolean definesTable;
-  private final boolean hasReturning;
+  private final boolean isPreparedLate;
   private final List<Node> statement;
   private final Function<String, List<Dialect.Column>> columnsOf;
   private final Set<String> seen = new HashSet<>();
@@ -25,7 +25,9 @@ final class ColumnTypes {
   ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf, Work work) {
     this.work = work;
     this.definesTable = Clauses.definesColumns(statement);
-    this.hasReturning = Node.find(statement, 0, "RETURNING") < statement.size();
+    this.isPreparedLate =
+        Node.find(statement, 0, "RETURNING") < statement.size()
+            || Node.find(statement, 0, "ON", "CONFLICT") < statement.size();
     this.statement = statement;
     this.columnsOf = columnsOf;
   }
@@ -58,8 +60,9 @@ final class ColumnTypes {
         && (Node.at(statement, 1).is("VIEW") || Node.at(statement, 3).is("VIEW"));
   }
 
-  boolean hasReturning() {
-    return hasReturning;
+  /// Whether H2 prepares the statement when its parameters are set. It then converts no text.
+  boolean isPreparedLate() {
+    return isPreparedLate;
   }
 
   /// Whether the statement defines a table, where only H2's functions may be called.

@@ -1,5 +1,6 @@
 package meridian.sql.dialect;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import meridian.sql.dialect.Term.SqlType;
@@ -96,14 +97,21 @@ final class ExpressionTypes {
         selects.stream().map(one -> Groupings.valueOf(one.items().getFirst())).toList(), columns);
   }
 
-  /// The type that values share. Literal texts take that of the others.
+  /// The type that values share. Literal texts take that of the others, and so do parameters beside
+  /// JSON or bytes.
   static SqlType common(List<List<Node>> values, ColumnTypes columns) {
-    return SqlType.common(
-        values.stream()
-            .map(one -> Terms.whole(one, columns))
-            .filter(one -> !takesAnyType(one))
-            .map(Term::type)
-            .toList());
+    List<SqlType> types = new ArrayList<>();
+    boolean hasParameter = false;
+    for (List<Node> nodes : values) {
+      Term value = Terms.whole(nodes, columns);
+      if (value.is(Node.Kind.PARAMETER)) {
+        hasParameter = true;
+      } else if (!takesAnyType(value)) {
+        types.add(value.type());
+      }
+    }
+    SqlType common = SqlType.common(types);
+    return hasParameter && !common.isEncoded() ? SqlType.UNKNOWN : common;
   }
 
   /// Whether a value is a literal text. H2 keeps trailing blanks beside a CHAR(n), so one with them

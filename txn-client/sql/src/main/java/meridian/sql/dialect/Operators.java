@@ -2,6 +2,7 @@ package meridian.sql.dialect;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import meridian.sql.dialect.Term.SqlType;
@@ -13,7 +14,14 @@ final class Operators extends Arithmetic {
 
   private static final Set<String> BEFORE_MATCH = Set.of("+", "-", "*", "/", "%", "||");
 
-  private static final Set<String> BEFORE_CONDITION = Set.of("WHERE", "SELECT", "ON");
+  private static final Set<String> QUANTIFIERS = Set.of("ANY", "SOME", "ALL");
+
+  /// The operators that bind more tightly than a comparison.
+  private static final Set<String> TIGHTER =
+      Set.of("+", "-", "*", "/", "%", "||", "->", "->>", "#>", "#>>", "@>", "<@");
+
+  private static final Set<String> BEFORE_CONDITION =
+      Set.of("WHERE", "SELECT", "ON", "WHEN", "RETURNING");
 
   private static final Set<String> BEFORE_NAME =
       Set.of("ADD", "ALTER", "COLUMN", "CONSTRAINT", "EXISTS", "REFERENCES", "TABLE");
@@ -52,6 +60,7 @@ final class Operators extends Arithmetic {
       case "~", "~*", "!~", "!~*" -> match(term.first().word(), ARITHMETIC);
       case "REGEXP" -> regexp(term);
       case "=", "<>", "!=", "<", "<=", ">", ">=" -> compare(term);
+      case "IS" -> is(term);
       case "IN" -> in(term);
       case "BETWEEN" -> between(term);
       case "DEFAULT" -> columnDefault(term);
@@ -186,7 +195,49 @@ final class Operators extends Arithmetic {
         Term.nodes(in.subList(start, at)));
   }
 
+  /// Types the operand before an operator and some of those after it.
+  ///
+  /// @param back the position of the former
+  /// @param ahead the positions of the latter
+  private void typeOperands(int back, int... ahead) throws SQLException {
+    int end = ahead[ahead.length - 1];
+    if (back > out.size()
+        || at + end >= in.size()
+        || last(back + 1).isAny(TIGHTER)
+        || next(end + 1).isAny(TIGHTER)) {
+      return;
+    }
+    var operands = new ArrayList<>(List.of(last(back)));
+    Arrays.stream(ahead).forEach(position -> operands.add(next(position)));
+    List<Term> typed = Comparands.alike(operands, columns);
+    out.set(out.size() - back, typed.getFirst());
+    for (int i = 0; i < ahead.length; i++) {
+      in.set(at + ahead[i], typed.get(i + 1));
+    }
+  }
+
+  private void is(Term operator) throws SQLException {
+    int distinct = next(0).is("NOT") ? 1 : 0;
+    if (next(distinct).is("DISTINCT") && next(distinct + 1).is("FROM")) {
+      typeOperands(1, distinct + 2);
+    }
+    out.add(operator);
+  }
+
   private void compare(Term operator) throws SQLException {
+    // Beside a column a parameter has that column's type, also in the statement's metadata.
+    boolean isTypedByH2 =
+        isInSet
+            || (next(0).is(Node.Kind.PARAMETER)
+                && isColumn(last(1).nodes())
+                && last(1).type() == SqlType.BINARY);
+    if (next(0).isAny(QUANTIFIERS)) {
+      if (Casts.isUntyped(last(1))) {
+        typeOperands(1, 1);
+      }
+    } else if (!isTypedByH2 || columns.isPreparedLate()) {
+      typeOperands(1, 0);
+    }
     if (operator.isAny(Set.of("=", "<>", "!="))
         && last(1).type() == SqlType.JSON
         && comparesJson()) {
@@ -200,7 +251,7 @@ final class Operators extends Arithmetic {
       return;
     }
     List<Node> set = next(1).first().children();
-    if (next(0).isAny(Set.of("ANY", "SOME", "ALL")) && set.size() == 1) {
+    if (next(0).isAny(QUANTIFIERS) && set.size() == 1) {
       List<Node> array = Casts.array(Term.of(set, SqlType.UNKNOWN));
       in.set(at + 1, Term.of(List.of(next(1).first().with(array)), SqlType.UNKNOWN));
     }
@@ -211,12 +262,6 @@ final class Operators extends Arithmetic {
     }
     if (last(1).is(Node.Kind.STRING) && !last(2).is("||")) {
       out.add(Casts.coerced(out.removeLast(), next(0).type()));
-    }
-    if (next(0).is(Node.Kind.PARAMETER)
-        && columns.hasReturning()
-        && last(1).type() == SqlType.BINARY) {
-      // H2 prepares such a change when its parameters are set, and then converts no text.
-      in.set(at, Casts.alike(List.of(last(1), next(0))).getLast());
     }
     SqlType left = next(0).is(Node.Kind.STRING) ? last(1).type() : SqlType.UNKNOWN;
     if (left == SqlType.PADDED && !last(2).is("||") && !next(1).is("||")) {
@@ -239,8 +284,15 @@ final class Operators extends Arithmetic {
 
   private void in(Term operator) throws SQLException {
     int back = last(1).is("NOT") ? 2 : 1;
-    Term left = last(back);
     boolean isWhole = !last(back + 1).is("||");
+    if (isWhole
+        && next(0).is("(")
+        && (Casts.isUntyped(last(back)) || Comparands.fields(last(back), columns).size() > 1)) {
+      List<Term> sides = Comparands.alikeInList(last(back), next(0), columns);
+      out.set(out.size() - back, sides.getFirst());
+      in.set(at, sides.getLast());
+    }
+    Term left = last(back);
     List<Node> list = next(0).first().children();
     List<Node> keys =
         isWhole
@@ -291,8 +343,17 @@ final class Operators extends Arithmetic {
   }
 
   private void between(Term operator) throws SQLException {
+    int back = last(1).is("NOT") ? 2 : 1;
+    if (next(1).is("AND")) {
+      typeOperands(back, 0, 2);
+      if (last(back).is(Node.Kind.PARAMETER) && at + 2 < in.size() && !next(3).isAny(TIGHTER)) {
+        // H2 would compare the parameter with such a bound as a text.
+        in.set(at, Comparands.asColumn(next(0), next(2), columns));
+        in.set(at + 2, Comparands.asColumn(next(2), next(0), columns));
+      }
+    }
     if (next(0).is(Node.Kind.STRING) || next(2).is(Node.Kind.STRING)) {
-      SqlType type = last(last(1).is("NOT") ? 2 : 1).type();
+      SqlType type = last(back).type();
       if (type.isPoint() && next(1).is("AND") && at + 2 < in.size()) {
         in.set(at, Casts.coerced(next(0), type));
         in.set(at + 2, Casts.coerced(next(2), type));

@@ -1,5 +1,7 @@
 package meridian.sql.dialect;
 
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,6 +29,11 @@ record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
 
     boolean isPoint() {
       return this == DATE || this == TIMESTAMP || this == TIMESTAMPTZ;
+    }
+
+    /// Whether a text stands for other bytes than its own.
+    boolean isEncoded() {
+      return this == JSON || this == BINARY;
     }
 
     /// The type that several values share; integers beside a NUMERIC do not count, nor do dates and
@@ -88,6 +95,15 @@ record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
 
   static Term at(List<Term> terms, int index) {
     return index >= 0 && index < terms.size() ? terms.get(index) : NONE;
+  }
+
+  /// Some terms with commas between them.
+  static List<Node> joined(List<Term> terms) throws SQLException {
+    var nodes = new ArrayList<>(terms.getFirst().nodes());
+    for (Term term : terms.subList(1, terms.size())) {
+      nodes.addAll(Node.sql(", #", term.nodes()));
+    }
+    return nodes;
   }
 
   static List<Node> nodes(List<Term> terms) {

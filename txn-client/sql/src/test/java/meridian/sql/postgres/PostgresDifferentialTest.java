@@ -14,6 +14,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -235,6 +236,8 @@ class PostgresDifferentialTest {
     String type = rows.getMetaData().getColumnTypeName(column).toLowerCase(Locale.ROOT);
     return switch (rows.getObject(column)) {
       case null -> "NULL";
+      case Object any when type.startsWith("json") -> rows.getString(column);
+      case Long whole -> whole.toString();
       case Number number ->
           new BigDecimal(number.toString())
               .round(DIGITS_COMPARED)
@@ -246,6 +249,8 @@ class PostgresDifferentialTest {
           rows.getObject(column, OffsetDateTime.class).toInstant().toString();
       case Object any when type.equals("timestamp") ->
           rows.getObject(column, LocalDateTime.class).toString();
+      case Object any when type.equals("time") ->
+          rows.getObject(column, LocalTime.class).toString();
       case Object other -> other.toString();
     };
   }

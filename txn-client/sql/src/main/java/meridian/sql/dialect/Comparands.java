@@ -1,0 +1,98 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Gives string literals and parameters the type of the values that they are compared with.
+final class Comparands {
+  private static final Set<String> QUERIES = Set.of("SELECT", "VALUES", "WITH", "TABLE");
+
+  private Comparands() {}
+
+  /// Reads texts beside JSON or bytes as values of that type, also in the fields of rows. H2 would
+  /// convert them without reading them.
+  ///
+  /// @param operands translated
+  static List<Term> alike(List<Term> operands, ColumnTypes columns) throws SQLException {
+    List<List<Term>> rows = operands.stream().map(one -> fields(one, columns)).toList();
+    int width = rows.getFirst().size();
+    if (width < 2 || rows.stream().anyMatch(row -> row.size() != width)) {
+      boolean needsReading =
+          operands.stream().map(Casts::bare).anyMatch(Casts::isUntyped)
+              && operands.stream().anyMatch(one -> one.type().isEncoded());
+      return needsReading ? Casts.alike(operands) : operands;
+    }
+    List<List<Term>> typed = rows.stream().<List<Term>>map(ArrayList::new).toList();
+    for (int i = 0; i < width; i++) {
+      int field = i;
+      List<Term> column = alike(rows.stream().map(row -> row.get(field)).toList(), columns);
+      for (int row = 0; row < rows.size(); row++) {
+        typed.get(row).set(field, column.get(row));
+      }
+    }
+    var all = new ArrayList<Term>();
+    for (int row = 0; row < rows.size(); row++) {
+      all.add(withFields(operands.get(row), typed.get(row)));
+    }
+    return all;
+  }
+
+  /// The same for the two sides of IN.
+  static List<Term> alikeInList(Term value, Term list, ColumnTypes columns) throws SQLException {
+    List<Term> items = fields(list, columns);
+    if (items.isEmpty()) {
+      return List.of(alike(List.of(value, selected(list, columns)), columns).getFirst(), list);
+    }
+    var operands = new ArrayList<>(List.of(value));
+    operands.addAll(items);
+    List<Term> typed = alike(operands, columns);
+    return List.of(typed.getFirst(), withFields(list, typed.subList(1, typed.size())));
+  }
+
+  /// The row that a subquery selects; the subquery itself if it has one column.
+  private static Term selected(Term query, ColumnTypes columns) throws SQLException {
+    List<Select> selects = Select.allOf(query.first().children());
+    if (selects.isEmpty() || selects.getFirst().items().size() < 2) {
+      return query;
+    }
+    return withFields(
+        query,
+        selects.getFirst().items().stream()
+            .map(item -> Terms.whole(Groupings.valueOf(item), columns))
+            .toList());
+  }
+
+  /// Makes H2 convert a text to the type of a column that it does not stand next to.
+  static Term asColumn(Term value, Term column, ColumnTypes columns) throws SQLException {
+    List<Node> name = column.nodes();
+    boolean converts =
+        Casts.isUntyped(value)
+            && Operators.isColumn(name)
+            && !column.is("NULL")
+            && column.type() != SqlType.PADDED
+            && !ExpressionTypes.isText(name, columns);
+    return converts
+        ? new Term(
+            Node.sql("COALESCE(#, NULLIF(#, #))", value.nodes(), name, name), column.lazyType())
+        : value;
+  }
+
+  /// The fields of a row or the items of a list; none for any other term.
+  static List<Term> fields(Term term, ColumnTypes columns) {
+    List<Node> nodes = term.nodes();
+    List<Node> inside = nodes.getLast().children();
+    boolean isList = term.is("(") || (nodes.size() == 2 && term.first().is("ROW"));
+    return isList && !inside.isEmpty() && !inside.getFirst().isAny(QUERIES)
+        ? Node.split(inside, ",").stream().map(one -> Terms.whole(one, columns)).toList()
+        : List.of();
+  }
+
+  private static Term withFields(Term row, List<Term> fields) throws SQLException {
+    var nodes = new ArrayList<>(row.nodes());
+    nodes.set(nodes.size() - 1, nodes.getLast().with(Term.joined(fields)));
+    return new Term(nodes, row.lazyType());
+  }
+}
