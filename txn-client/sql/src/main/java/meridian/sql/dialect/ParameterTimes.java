@@ -102,16 +102,29 @@ public final class ParameterTimes {
 
   /// @param insert the position of an INSERT, which may be a clause of a MERGE
   private void findTargets(List<Node> level, int insert) {
-    int rows = Math.min(Node.find(level, insert, "VALUES"), Node.find(level, insert, "SELECT"));
-    if (rows == level.size()) {
-      return;
+    for (int rows = insert; rows < level.size(); rows++) {
+      if (startsRows(level.get(rows)) && !level.get(rows - 1).is("AS")) {
+        assignRows(level, rows, columns(level, level.subList(insert, rows)));
+        return;
+      }
     }
-    List<Kind> columns = columns(level, level.subList(insert, rows));
-    if (level.get(rows).is("SELECT")) {
+  }
+
+  private static boolean startsRows(Node node) {
+    return node.is("(")
+        ? startsRows(Node.at(node.children(), 0))
+        : node.is("VALUES") || node.is("SELECT");
+  }
+
+  private void assignRows(List<Node> level, int rows, List<Kind> columns) {
+    if (level.get(rows).is("(")) {
+      assignRows(level.get(rows).children(), 0, columns);
+    } else if (level.get(rows).is("SELECT")) {
       Select.allOf(level).forEach(select -> assign(select.items(), columns));
-    }
-    for (int i = rows; Node.at(level, i + 1).is("("); i += 2) {
-      assign(Node.split(level.get(i + 1).children(), ","), columns);
+    } else {
+      for (int i = rows; Node.at(level, i + 1).is("("); i += 2) {
+        assign(Node.split(level.get(i + 1).children(), ","), columns);
+      }
     }
   }
 
@@ -168,11 +181,16 @@ public final class ParameterTimes {
         Kind kind = beside.or(targets.getOrDefault(node, Kind.UNKNOWN)).or(ofLevel);
         if (node.kind() != Node.Kind.PARAMETER) {
           visit(node.children(), kind);
-        } else if (!Node.at(expression, i + 1).is("IS")) {
+        } else if (!isNullTest(expression, i + 1)) {
           found.merge(node.number(), cast(expression, i + 1).or(kind), Kind::and);
         }
       }
     }
+  }
+
+  private static boolean isNullTest(List<Node> expression, int at) {
+    return Node.startsWith(expression, at, "IS", "NULL")
+        || Node.startsWith(expression, at, "IS", "NOT", "NULL");
   }
 
   private static List<List<Node>> expressions(List<Node> level) {

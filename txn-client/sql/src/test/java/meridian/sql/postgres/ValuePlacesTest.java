@@ -8,7 +8,9 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.Date;
 import java.sql.SQLException;
+import java.sql.Timestamp;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -28,7 +31,10 @@ import org.junit.jupiter.api.Test;
 
 /// Values of every type in every place of `postgres-places.txt`, as parameters and as literals.
 /// Meridian returns and stores what PostgreSQL does, or refuses the statement.
+///
+/// By default the test takes a fixed sample. `-Dpostgres.allCalls=true` runs all statements.
 class ValuePlacesTest {
+  private static final boolean IS_COMPLETE = Boolean.getBoolean("postgres.allCalls");
   private static final Path PLACES = Path.of("src/test/resources/postgres-places.txt");
   private static final Pattern VALUE = Pattern.compile("§([12])");
 
@@ -75,6 +81,46 @@ class ValuePlacesTest {
               "00000000-0000-4000-8000-000000000000"),
           new Type("jsonb", text -> text, "{\"a\":1}", "[true]", "\"x\""));
 
+  /// Parameters of another type than the column.
+  private static final List<Type> MIXED =
+      List.of(
+          new Type("int", BigDecimal::new, "9", "10.5", "10"),
+          new Type("int", Long::valueOf, "9", "10000000000", "10"),
+          new Type("smallint", Double::valueOf, "9", "9.75", "10"),
+          new Type("numeric(8, 1)", BigDecimal::new, "9", "10.125", "10.1"),
+          new Type("numeric(8, 3)", Integer::valueOf, "9", "10", "9.5"),
+          new Type("float8", BigDecimal::new, "9", "10.125", "10"),
+          new Type("varchar(3)", text -> text, "abc", "abcde", "ab"),
+          new Type(
+              "date",
+              text -> LocalDateTime.parse(text.contains("T") ? text : text + "T00:00"),
+              "2024-01-01",
+              "2024-01-02T09:00:00",
+              "2024-01-02"),
+          new Type("timestamp", LocalDate::parse, "2024-01-01", "2024-01-02", "2024-01-02 09:00"),
+          new Type(
+              "timestamptz",
+              LocalDateTime::parse,
+              "2024-01-01T22:00:00",
+              "2024-07-02T09:00:00",
+              "2024-07-02 09:00"),
+          new Type(
+              "timestamptz", LocalDate::parse, "2024-01-01", "2024-07-02", "2024-07-02 01:00Z"),
+          new Type(
+              "timestamptz",
+              Timestamp::valueOf,
+              "2024-01-01 22:00:00",
+              "2024-07-02 09:00:00.5",
+              "2024-07-02 09:00"),
+          new Type(
+              "timestamp",
+              Timestamp::valueOf,
+              "2024-01-01 22:00:00",
+              "2024-07-02 09:00:00.5",
+              "2024-07-02 09:00"),
+          new Type("date", Date::valueOf, "2024-01-01", "2024-07-02", "2024-03-02"),
+          new Type("int", text -> text.equals("9") ? 9 : null, "9", "null", "10"));
+
   private enum Form {
     PARAMETER,
     TEXT_PARAMETER,
@@ -84,6 +130,7 @@ class ValuePlacesTest {
   }
 
   private final List<String> wrong = new ArrayList<>();
+  private final Random sample = new Random(1);
   private int compared;
 
   @Test
@@ -92,25 +139,40 @@ class ValuePlacesTest {
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
     List<String> places =
         Files.readAllLines(PLACES).stream().filter(line -> !line.startsWith("--")).toList();
+    // Elsewhere a parameter of another type is returned in the type that each driver gives it.
+    List<String> conditionsAndChanges =
+        places.stream()
+            .filter(place -> place.matches("(select id from|insert|update|delete|merge) .*"))
+            .toList();
     try (var server = new Postgres(programs.get());
         Connection theirs = server.connect()) {
       for (Type type : TYPES) {
-        try (var local = new Local(100);
-            Connection ours = local.connect()) {
-          createTables(ours, type);
-          createTables(theirs, type);
-          for (String place : places) {
-            for (Form form : Form.values()) {
-              compare(type, form, filled(place, type, form), ours, theirs);
-            }
-          }
-        }
+        compare(type, places, List.of(Form.values()), theirs);
+      }
+      for (Type type : MIXED) {
+        compare(type, conditionsAndChanges, List.of(Form.PARAMETER), theirs);
       }
     }
     System.out.println("compared " + compared + " statements");
     wrong.forEach(System.out::println);
     assertTrue(wrong.isEmpty(), () -> wrong.size() + " differ, the first: " + wrong.getFirst());
-    assertTrue(compared > 4_000, "refusals test little: " + compared);
+    assertTrue(compared > 2_500, "refusals test little: " + compared);
+  }
+
+  private void compare(Type type, List<String> places, List<Form> forms, Connection theirs)
+      throws SQLException {
+    try (var local = new Local(100);
+        Connection ours = local.connect()) {
+      createTables(ours, type);
+      createTables(theirs, type);
+      for (String place : places) {
+        for (Form form : forms) {
+          if (IS_COMPLETE || sample.nextInt(3) == 0) {
+            compare(type, form, filled(place, type, form), ours, theirs);
+          }
+        }
+      }
+    }
   }
 
   private static void createTables(Connection connection, Type type) throws SQLException {
