@@ -47,6 +47,15 @@ final class GarbageCollector {
     }
   }
 
+  /// Ends the snapshots that may have shown commits which a rebuild has lost (rule N14). It must
+  /// precede any TsLimit of the ballot. The log does not tell whether an earlier leader has done
+  /// so. Nodes recover from a rebuild of the directory by its counters instead (rule N9).
+  void expireLostSnapshots(Voter leading, Timestamp clock, Effects out) {
+    if (group.configuration().isRebuilt() && !shard.equals(ShardId.DIRECTORY)) {
+      leading.append(new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 0, clock), out);
+    }
+  }
+
   /// A message for each pair of shards would be most of what a large cluster does while it is idle.
   private void tellResolved(Effects out) {
     Timestamp resolved = ledger.resolvedThrough();

@@ -324,10 +324,11 @@ public final class Participant {
         new CoordinatorMessage.Status(shard, d.txn(), new TxnStatus.Settled(known)));
   }
 
-  public void lead() {
+  public void lead(Timestamp clock, Effects out) {
     Voter voter = new Voter(settings, group, ledger, elector.electorate());
     leadership.lead(voter);
     resharding = Optional.of(new Resharding(group, ledger, voter, random));
+    collector.expireLostSnapshots(voter, clock, out);
     reads.changed();
   }
 

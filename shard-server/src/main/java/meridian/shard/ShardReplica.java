@@ -581,7 +581,7 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public void lead(Ballot ballot, Now now, Effects out) {
-    participant.lead();
+    participant.lead(Timestamp.ofMicros(now.wallMicros()), out);
   }
 
   @Override

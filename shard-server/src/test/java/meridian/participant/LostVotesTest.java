@@ -28,6 +28,7 @@ import meridian.model.KeyRange;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -175,6 +176,30 @@ class LostVotesTest {
     assertFalse(passes(lost));
     assertFalse(passes(overwritten));
     assertTrue(passes(read()));
+  }
+
+  /// N14: an earlier page of that snapshot may show a commit that the survivor lacks.
+  @Test
+  void aSnapshotFromBeforeTheRebuildIsRefused() {
+    bench.written("a", "old");
+    bench.pass(2_000);
+    Timestamp before = bench.clock();
+    rebuild();
+    readAsOf(before);
+    bench.takeOne(CoordinatorMessage.ReadTooOld.class);
+
+    readAsOf(bench.clock());
+    assertEquals(
+        1, bench.takeOne(CoordinatorMessage.ReadReply.class).pages().getFirst().rows().size());
+  }
+
+  private void readAsOf(Timestamp at) {
+    bench.pass(1_000_000);
+    bench.chooseAll();
+    bench.sent.clear();
+    List<Reading.Range> ranges = List.of(Reading.Range.point(A));
+    bench.ask(
+        new ParticipantMessage.ReadRequest(SHARD, 3, 1, ranges, Reading.Mode.NEAREST, at, false));
   }
 
   /// N14: the next leader would adopt the tentative vote. This replica is an elector of a later
