@@ -3,10 +3,12 @@ package meridian.txn;
 import java.util.OptionalLong;
 import meridian.model.Timestamp;
 
-/// What the coordinators' clock says now, as far as can be told: the last reading that one of them
-/// sent, and the time that has passed since. It is late by the way that the reading took. The last
-/// reading counts, not the largest: one clock far ahead must not make every other coordinator
-/// refuse what this client mints.
+/// An estimate of the coordinators' clock. Between answers it advances with the client's own clock.
+///
+/// When an answer arrives, its coordinator's clock lies between the reading and the reading plus
+/// the age of the request. The estimate moves to the nearest point of that interval, so no delay
+/// moves it away from that clock. It can move back: one clock far ahead must not make every other
+/// coordinator refuse this client's ids.
 final class ClockEstimate {
   private Timestamp reading = Timestamp.ZERO;
   private long readAtMicros;
