@@ -8,6 +8,7 @@ import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.node.ClusterClock;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.node.Stamp;
@@ -23,6 +24,7 @@ import meridian.node.Stamp;
 /// that member's clock is enough if the node's own clock agrees with it.
 final class ClockQuorum {
   private static final long ASK_MICROS = 100_000;
+  private static final long REFRESH_MICROS = 1_000_000;
   private static final long WAIT_MICROS = 3_000_000;
 
   private static final long AGREEMENT_MILLIS = 1_000;
@@ -56,6 +58,15 @@ final class ClockQuorum {
 
   private boolean holdsKeys() {
     return router.map().shards().stream().anyMatch(shard -> shard.replicas().contains(self));
+  }
+
+  /// Renews the readings while clocks disagree, since a node may hear only a minority of the
+  /// servers otherwise (rule K9).
+  void refresh(ClusterClock clock, Now now, Effects out) {
+    if (now.monotonicMicros() - askedMicros >= REFRESH_MICROS && clock.isDisputed()) {
+      clock.forgetSilent(router.servers());
+      ask(now, out);
+    }
   }
 
   /// Makes every server send a message, which carries its clock.

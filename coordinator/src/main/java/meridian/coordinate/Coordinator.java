@@ -125,6 +125,13 @@ public final class Coordinator implements Node {
     }
   }
 
+  /// Keeps the clock's readings of other servers current. Called at each tick.
+  void refresh(ClusterClock clock, Now now, Effects out) {
+    if (knowsTime) {
+      clockQuorum.refresh(clock, now, out);
+    }
+  }
+
   /// Transactions and reads under way.
   public int inFlight() {
     return commits.inFlight() + programs.inFlight() + fetches.inFlight();

@@ -38,7 +38,11 @@ public final class CoordinatorNode implements Node {
     }
     coordinator.countServers(clusterClock);
     coordinator.knowsTime(clusterClock.hasHeardMajority());
-    coordinator.step(input, clusterClock.adjust(raw), out);
+    Now now = clusterClock.adjust(raw);
+    coordinator.step(input, now, out);
+    if (input instanceof Input.Tick) {
+      coordinator.refresh(clusterClock, now, out);
+    }
   }
 
   @Override

@@ -51,6 +51,7 @@ public final class ServerNode implements Node {
       case Input.Tick tick -> {
         shards.stepAt(input, now, out);
         coordinator.step(input, now, out);
+        coordinator.refresh(shards.clusterClock(), now, out);
       }
       case Input.Flushed flushed -> shards.stepAt(input, now, out);
       case Input.Mapped mapped -> {

@@ -2,6 +2,7 @@ package meridian.node;
 
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import meridian.model.Limits;
@@ -30,6 +31,12 @@ public final class ClusterClock {
   /// Hybrid logical clocks lead each other on, and a restart leads them on, by less than that. No
   /// shard takes timestamps that are further ahead.
   private static final long LEAD_MICROS_MAX = 1_000 * Limits.AHEAD_MILLIS_MAX;
+
+  /// A server that holds no replica and is silent for this long may be gone for good.
+  private static final long SILENCE_MICROS = 5_000_000;
+
+  /// With fewer other servers, one wrong clock could decide the time.
+  private static final int OTHERS_MIN = 2;
 
   /// Before all times.
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -103,6 +110,33 @@ public final class ClusterClock {
     loggedMicros = Math.max(loggedMicros, micros);
   }
 
+  /// Whether a server's last reading and this node's wall clock disagree. Either a clock is wrong,
+  /// or clocks were set since that reading and it is out of date (rule K9).
+  public boolean isDisputed() {
+    return others.values().stream()
+        .mapToLong(heard -> heard.wallMicros(asked.monotonicMicros()) - asked.wallMicros())
+        .anyMatch(difference -> Math.abs(difference) > SPREAD_MICROS_MAX);
+  }
+
+  /// Forgets silent servers that hold no replica, if a majority of the holders remains (rule K9).
+  public void forgetSilent(Set<NodeId> holders) {
+    Map<NodeId, Heard> kept = new TreeMap<>(others);
+    long silentSince = asked.monotonicMicros() - SILENCE_MICROS;
+    kept.entrySet()
+        .removeIf(
+            one -> !holders.contains(one.getKey()) && one.getValue().atMicros() < silentSince);
+    int fewer = Math.min(servers, holders.size());
+    if (kept.size() < others.size() && kept.size() >= Math.max(OTHERS_MIN, fewer / 2 + 1 - own())) {
+      others.keySet().retainAll(kept.keySet());
+      count(fewer);
+      othersForMajority = Math.min(othersForMajority, others.size());
+    }
+  }
+
+  private int own() {
+    return isServer ? 1 : 0;
+  }
+
   /// Whether this node goes by more than its own wall clock.
   public boolean hasHeardMajority() {
     return others.size() >= othersForMajority;
@@ -150,7 +184,7 @@ public final class ClusterClock {
 
   /// The latest time that a majority of all servers has passed by some clock of theirs.
   private long majority(long own, ToLongFunction<Heard> clock) {
-    long[] all = new long[Math.max(servers, others.size() + (isServer ? 1 : 0))];
+    long[] all = new long[Math.max(servers, others.size() + own())];
     Arrays.fill(all, NEVER);
     int i = 0;
     for (Heard heard : others.values()) {

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -206,5 +207,21 @@ class ClusterClockTest {
     clock.heard(wrong, new Stamp(time, Timestamp.ofMicros(START_MICROS + 1_000_000)), later);
     long error = clock.adjust(later).wallMicros() - START_MICROS - 1_000_000;
     assertTrue(Math.abs(error) <= 200_000, "off by us: " + error);
+  }
+
+  /// K9: n1 is wrong, and the only holder that a coordinator has heard besides two silent servers.
+  @Test
+  void forgetsNoServerIfOneWrongClockWouldThenDecide() {
+    ClusterClock clock = new ClusterClock(3, false, Timestamp.ZERO);
+    for (int server = 1; server <= 3; server++) {
+      Timestamp wall = Timestamp.ofMicros(START_MICROS + (server == 1 ? HOUR : 0));
+      clock.heard(new NodeId(server), new Stamp(wall, wall), new Now(0, START_MICROS));
+    }
+    Now later = new Now(10 * SECOND, START_MICROS + 10 * SECOND);
+    assertEquals(later.wallMicros(), clock.adjust(later).wallMicros());
+    assertTrue(clock.isDisputed());
+
+    clock.forgetSilent(Set.of(new NodeId(1)));
+    assertEquals(later.wallMicros(), clock.adjust(later).wallMicros());
   }
 }

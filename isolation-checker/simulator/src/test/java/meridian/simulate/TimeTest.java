@@ -5,6 +5,7 @@ import static meridian.simulate.ThreeRegions.COORDINATORS;
 import static meridian.simulate.ThreeRegions.SECONDS;
 import static meridian.simulate.ThreeRegions.SERVERS;
 import static meridian.simulate.ThreeRegions.Z;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,7 @@ import meridian.shard.Tuning;
 import meridian.sim.Machine;
 import meridian.sim.SimClock;
 import meridian.txn.Answer;
+import meridian.txn.Entry;
 import meridian.txn.Moment;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class TimeTest {
   private static final long HOUR = 3_600 * SECONDS;
 
-  private final ThreeRegions cluster = new ThreeRegions(1, Tuning.DEFAULT, ClockBound.NONE);
+  private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
 
   private Timestamp wall() {
     return Timestamp.ofMicros(SimClock.EPOCH_MICROS + cluster.world.nowMicros());
@@ -101,6 +103,42 @@ class TimeTest {
     Timestamp before = wall();
     assertIsRight(write(), before);
     readOfLate();
+  }
+
+  /// C17: all clocks are set forward while one client is idle, and another client writes.
+  @Test
+  void aMaximumStalenessHoldsAfterAllClocksAreSetForward() {
+    write();
+    stepClocks(60 * SECONDS);
+    cluster.run(2 * SECONDS);
+    List<TxnEnd> ends = new ArrayList<>();
+    cluster.transact(
+        1,
+        TxnOptions.within(5 * SECONDS),
+        attempt -> {
+          attempt.put(A, Value.utf8("new"));
+          attempt.commit();
+        },
+        result -> ends.add(result.end()));
+    cluster.run(10 * SECONDS);
+    assertInstanceOf(TxnEnd.Committed.class, ends.getFirst());
+
+    List<Value> values = new ArrayList<>();
+    cluster.transact(
+        0,
+        TxnOptions.within(5 * SECONDS).readingAsOf(new Moment.Recent(2 * SECONDS, false)),
+        attempt ->
+            attempt.get(
+                A,
+                answer -> {
+                  if (answer instanceof Answer.Ok<Optional<Entry>>(var entry)) {
+                    values.add(entry.orElseThrow().value());
+                  }
+                  attempt.commit();
+                }),
+        result -> {});
+    cluster.run(SECONDS);
+    assertEquals(List.of(Value.utf8("new")), values);
   }
 
   /// Clocks that were ahead and are put right; all processes start again, or go on.

@@ -334,6 +334,14 @@ public final class Attempt {
             AbortReason.of(AbortReason.Kind.INVALID, "a coordinator answers a read with " + reply));
         return;
       }
+      if (reads == 0 && run.isMisdated(done.clock())) {
+        if (doom.isEmpty()) {
+          run.onMisdated();
+        }
+        String why = "this client's clock was behind the cluster's: run the transaction again";
+        doom(AbortReason.of(AbortReason.Kind.CLOCK_SKEW, why));
+        return;
+      }
       List<Reading.Page> pages = pages(done, 0, done.results().size());
       if (pages.isEmpty()) {
         exchange = Optional.of(run.askLater(this)); // it had nothing to say; ask again, not at once

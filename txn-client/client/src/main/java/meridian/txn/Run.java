@@ -27,6 +27,10 @@ final class Run implements Underway {
   /// that has some takes over within that time; if there is none, people have to make room.
   private static final long NO_ROOM_MICROS = 2_000_000;
 
+  /// How much older than requested a snapshot may turn out to be, in milliseconds. Clocks differ,
+  /// and the estimate lags by a message's delay, so a tighter limit would repeat healthy reads.
+  private static final long MISDATED_MILLIS_MAX = 500;
+
   private final Session session;
   private final Memory memory;
   private final Requests requests;
@@ -38,6 +42,12 @@ final class Run implements Underway {
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn = new TxnId(Timestamp.ZERO, 0, 0, 0);
   private int attempts;
+
+  /// Attempts that ended because the estimate of the clock was behind. They met no conflict, so the
+  /// next one reads as they did.
+  private int misdated;
+
+  private long attemptedMicros;
   private long roomDueMicros = Long.MAX_VALUE;
 
   /// What the next attempt reads at once, unless that is much: who reads key by key what is busy
@@ -145,10 +155,11 @@ final class Run implements Underway {
           case NEAREST -> Reading.Mode.NEAREST;
           // Whoever was too late once reads the present, which the leader closes for him.
           case SNAPSHOT ->
-              attempts == 0 || !canReadLater() ? Reading.Mode.NEAREST : Reading.Mode.LEADER;
+              isFirst() || !canReadLater() ? Reading.Mode.NEAREST : Reading.Mode.LEADER;
         };
     Timestamp at = options.reads() == TxnOptions.Reads.SNAPSHOT ? moment() : Timestamp.ZERO;
     attempts++;
+    attemptedMicros = nowMicros();
     if (at.isAfter(Timestamp.ZERO)) {
       session.keeping().begin(at);
     }
@@ -163,12 +174,37 @@ final class Run implements Underway {
     return options.moment() instanceof Moment.Recent;
   }
 
+  /// Whether a coordinator's clock proves that the snapshot was older than requested when this
+  /// attempt began (rule C17).
+  boolean isMisdated(Timestamp clock) {
+    if (options.reads() != TxnOptions.Reads.SNAPSHOT
+        || !(options.moment() instanceof Moment.Recent recent)) {
+      return false;
+    }
+    // Only a maximum staleness is worth an error where no further attempt is allowed.
+    boolean isMaximum =
+        !recent.isAfterSession() && options.isolation() != Isolation.PARALLEL_SNAPSHOT;
+    if (attempts >= options.attemptsMax() && !isMaximum) {
+      return false;
+    }
+    long ageMillis = clock.millis() - (nowMicros() - attemptedMicros) / 1_000 - kept.millis();
+    return ageMillis > recent.agoMicros() / 1_000 + MISDATED_MILLIS_MAX;
+  }
+
+  void onMisdated() {
+    misdated++;
+  }
+
+  private boolean isFirst() {
+    return attempts == misdated;
+  }
+
   private Timestamp moment() {
     return switch (options.moment()) {
       case Moment.Exactly(Timestamp at) -> at;
       case Moment.Recent(long agoMicros, boolean isAfterSession) -> {
         Timestamp now = session.clock().at(nowMicros());
-        Timestamp then = attempts == 0 ? now.minusMillis(agoMicros / 1_000) : now;
+        Timestamp then = isFirst() ? now.minusMillis(agoMicros / 1_000) : now;
         yield isAfterSession ? Timestamp.max(then, memory.seen()) : then;
       }
     };
@@ -201,7 +237,8 @@ final class Run implements Underway {
               requests,
               txn,
               new Settlement.Content.Changes(terms(attempt), writes),
-              Timestamp.max(memory.seen(), attempt.snapshot()),
+              // A snapshot that was never read may lie in the future (rule C17).
+              attempt.hasRead() ? Timestamp.max(memory.seen(), attempt.snapshot()) : memory.seen(),
               dueMicros,
               dueMicros + session.config().graceMicros(),
               new Outcomes(attempt, writes, error));
