@@ -20,6 +20,9 @@ final class Operators extends Arithmetic {
   private static final Set<String> TIGHTER =
       Set.of("+", "-", "*", "/", "%", "||", "->", "->>", "#>", "#>>", "@>", "<@");
 
+  /// The operators that make one term of JSON or bytes and their other operand.
+  private static final Set<String> JOINING = Set.of("||", "->", "->>", "#>", "#>>", "@>", "<@");
+
   private static final Set<String> BEFORE_CONDITION =
       Set.of("WHERE", "SELECT", "ON", "WHEN", "RETURNING");
 
@@ -35,11 +38,34 @@ final class Operators extends Arithmetic {
 
   /// Translates the expressions of one level, whose inner levels have been translated.
   static List<Node> translated(List<Node> level, ColumnTypes columns) throws SQLException {
-    var operators = new Operators(Terms.of(level, columns), columns);
+    return Term.nodes(Calendars.corrected(run(Terms.of(level, columns), columns), columns));
+  }
+
+  private static List<Term> run(List<Term> terms, ColumnTypes columns) throws SQLException {
+    var operators = new Operators(terms, columns);
     while (operators.at < operators.in.size()) {
       operators.step();
     }
-    return Term.nodes(Calendars.corrected(operators.out, columns));
+    return operators.out;
+  }
+
+  /// Translates a later operand such as `j->>'a'` into one term. A comparison would otherwise take
+  /// the type of `j` for that of the operand.
+  private void joinOperand(int ahead) throws SQLException {
+    int start = at + ahead;
+    int end = start + 1;
+    while (end + 1 < in.size() && in.get(end).isAny(JOINING)) {
+      end = Math.min(end + (in.get(end + 1).is("-") ? 3 : 2), in.size());
+    }
+    if (end == start + 1 || Term.at(in, end).isAny(TIGHTER)) {
+      return;
+    }
+    List<Term> operand = in.subList(start, end);
+    List<Term> joined = run(new ArrayList<>(operand), columns);
+    if (joined.size() == 1) {
+      operand.clear();
+      operand.addAll(joined);
+    }
   }
 
   private void step() throws SQLException {
@@ -113,10 +139,8 @@ final class Operators extends Arithmetic {
       List<Node> left = out.removeLast().nodes();
       emit(SqlType.JSON, "CAST(MERIDIAN_JSON_CONCAT(#, #) AS JSON)", left, in.get(at++).nodes());
     } else if (isBytes(last(1), next(0)) || (isBytes(next(0), last(1)) && !last(2).is("||"))) {
-      List<Term> pair = Casts.alike(List.of(out.removeLast(), next(0)));
-      out.add(pair.getFirst());
-      out.add(operator);
-      in.set(at, pair.getLast());
+      List<Term> pair = Casts.alike(List.of(out.removeLast(), in.get(at++)));
+      emit(SqlType.BINARY, "# || #", pair.getFirst().nodes(), pair.getLast().nodes());
     } else {
       if (!last(2).isAny(ARITHMETIC) && needsText(last(1))) {
         out.add(Casts.text(out.removeLast().nodes()));
@@ -135,8 +159,9 @@ final class Operators extends Arithmetic {
         && (operand.type() == SqlType.BOOLEAN || Calls.mayPrintFloat(operand, columns));
   }
 
-  private static boolean isBytes(Term operand, Term untyped) {
-    return Casts.isUntyped(Casts.bare(untyped)) && operand.type() == SqlType.BINARY;
+  private static boolean isBytes(Term operand, Term other) {
+    return operand.type() == SqlType.BINARY
+        && (Casts.isUntyped(Casts.bare(other)) || other.type() == SqlType.BINARY);
   }
 
   private static boolean isJson(Term operand, Term other) {
@@ -219,12 +244,14 @@ final class Operators extends Arithmetic {
   private void is(Term operator) throws SQLException {
     int distinct = next(0).is("NOT") ? 1 : 0;
     if (next(distinct).is("DISTINCT") && next(distinct + 1).is("FROM")) {
+      joinOperand(distinct + 2);
       typeOperands(1, distinct + 2);
     }
     out.add(operator);
   }
 
   private void compare(Term operator) throws SQLException {
+    joinOperand(0);
     // Beside a column a parameter has that column's type, also in the statement's metadata.
     boolean isTypedByH2 =
         isInSet
@@ -261,9 +288,9 @@ final class Operators extends Arithmetic {
       emit(SqlType.UNKNOWN, "COALESCE(#, #)", column, column);
     }
     if (last(1).is(Node.Kind.STRING) && !last(2).is("||")) {
-      out.add(Casts.coerced(out.removeLast(), next(0).type()));
+      out.add(Casts.coerced(out.removeLast(), typeWithin(next(0), next(1))));
     }
-    SqlType left = next(0).is(Node.Kind.STRING) ? last(1).type() : SqlType.UNKNOWN;
+    SqlType left = next(0).is(Node.Kind.STRING) ? typeWithin(last(1), last(2)) : SqlType.UNKNOWN;
     if (left == SqlType.PADDED && !last(2).is("||") && !next(1).is("||")) {
       in.set(at, Term.of(List.of(Casts.unpadded(next(0).first())), SqlType.UNKNOWN));
     }
@@ -271,6 +298,11 @@ final class Operators extends Arithmetic {
     if (left != SqlType.UNKNOWN) {
       out.add(Casts.coerced(in.get(at++), left));
     }
+  }
+
+  /// The type of the operand that a term begins or ends. Only bytes keep theirs beside `||`.
+  private static SqlType typeWithin(Term term, Term operator) {
+    return operator.is("||") && term.type() != SqlType.BINARY ? SqlType.UNKNOWN : term.type();
   }
 
   /// Whether an operator compares two JSON values, and is no assignment. H2 would compare texts.
@@ -316,7 +348,7 @@ final class Operators extends Arithmetic {
     }
     out.add(operator);
     if (next(0).is("(") && Node.at(list, 0).kind() == Node.Kind.STRING) {
-      SqlType type = left.type();
+      SqlType type = typeWithin(left, last(back + 2));
       var values = new ArrayList<Node>();
       boolean isPadded =
           type == SqlType.PADDED && isWhole && list.stream().noneMatch(node -> node.is("||"));
@@ -344,7 +376,9 @@ final class Operators extends Arithmetic {
 
   private void between(Term operator) throws SQLException {
     int back = last(1).is("NOT") ? 2 : 1;
+    joinOperand(0);
     if (next(1).is("AND")) {
+      joinOperand(2);
       typeOperands(back, 0, 2);
       if (last(back).is(Node.Kind.PARAMETER) && at + 2 < in.size() && !next(3).isAny(TIGHTER)) {
         // H2 would compare the parameter with such a bound as a text.
@@ -353,7 +387,7 @@ final class Operators extends Arithmetic {
       }
     }
     if (next(0).is(Node.Kind.STRING) || next(2).is(Node.Kind.STRING)) {
-      SqlType type = last(back).type();
+      SqlType type = typeWithin(last(back), last(back + 1));
       if (type.isPoint() && next(1).is("AND") && at + 2 < in.size()) {
         in.set(at, Casts.coerced(next(0), type));
         in.set(at + 2, Casts.coerced(next(2), type));

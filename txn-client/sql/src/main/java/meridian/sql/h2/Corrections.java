@@ -27,6 +27,7 @@ import org.h2.expression.Parameter;
 import org.h2.expression.analysis.DataAnalysisOperation;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
+import org.h2.expression.condition.ConditionInQuery;
 import org.h2.index.Index;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RecursiveIndex;
@@ -53,6 +54,9 @@ final class Corrections implements DatabaseEventListener {
   private static final Field ROWS = H2Release.field(TableValueConstructor.class, "rows");
   private static final Field KEYS = H2Release.field(Select.class, "groupIndex");
   private static final Field HAVING = H2Release.field(Select.class, "havingIndex");
+  private static final Field SOUGHT = H2Release.field(ConditionInQuery.class, "left");
+  private static final Field SEARCHED =
+      H2Release.field(ConditionInQuery.class.getSuperclass(), "query");
   private static final List<Field> OPERANDS =
       List.of(
           H2Release.field(Comparison.class, "left"), H2Release.field(Comparison.class, "right"));
@@ -116,6 +120,7 @@ final class Corrections implements DatabaseEventListener {
     }
     var recursive = new HashSet<String>();
     var sources = new HashSet<Query>();
+    var searches = new ArrayList<ConditionInQuery>();
     for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
       switch (part) {
         case TableFilter table when underlying(table) instanceof QueryExpressionIndex index -> {
@@ -126,11 +131,13 @@ final class Corrections implements DatabaseEventListener {
         }
         case Query query when corrected.add(query) -> correct(query);
         case Comparison comparison -> compareJsonValues(comparison);
+        case ConditionInQuery search when corrected.add(search) -> searches.add(search);
         case DataAnalysisOperation function when corrected.add(function) ->
             Peers.makeCancellable(function, engine.session());
         default -> {}
       }
     }
+    searches.forEach(Corrections::searchJsonValues);
     statements.add(statement);
   }
 
@@ -257,6 +264,18 @@ final class Corrections implements DatabaseEventListener {
             new MappedValue(comparison.getSubexpression(i), TypeInfo.TYPE_JSON, Corrections::key);
         H2Release.write(OPERANDS.get(i), comparison, key);
       }
+    }
+  }
+
+  /// The same for IN, ANY and ALL. The subquery has been corrected, so that nothing replaces a key
+  /// by another text.
+  private static void searchJsonValues(ConditionInQuery search) {
+    Expression sought = H2Release.<Expression>read(SOUGHT, search).orElseThrow();
+    Query query = H2Release.<Query>read(SEARCHED, search).orElseThrow();
+    if (isJson(sought) && isJson(query.getExpressions().getFirst())) {
+      H2Release.write(
+          SOUGHT, search, new MappedValue(sought, TypeInfo.TYPE_JSON, Corrections::key));
+      map(query, 0, TypeInfo.TYPE_JSON, Corrections::key);
     }
   }
 
