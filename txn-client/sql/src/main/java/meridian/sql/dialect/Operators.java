@@ -53,18 +53,18 @@ final class Operators extends Arithmetic {
   /// the type of `j` for that of the operand.
   private void joinOperand(int ahead) throws SQLException {
     int start = at + ahead;
-    int end = start + 1;
-    while (end + 1 < in.size() && in.get(end).isAny(JOINING)) {
-      end = Math.min(end + (in.get(end + 1).is("-") ? 3 : 2), in.size());
-    }
-    if (end == start + 1 || Term.at(in, end).isAny(TIGHTER)) {
-      return;
-    }
-    List<Term> operand = in.subList(start, end);
-    List<Term> joined = run(new ArrayList<>(operand), columns);
-    if (joined.size() == 1) {
-      operand.clear();
-      operand.addAll(joined);
+    while (start + 2 < in.size() && in.get(start + 1).isAny(JOINING)) {
+      int end = Math.min(start + (in.get(start + 2).is("-") ? 4 : 3), in.size());
+      if (Term.at(in, end).isAny(ARITHMETIC)) {
+        return;
+      }
+      List<Term> operation = in.subList(start, end);
+      List<Term> joined = run(new ArrayList<>(operation), columns);
+      if (joined.size() > 1) {
+        return; // a concatenation of texts
+      }
+      operation.clear();
+      operation.addAll(joined);
     }
   }
 
