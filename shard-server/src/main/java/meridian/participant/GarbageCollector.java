@@ -28,6 +28,9 @@ final class GarbageCollector {
 
   private long collectedMicros;
 
+  /// Whether this leader has expired snapshots by a clock that may have stood still.
+  private boolean isExpiryProvisional;
+
   GarbageCollector(ShardId shard, Settings settings, Group group, Ledger ledger, Horizon horizon) {
     this.shard = shard;
     this.settings = settings;
@@ -51,9 +54,23 @@ final class GarbageCollector {
   /// precede any TsLimit of the ballot. The log does not tell whether an earlier leader has done
   /// so. Nodes recover from a rebuild of the directory by its counters instead (rule N9).
   void expireLostSnapshots(Voter leading, Timestamp clock, Effects out) {
-    if (group.configuration().isRebuilt() && !shard.equals(ShardId.DIRECTORY)) {
+    boolean isRebuilt = group.configuration().isRebuilt() && !shard.equals(ShardId.DIRECTORY);
+    isExpiryProvisional = isRebuilt && !isRebuildRecorded();
+    if (isRebuilt) {
       leading.append(new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 0, clock), out);
     }
+  }
+
+  /// After a restart, a node's clock stands still until it has heard enough servers (rule K3). It
+  /// reads no map before that, so one that shows the rebuild proves that the clock has caught up.
+  void confirmExpiry(Voter leading, Timestamp clock, Effects out) {
+    if (isExpiryProvisional && isRebuildRecorded()) {
+      expireLostSnapshots(leading, clock, out);
+    }
+  }
+
+  private boolean isRebuildRecorded() {
+    return group.recordedConfiguration() == group.configuration().number();
   }
 
   /// A message for each pair of shards would be most of what a large cluster does while it is idle.

@@ -347,6 +347,7 @@ public final class Participant {
 
   /// Some time has passed.
   public void tick(Timestamp clock, Now now, Effects out) {
+    leadership.active().ifPresent(leading -> collector.confirmExpiry(leading, clock, out));
     if (!isInDoubt()) {
       leadership.active().ifPresent(leading -> limitTime(leading, clock, now, out));
     }
@@ -399,6 +400,7 @@ public final class Participant {
       Voter leading = leadership.voter().get();
       wake(leading, clock, out);
       if (reads.hasBegunAfter(leading.tail().tsLimit()) && group.mayPropose() && !isInDoubt()) {
+        collector.confirmExpiry(leading, clock, out);
         limitTime(leading, clock, now, out);
       }
       reads.serveWaiting(leading, clock, now, out);

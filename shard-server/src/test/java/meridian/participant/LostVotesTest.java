@@ -47,12 +47,16 @@ class LostVotesTest {
 
   private final LeaderBench bench = new LeaderBench();
 
-  private void rebuild() {
+  private void leadAlone() {
     bench.depose();
     var alone = new Configuration(Configuration.REBUILD_STEP, List.of(SELF), List.of());
     bench.from(
         PEER, new PaxosMessage.Members(SHARD, KeyRange.NONE, 3, alone, PaxosMessage.Wish.KNOW));
     bench.pass(2_000_000);
+  }
+
+  private void rebuild() {
+    leadAlone();
     ShardMap first = LAYOUT.map();
     bench.learnRebuilt(
         ShardMap.of(
@@ -191,6 +195,14 @@ class LostVotesTest {
     readAsOf(bench.clock());
     assertEquals(
         1, bench.takeOne(CoordinatorMessage.ReadReply.class).pages().getFirst().rows().size());
+  }
+
+  /// N14: a second survivor serves snapshots while the leader waits for the directory.
+  @Test
+  void aSnapshotFromBeforeEndsWithoutTheDirectory() {
+    Timestamp before = bench.clock();
+    leadAlone();
+    assertTrue(before.isBefore(bench.ledger().horizon()));
   }
 
   private void readAsOf(Timestamp at) {
