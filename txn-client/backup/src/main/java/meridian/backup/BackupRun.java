@@ -66,7 +66,7 @@ final class BackupRun {
       Optional<Manifest> before = file.begun();
       before.ifPresent(this::refuseAnother);
       Timestamp at = before.map(begun -> begun.head().moment()).orElseGet(this::nextMoment);
-      try (Moment moment = Moment.keep(database, at)) {
+      try (Moment moment = Moment.keep(database, at, keys)) {
         if (before.isPresent()) {
           refuseAnotherCluster(before.get(), moment);
           refuseDamaged(before.get());
@@ -82,6 +82,7 @@ final class BackupRun {
                   effort.codec());
           copy(file.begin(head), moment, file);
         }
+        moment.confirm();
       }
       file.finish();
     }

@@ -105,7 +105,7 @@ public final class ExportCommand extends TextCommand {
     var progress = new Progress(err, "exported");
     KeyRange keys = KeyRange.prefix(start);
     try (Database database = open();
-        Moment moment = Moment.keep(database, Moment.next(database));
+        Moment moment = Moment.keep(database, Moment.next(database), keys);
         var rows =
             new ClusterRows(
                 database,
@@ -117,6 +117,7 @@ public final class ExportCommand extends TextCommand {
       for (var row = rows.next(); row.isPresent(); row = rows.next()) {
         printer.print(TextRow.of(row.get().key(), row.get().value().orElseThrow()));
       }
+      moment.confirm();
     }
     err.println(progress);
   }

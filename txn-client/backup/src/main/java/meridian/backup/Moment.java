@@ -19,10 +19,12 @@ final class Moment implements AutoCloseable {
 
   private final Timestamp at;
   private final Snapshot kept;
+  private final ClusterWitness witness;
 
-  private Moment(Timestamp at, Snapshot kept) {
+  private Moment(Timestamp at, Snapshot kept, ClusterWitness witness) {
     this.at = at;
     this.kept = kept;
+    this.witness = witness;
   }
 
   /// The next one that can be had.
@@ -31,21 +33,34 @@ final class Moment implements AutoCloseable {
   }
 
   /// Returns when the moment has passed.
-  static Moment keep(Database database, Timestamp at) {
+  ///
+  /// @param keys those that will be read
+  static Moment keep(Database database, Timestamp at, KeyRange keys) {
     long ageMillis = database.now().millis() - at.millis();
     // The client can keep only what lies some time back. To keep an older state keeps all later
     // ones.
     Snapshot kept = database.snapshot(Duration.ofMillis(Math.max(0, ageMillis + CLOCKS_MILLIS)));
     try {
+      var witness = ClusterWitness.take(database, keys, at);
       while (!database.now().isAfter(at)) {
         Thread.sleep(Math.max(1, at.millis() - database.now().millis()));
       }
+      return new Moment(at, kept, witness);
+    } catch (RuntimeException failure) {
+      kept.close();
+      throw failure;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       kept.close();
       throw new BackupException(Exit.UNAVAILABLE, "interrupted");
     }
-    return new Moment(at, kept);
+  }
+
+  /// Call it after the last read.
+  ///
+  /// @throws BackupException if some reads may have gone to another cluster
+  void confirm() {
+    witness.confirm();
   }
 
   /// How to read it.

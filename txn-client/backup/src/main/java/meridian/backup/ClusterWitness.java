@@ -1,0 +1,41 @@
+package meridian.backup;
+
+import java.util.Optional;
+import meridian.client.Database;
+import meridian.client.ReadOptions;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.txn.Entry;
+
+/// A row that shows whether a cluster is still the same one. A client reconnects to any cluster at
+/// its addresses, and one that has replaced a lost cluster answers reads of the past with no rows.
+///
+/// @param row the first one of a range as of `at`, if there was any
+record ClusterWitness(Database database, Timestamp at, Optional<Entry> row) {
+  /// @param moment a timestamp that the cluster keeps. If it has not come yet, the cluster must
+  ///   keep the present too
+  static ClusterWitness take(Database database, KeyRange keys, Timestamp moment) {
+    Timestamp at = Timestamp.min(moment, database.now());
+    return new ClusterWitness(database, at, first(database, keys, at));
+  }
+
+  /// Call it after the last read.
+  ///
+  /// @throws BackupException if another cluster answers now
+  void confirm() {
+    if (row.isPresent() && !row.equals(first(database, KeyRange.point(row.get().key()), at))) {
+      throw new BackupException(
+          Exit.GONE,
+          "the cluster was replaced by another one while it was read, so the output is incomplete:"
+              + " remove it, and begin again");
+    }
+  }
+
+  private static Optional<Entry> first(Database database, KeyRange keys, Timestamp at) {
+    var scan = database.scan(keys, ReadOptions.at(at)).limit(1);
+    try (var rows = new ClusterRows(scan, Pace.free(), Progress.untold(), new Patience())) {
+      rows.next();
+      return rows.last();
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package meridian.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.Transport;
+import meridian.client.fake.FakeStore;
+import meridian.client.fake.InMemoryTransport;
+import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// All disks are lost during a backup, and a new cluster answers at the same addresses.
+class ReplacedClusterTest {
+  @TempDir private Path folder;
+
+  /// Sends some reads to the first cluster, and all later requests to an empty one.
+  private static final class Replaced implements Transport {
+    private final Transport lost = new InMemoryTransport(new FakeStore(7), "oregon");
+    private final Transport empty = new InMemoryTransport(new FakeStore(7), "oregon");
+    private final AtomicInteger readsLeft = new AtomicInteger(Integer.MAX_VALUE);
+
+    @Override
+    public int endpoints() {
+      return 1;
+    }
+
+    @Override
+    public void start(long incarnation, Events events) {
+      lost.start(incarnation, events);
+      empty.start(
+          incarnation,
+          new Events() {
+            @Override
+            public void onUp(int endpoint) {}
+
+            @Override
+            public void onDown(int endpoint, String why) {}
+
+            @Override
+            public void onReplies(int endpoint, List<ClientMessage.Reply> replies) {
+              events.onReplies(endpoint, replies);
+            }
+          });
+    }
+
+    @Override
+    public void open(int endpoint) {
+      empty.open(endpoint);
+      lost.open(endpoint);
+    }
+
+    @Override
+    public void send(int endpoint, ClientMessage.Request request) {
+      int left = readsLeft.addAndGet(request instanceof ClientMessage.Read ? -1 : 0);
+      (left >= 0 ? lost : empty).send(endpoint, request);
+    }
+
+    @Override
+    public void close() {
+      lost.close();
+      empty.close();
+    }
+  }
+
+  private void failsAfter(int reads) throws IOException {
+    var transport = new Replaced();
+    try (Database database = Meridian.connect(transport, Options.defaults())) {
+      Stores.put(database, Stores.random(1, 500));
+      // The first row must be older than the client's clock.
+      var written = database.now();
+      while (database.now().millis() <= written.millis() + 1) {
+        Thread.onSpinWait();
+      }
+      transport.readsLeft.set(reads);
+      var failure = assertThrows(BackupException.class, () -> Stores.backUp(database, folder));
+      assertEquals(Exit.GONE, failure.exitCode());
+      assertFalse(ManifestFile.read(folder).isFinished());
+    }
+  }
+
+  @Test
+  void aBackupIsNotFinishedFromTheNewCluster() throws IOException {
+    failsAfter(20);
+  }
+
+  @Test
+  void aBackupThatHasCopiedNothingYetFailsToo() throws IOException {
+    failsAfter(1);
+  }
+}
