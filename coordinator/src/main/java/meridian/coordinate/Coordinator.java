@@ -125,9 +125,18 @@ public final class Coordinator implements Node {
     }
   }
 
-  /// Keeps the clock's readings of other servers current. Called at each tick.
+  /// Whether an input answers a read that this node may have dated by an outdated time. Such an
+  /// answer is dropped, and the read is sent again (rule K9).
+  static boolean isPremature(Input input, ClusterClock clock) {
+    return clock.mayBeBehind()
+        && input instanceof Input.Deliver deliver
+        && deliver.message() instanceof CoordinatorMessage.ReadReply;
+  }
+
+  /// Keeps this node's clocks with those of the servers. Called at each tick.
   void refresh(ClusterClock clock, Now now, Effects out) {
     if (knowsTime) {
+      hlc.resetIfFarAhead(now.wallMicros());
       clockQuorum.refresh(clock, now, out);
     }
   }

@@ -39,6 +39,9 @@ public final class CoordinatorNode implements Node {
     coordinator.countServers(clusterClock);
     coordinator.knowsTime(clusterClock.hasHeardMajority());
     Now now = clusterClock.adjust(raw);
+    if (Coordinator.isPremature(input, clusterClock)) {
+      return;
+    }
     coordinator.step(input, now, out);
     if (input instanceof Input.Tick) {
       coordinator.refresh(clusterClock, now, out);
@@ -59,6 +62,6 @@ public final class CoordinatorNode implements Node {
   @Override
   public Timestamp clock(Now now) {
     long wallMicros = clusterClock.adjust(now).wallMicros();
-    return clusterClock.hasHeardMajority() ? hlc.tick(wallMicros) : hlc.peek(wallMicros);
+    return clusterClock.hasHeardMajority() ? hlc.stamp(wallMicros) : hlc.peek(wallMicros);
   }
 }

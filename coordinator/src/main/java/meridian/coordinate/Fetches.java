@@ -218,6 +218,13 @@ final class Fetches {
   }
 
   private void goOn(Fetch fetch, Now now, Effects out) {
+    if (fetch.isDone() && fetch.isByClock && rule.bound().present(hlc, now).isEmpty()) {
+      // The read may be as of an outdated time. The client asks again, and leaders answer (rule
+      // S9).
+      String why = "clocks differ by more than their bound";
+      refuse(fetch.request.id(), fetch.client, ClientMessage.Code.UNAVAILABLE, why, 0, now, out);
+      return;
+    }
     if (fetch.isDone()) {
       commitWait.answer(
           fetch.client,

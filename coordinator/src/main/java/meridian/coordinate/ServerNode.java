@@ -38,6 +38,9 @@ public final class ServerNode implements Node {
     coordinator.countServers(shards.clusterClock());
     Now now = shards.adjust(raw);
     coordinator.knowsTime(shards.knowsTime());
+    if (Coordinator.isPremature(input, shards.clusterClock())) {
+      return;
+    }
     switch (input) {
       case Input.Deliver deliver -> {
         coordinator.overhear(deliver, now, out);

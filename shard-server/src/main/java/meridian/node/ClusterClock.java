@@ -38,6 +38,9 @@ public final class ClusterClock {
   /// With fewer other servers, one wrong clock could decide the time.
   private static final int OTHERS_MIN = 2;
 
+  /// A node asks for new readings and gets them within this time, unless it is cut off.
+  private static final long DOUBT_MICROS = 2_000_000;
+
   /// Before all times.
   private static final long NEVER = Long.MIN_VALUE / 2;
 
@@ -67,6 +70,9 @@ public final class ClusterClock {
 
   private long lastMicros;
 
+  /// Since when some server's hybrid logical clock has been far ahead of the time.
+  private long behindSinceMicros = NEVER;
+
   /// What was last asked and answered, and whether nothing was heard since. A node asks several
   /// times for each message, and steps many at one moment.
   private Now asked = new Now(0, 0);
@@ -84,8 +90,9 @@ public final class ClusterClock {
     count(servers);
   }
 
-  /// Sets the number of servers. The caller must not raise it once a majority was heard: the time
-  /// would go back. Servers that are heard beyond this number count anyway.
+  /// Sets the number of servers. Once a majority was heard, the caller must not raise it so far
+  /// that those are no majority: the time would go back. Servers heard beyond this number count
+  /// anyway.
   public void count(int servers) {
     this.servers = servers;
     isCurrent = false;
@@ -110,12 +117,18 @@ public final class ClusterClock {
     loggedMicros = Math.max(loggedMicros, micros);
   }
 
-  /// Whether a server's last reading and this node's wall clock disagree. Either a clock is wrong,
-  /// or clocks were set since that reading and it is out of date (rule K9).
+  /// Whether a server's last reading and this node's clocks disagree. Either a clock is wrong, or
+  /// clocks were set and some readings are out of date (rule K9).
   public boolean isDisputed() {
-    return others.values().stream()
-        .mapToLong(heard -> heard.wallMicros(asked.monotonicMicros()) - asked.wallMicros())
-        .anyMatch(difference -> Math.abs(difference) > SPREAD_MICROS_MAX);
+    return behindSinceMicros != NEVER
+        || others.values().stream()
+            .mapToLong(heard -> heard.wallMicros(asked.monotonicMicros()) - asked.wallMicros())
+            .anyMatch(difference -> Math.abs(difference) > SPREAD_MICROS_MAX);
+  }
+
+  /// Whether a server has just shown a much later time, which the others may yet confirm (rule K9).
+  public boolean mayBeBehind() {
+    return asked.monotonicMicros() - behindSinceMicros < DOUBT_MICROS;
   }
 
   /// Forgets silent servers that hold no replica, if a majority of the holders remains (rule K9).
@@ -125,10 +138,10 @@ public final class ClusterClock {
     kept.entrySet()
         .removeIf(
             one -> !holders.contains(one.getKey()) && one.getValue().atMicros() < silentSince);
-    int fewer = Math.min(servers, holders.size());
-    if (kept.size() < others.size() && kept.size() >= Math.max(OTHERS_MIN, fewer / 2 + 1 - own())) {
+    int needed = Math.max(OTHERS_MIN, holders.size() / 2 + 1 - own());
+    if (kept.size() < others.size() && kept.size() >= needed) {
       others.keySet().retainAll(kept.keySet());
-      count(fewer);
+      count(holders.size());
       othersForMajority = Math.min(othersForMajority, others.size());
     }
   }
@@ -164,7 +177,21 @@ public final class ClusterClock {
     long agreed = written - clocks > LEAD_MICROS_MAX ? written : clocks;
     timeMicros = Math.max(agreed, Math.min(slower, agreed + SPREAD_MICROS_MAX));
     lastMicros = Math.max(lastMicros, micros);
+    if (!isFarBehindAny(micros)) {
+      behindSinceMicros = NEVER;
+    } else if (behindSinceMicros == NEVER) {
+      behindSinceMicros = micros;
+    }
     return at(timeMicros, now);
+  }
+
+  private boolean isFarBehindAny(long nowMicros) {
+    for (Heard heard : others.values()) {
+      if (heard.hybridMicros(nowMicros) - timeMicros > LEAD_MICROS_MAX) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static long slowed(long micros) {

@@ -489,7 +489,7 @@ public final class ShardNode implements Node {
     if (!keepsTime()) {
       return hlc.peek(wallMicros);
     }
-    Timestamp reading = hlc.tick(wallMicros);
+    Timestamp reading = hlc.stamp(wallMicros);
     return clockBoundDurable.equals(Timestamp.ZERO)
         ? reading
         : Timestamp.min(reading, clockBoundDurable);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import org.junit.jupiter.api.Test;
@@ -223,5 +224,39 @@ class ClusterClockTest {
 
     clock.forgetSilent(Set.of(new NodeId(1)));
     assertEquals(later.wallMicros(), clock.adjust(later).wallMicros());
+  }
+
+  /// K9: all wall clocks are right, but n1 says that the cluster's time is an hour ahead.
+  @Test
+  void aHybridClockFarAheadIsDisputedButDelaysReadsOnlyBriefly() {
+    ClusterClock clock = new ClusterClock(3, false, Timestamp.ZERO);
+    Timestamp wall = Timestamp.ofMicros(START_MICROS);
+    Now start = new Now(0, START_MICROS);
+    for (int server = 1; server <= 3; server++) {
+      Timestamp hybrid = Timestamp.ofMicros(START_MICROS + (server == 1 ? HOUR : 0));
+      clock.heard(new NodeId(server), new Stamp(hybrid, wall), start);
+    }
+    assertEquals(START_MICROS, clock.adjust(start).wallMicros());
+    assertTrue(clock.mayBeBehind());
+
+    Now later = new Now(3 * SECOND, START_MICROS + 3 * SECOND);
+    assertEquals(later.wallMicros(), clock.adjust(later).wallMicros());
+    assertFalse(clock.mayBeBehind());
+    assertTrue(clock.isDisputed());
+  }
+
+  /// K9: five servers have replaced the first three, and n4 and n5 are wrong.
+  @Test
+  void forgetsNoServerIfAMinorityOfAGrownClusterWouldThenDecide() {
+    ClusterClock clock = new ClusterClock(3, false, Timestamp.ZERO);
+    Set<NodeId> holders = Set.copyOf(Stream.of(4, 5, 6, 7, 8).map(NodeId::new).toList());
+    Now later = new Now(10 * SECOND, START_MICROS + 10 * SECOND);
+    for (int server = 1; server <= 6; server++) {
+      Timestamp wall = Timestamp.ofMicros(START_MICROS + (server == 4 || server == 5 ? HOUR : 0));
+      clock.heard(new NodeId(server), new Stamp(wall, wall), new Now(0, START_MICROS));
+      assertEquals(later.wallMicros(), clock.adjust(later).wallMicros());
+      clock.forgetSilent(holders);
+      assertEquals(later.wallMicros(), clock.adjust(later).wallMicros());
+    }
   }
 }

@@ -141,6 +141,21 @@ class TimeTest {
     assertEquals(List.of(Value.utf8("new")), values);
   }
 
+  /// K9: a coordinator that kept the old time would refuse this timestamp as one of the future.
+  @Test
+  void anIdleCoordinatorFollowsClocksThatAreSetForward() {
+    stepClocks(60 * SECONDS);
+    cluster.run(2 * SECONDS);
+    List<Answer<?>> answers = new ArrayList<>();
+    cluster.transact(
+        0,
+        TxnOptions.within(5 * SECONDS).readingAsOf(new Moment.Exactly(wall().plusMillis(59_000))),
+        attempt -> attempt.get(A, answers::add),
+        result -> {});
+    cluster.run(3 * SECONDS);
+    assertInstanceOf(Answer.Ok.class, answers.getFirst());
+  }
+
   /// Clocks that were ahead and are put right; all processes start again, or go on.
   @Test
   void whatWasWrittenWhileAllClocksWereAheadIsInNobodysWay() {

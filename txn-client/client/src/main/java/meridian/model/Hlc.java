@@ -6,8 +6,11 @@ import java.util.Optional;
 /// reading that it has been shown (Kulkarni et al., 2014). Only what an envelope says its sender's
 /// clock was is shown to it; commit timestamps lie in the future by design and never are (rule K6).
 public final class Hlc {
-  /// The last reading given out or merged. Never decreases.
+  /// The last reading given out or merged. Only `resetIfFarAhead` decreases it.
   private Timestamp last;
+
+  /// The highest reading that a reset has given up.
+  private Timestamp abandoned = Timestamp.ZERO;
 
   private final long offsetMillisMax;
 
@@ -27,6 +30,20 @@ public final class Hlc {
   /// The present reading, without using one up.
   public Timestamp peek(long wallMicros) {
     return Timestamp.max(last, Timestamp.ofMicros(wallMicros));
+  }
+
+  /// Returns to the wall clock from a reading that no shard would accept (rule K10).
+  public void resetIfFarAhead(long wallMicros) {
+    Timestamp wall = Timestamp.ofMicros(wallMicros);
+    if (last.isAfter(wall.plusMillis(Limits.AHEAD_MILLIS_MAX))) {
+      abandoned = Timestamp.max(abandoned, last);
+      last = wall;
+    }
+  }
+
+  /// A new reading for other nodes. It is not below any earlier one, even after a reset (rule K4).
+  public Timestamp stamp(long wallMicros) {
+    return Timestamp.max(tick(wallMicros), abandoned);
   }
 
   /// Takes note of another clock, unless it is too far ahead: then nothing changes, and the
