@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.backup.Changes.Change;
 import meridian.backup.Manifest.Base;
 import meridian.backup.Manifest.Head;
@@ -65,8 +66,9 @@ final class BackupRun {
     try (ManifestFile file = ManifestFile.open(folder)) {
       Optional<Manifest> before = file.begun();
       before.ifPresent(this::refuseAnother);
-      Timestamp at = before.map(begun -> begun.head().moment()).orElseGet(this::nextMoment);
-      try (Moment moment = Moment.keep(database, at, keys)) {
+      Supplier<Timestamp> choice =
+          () -> before.map(begun -> begun.head().moment()).orElseGet(this::nextMoment);
+      try (Moment moment = Moment.keep(database, choice, keys)) {
         if (before.isPresent()) {
           refuseAnotherCluster(before.get(), moment);
           refuseDamaged(before.get());
@@ -75,10 +77,10 @@ final class BackupRun {
           Files.deleteIfExists(folder.resolve(MetadataFile.NAME));
           var head =
               new Head(
-                  at,
+                  moment.at(),
                   keys,
                   link(),
-                  wantsMetadata ? copyMetadata(at) : Optional.empty(),
+                  wantsMetadata ? copyMetadata(moment.at()) : Optional.empty(),
                   effort.codec());
           copy(file.begin(head), moment, file);
         }

@@ -73,9 +73,7 @@ final class ClusterRows implements Rows {
       return patience.retry(
           () -> pace.read(() -> from.hasNext() ? new Next.Page(from.next()) : new Next.End()));
     } catch (PermanentException never) {
-      // The client has one kind of exception for this and for a lack of rights.
-      boolean isGone = String.valueOf(never.getMessage()).contains(" is gone: ");
-      return new Next.Failed(isGone ? gone(never) : never);
+      return new Next.Failed(explained(never));
     } catch (RuntimeException failure) {
       return new Next.Failed(failure);
     } catch (Error fatal) {
@@ -83,7 +81,11 @@ final class ClusterRows implements Rows {
     }
   }
 
-  private static BackupException gone(PermanentException why) {
+  static RuntimeException explained(PermanentException why) {
+    // The client has one kind of exception for this and for a lack of rights.
+    if (!String.valueOf(why.getMessage()).contains(" is gone: ")) {
+      return why;
+    }
     return new BackupException(
         Exit.GONE,
         "the cluster does not have the moment any more: begin anew, a backup in another folder ("

@@ -105,7 +105,7 @@ public final class ExportCommand extends TextCommand {
     var progress = new Progress(err, "exported");
     KeyRange keys = KeyRange.prefix(start);
     try (Database database = open();
-        Moment moment = Moment.keep(database, Moment.next(database), keys);
+        Moment moment = Moment.keep(database, () -> Moment.next(database), keys);
         var rows =
             new ClusterRows(
                 database,

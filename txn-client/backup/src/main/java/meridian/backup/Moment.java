@@ -1,8 +1,10 @@
 package meridian.backup;
 
 import java.time.Duration;
+import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
 import meridian.model.Key;
@@ -17,11 +19,16 @@ final class Moment implements AutoCloseable {
 
   private static final Key ANY = Key.utf8("m");
 
+  private final Database database;
+  private final KeyRange keys;
   private final Timestamp at;
   private final Snapshot kept;
   private final ClusterWitness witness;
 
-  private Moment(Timestamp at, Snapshot kept, ClusterWitness witness) {
+  private Moment(
+      Database database, KeyRange keys, Timestamp at, Snapshot kept, ClusterWitness witness) {
+    this.database = database;
+    this.keys = keys;
     this.at = at;
     this.kept = kept;
     this.witness = witness;
@@ -34,18 +41,22 @@ final class Moment implements AutoCloseable {
 
   /// Returns when the moment has passed.
   ///
+  /// @param choice is asked again once the cluster has answered. A new cluster may have taken the
+  ///   addresses until then, and would show an earlier timestamp without any rows
   /// @param keys those that will be read
-  static Moment keep(Database database, Timestamp at, KeyRange keys) {
-    long ageMillis = database.now().millis() - at.millis();
+  static Moment keep(Database database, Supplier<Timestamp> choice, KeyRange keys) {
+    Timestamp earliest = choice.get();
+    long ageMillis = database.now().millis() - earliest.millis();
     // The client can keep only what lies some time back. To keep an older state keeps all later
     // ones.
     Snapshot kept = database.snapshot(Duration.ofMillis(Math.max(0, ageMillis + CLOCKS_MILLIS)));
     try {
-      var witness = ClusterWitness.take(database, keys, at);
+      var witness = ClusterWitness.take(database, keys, earliest);
+      Timestamp at = choice.get();
       while (!database.now().isAfter(at)) {
         Thread.sleep(Math.max(1, at.millis() - database.now().millis()));
       }
-      return new Moment(at, kept, witness);
+      return new Moment(database, keys, at, kept, witness);
     } catch (RuntimeException failure) {
       kept.close();
       throw failure;
@@ -58,9 +69,23 @@ final class Moment implements AutoCloseable {
 
   /// Call it after the last read.
   ///
-  /// @throws BackupException if some reads may have gone to another cluster
+  /// @throws BackupException if a shard was rebuilt, or some reads may have gone to another cluster
   void confirm() {
+    try (Snapshot read = database.snapshotAt(at)) {
+      new Patience()
+          .retry(
+              () -> {
+                read.confirm(keys);
+                return true;
+              });
+    } catch (PermanentException never) {
+      throw ClusterRows.explained(never);
+    }
     witness.confirm();
+  }
+
+  Timestamp at() {
+    return at;
   }
 
   /// How to read it.

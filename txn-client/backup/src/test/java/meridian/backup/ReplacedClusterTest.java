@@ -3,9 +3,11 @@ package meridian.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.Database;
@@ -90,6 +92,19 @@ class ReplacedClusterTest {
   @Test
   void aBackupIsNotFinishedFromTheNewCluster() throws IOException {
     failsAfter(20);
+  }
+
+  /// The lost cluster had rows at any timestamp before the new one has answered.
+  @Test
+  void aBackupThatWaitsForItsFirstRowTakesALaterTimestamp() throws IOException {
+    var transport = new InMemoryTransport(new FakeStore(7), "oregon");
+    try (Database database =
+        Meridian.connect(transport, Options.defaults().withTimeout(Duration.ofMillis(500)))) {
+      long answersMillis = database.now().millis() + 1_200;
+      long answersNanos = System.nanoTime() + 1_200_000_000;
+      transport.lose(0, request -> System.nanoTime() - answersNanos < 0, reply -> false);
+      assertTrue(Stores.backUp(database, folder).head().moment().millis() > answersMillis);
+    }
   }
 
   @Test

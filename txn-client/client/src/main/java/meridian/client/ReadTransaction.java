@@ -124,6 +124,14 @@ public abstract sealed class ReadTransaction permits Transaction {
     return new Page(rows, scan.left());
   }
 
+  /// Reads at most one row of a range that is not empty.
+  ///
+  /// @return the first key beyond the shards that have answered, unless those have the last keys
+  Optional<Key> sample(KeyRange range) {
+    firstPage(range, 1, false);
+    return driver.tell(session -> attempt.lastShardEnd());
+  }
+
   void record(Op op) {
     journal.ifPresent(to -> to.add(op));
   }

@@ -53,6 +53,19 @@ public final class Snapshot implements AutoCloseable {
     return database.scan(range, reads());
   }
 
+  /// Checks that every shard of a range still has this state, with one small read of each. Call it
+  /// after the last read. A rebuild of a shard that was read earlier can abort a transaction that
+  /// it has shown, and later reads of other shards then lack the rest of that transaction.
+  ///
+  /// @throws PermanentException if the state is gone
+  public void confirm(KeyRange range) {
+    Optional<Key> next = Optional.of(range.start());
+    while (next.filter(range::contains).isPresent()) {
+      var left = new KeyRange(next.get(), range.end());
+      next = database.read(reads(), tx -> tx.sample(left));
+    }
+  }
+
   /// How to read it, for [Database#read].
   public ReadOptions reads() {
     return ReadOptions.at(at);

@@ -46,6 +46,8 @@ public final class Attempt {
 
   private boolean isStrong = true;
 
+  private Optional<Key> lastShardEnd = Optional.empty();
+
   /// Set when nothing can come of it any more.
   private Optional<AbortReason> doom = Optional.empty();
 
@@ -73,6 +75,11 @@ public final class Attempt {
   /// What was read and written so far.
   public TxnBuffer buffer() {
     return buffer;
+  }
+
+  /// Where the range of the last page ends within its shard. Empty at the end of all keys.
+  public Optional<Key> lastShardEnd() {
+    return lastShardEnd;
   }
 
   /// Reads a key.
@@ -426,6 +433,7 @@ public final class Attempt {
 
   private void learn(Reading.Page page) {
     shards.add(page.shard());
+    lastShardEnd = page.rest().orElse(page.covered()).end();
     buffer.learn(page);
   }
 
