@@ -4,18 +4,28 @@ import org.hibernate.boot.model.TypeContributions;
 import org.hibernate.dialect.DatabaseVersion;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.H2Dialect;
+import org.hibernate.dialect.aggregate.AggregateSupport;
+import org.hibernate.dialect.aggregate.H2AggregateSupport;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolver;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.metamodel.mapping.EntityMappingType;
+import org.hibernate.metamodel.mapping.SqlTypedMapping;
 import org.hibernate.metamodel.spi.RuntimeModelCreationContext;
 import org.hibernate.query.common.TemporalUnit;
 import org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy;
 import org.hibernate.query.sqm.mutation.spi.SqmMultiTableMutationStrategy;
 import org.hibernate.service.ServiceRegistry;
+import org.hibernate.sql.ast.SqlAstTranslator;
+import org.hibernate.sql.ast.SqlAstTranslatorFactory;
+import org.hibernate.sql.ast.spi.StandardSqlAstTranslatorFactory;
+import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.hibernate.type.SqlTypes;
 import org.hibernate.type.descriptor.jdbc.SmallIntJdbcType;
 import org.hibernate.type.descriptor.jdbc.VarcharJdbcType;
 import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
+import org.hibernate.type.spi.TypeConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /// H2's dialect without the types and temporary tables that Meridian lacks.
@@ -38,6 +48,37 @@ public final class HibernateDialect extends H2Dialect {
   @Override
   public @Nullable String rowId(String name) {
     return null;
+  }
+
+  @Override
+  public SqlAstTranslatorFactory getSqlAstTranslatorFactory() {
+    return new StandardSqlAstTranslatorFactory() {
+      @Override
+      protected <T extends JdbcOperation> SqlAstTranslator<T> buildTranslator(
+          SessionFactoryImplementor factory, Statement statement) {
+        return new HibernateTranslator<>(factory, statement);
+      }
+    };
+  }
+
+  /// The checks of a JSON embeddable read its fields, and do not pass through the translator.
+  @Override
+  public AggregateSupport getAggregateSupport() {
+    return new H2AggregateSupport() {
+      @Override
+      public String aggregateComponentCustomReadExpression(
+          String template,
+          String placeholder,
+          String parent,
+          String field,
+          int parentType,
+          SqlTypedMapping column,
+          TypeConfiguration types) {
+        return HibernateTranslator.withJsonStrings(
+            super.aggregateComponentCustomReadExpression(
+                template, placeholder, parent, field, parentType, column, types));
+      }
+    };
   }
 
   /// Chooses this dialect by the name of the product.

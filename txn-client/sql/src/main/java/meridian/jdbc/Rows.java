@@ -12,6 +12,7 @@ import org.h2.jdbc.JdbcConnection;
 import org.h2.jdbc.JdbcResultSet;
 import org.h2.result.ResultInterface;
 import org.h2.result.SimpleResult;
+import org.h2.value.Value;
 import org.h2.value.ValueDecfloat;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,8 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
         Object value = plain(Proxies.pass(method, rows, given), rows, given[0]);
         yield LegacyTimes.inCallersZone((JdbcConnection) session.h2(), value, rows, given);
       }
+      case "getByte", "getShort", "getInt", "getLong" ->
+          truncated(Proxies.pass(method, rows, given), rows, given[0]);
       case "absolute", "relative", "last", "afterLast", "first" -> {
         if (isStreaming || rowsBefore > 0 || failure.isPresent()) {
           throw new SQLException("a streamed result can only be read with next()", "24000");
@@ -122,13 +125,40 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
       return number.scale() < 0 && number.scale() > -PLAIN_ZEROS_MAX ? number.setScale(0) : number;
     }
     if (value instanceof String text && text.indexOf('E') > 0 && rows instanceof JdbcResultSet h2) {
-      int index = column instanceof String label ? rows.findColumn(label) : (Integer) column;
-      if (h2.getInternal(index) instanceof ValueDecfloat number
+      if (stored(h2, column) instanceof ValueDecfloat number
           && Math.abs(number.getBigDecimal().scale()) < PLAIN_ZEROS_MAX) {
         return number.getBigDecimal().toPlainString();
       }
     }
     return value;
+  }
+
+  /// H2 rounds a fraction that is read as an integer; PostgreSQL's driver drops it.
+  private static @Nullable Object truncated(@Nullable Object rounded, ResultSet rows, Object column)
+      throws SQLException {
+    if (!(rows instanceof JdbcResultSet h2)) {
+      return rounded;
+    }
+    Value value = stored(h2, column);
+    return switch (value.getValueType()) {
+      case Value.NUMERIC, Value.DECFLOAT -> like(rounded, value.getBigDecimal().longValue());
+      case Value.REAL, Value.DOUBLE -> like(rounded, (long) value.getDouble());
+      default -> rounded;
+    };
+  }
+
+  private static Object like(@Nullable Object integer, long value) {
+    return switch (integer) {
+      case Byte _ -> (byte) value;
+      case Short _ -> (short) value;
+      case Integer _ -> (int) value;
+      case null, default -> value;
+    };
+  }
+
+  private static Value stored(JdbcResultSet rows, Object column) throws SQLException {
+    return rows.getInternal(
+        column instanceof String label ? rows.findColumn(label) : (Integer) column);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import jakarta.persistence.Column;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -67,12 +68,22 @@ class HibernateTest extends Served {
 
     @JdbcTypeCode(SqlTypes.JSON)
     Map<String, String> tags;
+
+    @JdbcTypeCode(SqlTypes.JSON)
+    Delivery delivery;
+  }
+
+  @Embeddable
+  static class Delivery {
+    @Enumerated(EnumType.STRING)
+    DayOfWeek weekday;
   }
 
   private SessionFactory start(String schemaAction) {
     return new Configuration()
         .addAnnotatedClass(Author.class)
         .addAnnotatedClass(Book.class)
+        .setProperty("hibernate.query.hql.json_functions_enabled", "true")
         .setProperty("jakarta.persistence.jdbc.url", url)
         .setProperty("hibernate.hbm2ddl.auto", schemaAction)
         .setProperty("hibernate.hbm2ddl.halt_on_error", "true")
@@ -136,6 +147,69 @@ class HibernateTest extends Served {
       }
     }
     assertEquals("1 20;3 10", Local.rows(c, "select id, price::int from book order by id"));
+  }
+
+  @Test
+  void aDecimalParameterKeepsItsDigitsInEveryExecution() throws SQLException {
+    try (SessionFactory factory = start("create")) {
+      Local.each(c, "insert into book(id, version, price) values (1, 0, 1000)");
+      for (String rate : List.of("2", "1.075", "1.0001")) {
+        var factor = new BigDecimal(rate);
+        var price = new BigDecimal(Local.rows(c, "select price from book"));
+        factory.inTransaction(
+            session -> {
+              var product = session.createQuery("select price * ?1 from Book", BigDecimal.class);
+              assertEquals(
+                  price.multiply(factor), product.setParameter(1, factor).getSingleResult());
+              var change = session.createMutationQuery("update Book set price = price * ?1");
+              change.setParameter(1, factor).executeUpdate();
+            });
+      }
+    }
+    assertEquals("2150.22", Local.rows(c, "select price from book"));
+  }
+
+  @Test
+  void readsAStringWithinJson() throws SQLException {
+    try (SessionFactory factory = start("create")) {
+      Local.each(c, "insert into book(id, version, tags) values (1, 0, '{\"a\": \"b\\\"c\"}')");
+      String query = "select json_value(tags, '$.a') from Book";
+      String value =
+          factory.fromTransaction(s -> s.createQuery(query, String.class).getSingleResult());
+      assertEquals("b\"c", value);
+    }
+  }
+
+  @Test
+  void storesAndFindsAnEnumInAJsonEmbeddable() {
+    var book = new Book();
+    book.delivery = new Delivery();
+    book.delivery.weekday = DayOfWeek.MONDAY;
+    try (SessionFactory factory = start("create")) {
+      factory.inTransaction(session -> session.persist(book));
+      String query = "select id from Book where delivery.weekday = MONDAY";
+      assertEquals(
+          List.of(book.id), factory.fromTransaction(s -> s.createQuery(query, Long.class).list()));
+    }
+  }
+
+  @Test
+  void anIntegerResultDropsItsFraction() throws SQLException {
+    try (SessionFactory factory = start("create")) {
+      Local.each(
+          c, "insert into book(id, version, published) values (1, 0, '1970-01-01 00:00:01.9Z')");
+      String query = "select extract(epoch from published) from Book";
+      long seconds =
+          factory.fromTransaction(s -> s.createQuery(query, Long.class).getSingleResult());
+      assertEquals(1, seconds);
+    }
+    try (var statement = c.createStatement();
+        var row = statement.executeQuery("select -1.9 n, 2.5::float8, 3.5::real, 4.9::numeric")) {
+      row.next();
+      assertEquals(
+          List.of(-1, 2L, (short) 3, (byte) 4),
+          List.of(row.getInt("n"), row.getLong(2), row.getShort(3), row.getByte(4)));
+    }
   }
 
   @Test

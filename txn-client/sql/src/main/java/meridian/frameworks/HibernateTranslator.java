@@ -1,0 +1,57 @@
+package meridian.frameworks;
+
+import java.math.BigDecimal;
+import org.hibernate.dialect.sql.ast.H2SqlAstTranslator;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
+import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.exec.spi.JdbcOperation;
+
+/// Corrects the SQL that Hibernate writes for H2 where it would change a value.
+final class HibernateTranslator<T extends JdbcOperation> extends H2SqlAstTranslator<T> {
+  /// How Hibernate removes the quotes of a JSON string. A user's literal cannot contain this text,
+  /// because its apostrophes are doubled.
+  private static final String UNQUOTE = ",'^\"(.*)\"$','$1')";
+
+  private static final int DEFAULT_PRECISION = 38;
+
+  HibernateTranslator(SessionFactoryImplementor factory, Statement statement) {
+    super(factory, statement);
+  }
+
+  /// A replacement names a group as in PostgreSQL, where `$1` is plain text.
+  static String withJsonStrings(String sql) {
+    return sql.replace(UNQUOTE, UNQUOTE.replace("$1", "\\1"));
+  }
+
+  @Override
+  public String getSql() {
+    return withJsonStrings(super.getSql());
+  }
+
+  /// Hibernate casts a decimal parameter to the scale of a column, which would round it.
+  @Override
+  protected void renderCasted(Expression expression) {
+    if (isDecimal(expression)
+        && isParameter(expression)
+        && getJdbcParameterBindings() != null
+        // After this call Hibernate reuses the SQL only for an equal value.
+        && getLiteralValue(expression) instanceof BigDecimal number) {
+      int scale = Math.max(number.scale(), 0);
+      int precision = Math.max(number.precision() - number.scale(), 0) + scale;
+      appendSql("cast(");
+      render(expression, SqlAstNodeRenderingMode.DEFAULT);
+      appendSql(" as numeric(" + Math.max(precision, DEFAULT_PRECISION) + "," + scale + "))");
+    } else {
+      super.renderCasted(expression);
+    }
+  }
+
+  private static boolean isDecimal(Expression expression) {
+    var type = expression.getExpressionType();
+    return type != null
+        && type.getJdbcTypeCount() == 1
+        && type.getSingleJdbcMapping().getJdbcType().isDecimal();
+  }
+}
