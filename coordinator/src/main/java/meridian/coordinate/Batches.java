@@ -46,7 +46,7 @@ final class Batches {
       TwoPhaseCommit.Owner owner, List<PendingProgram> programs, Now now) {
     TxnId oldest = programs.stream().map(PendingProgram::txn).min(TxnId::compareTo).orElseThrow();
     // As old as its oldest program, and never used again (rule Q8). No client has such a number.
-    TxnId id = new TxnId(oldest.begin(), ~self.number(), hlc.tick(now.wallMicros()).packed(), 0);
+    TxnId id = new TxnId(oldest.begin(), ~self.number(), hlc.unique(now.wallMicros()).packed(), 0);
     return begin(owner, id, programs, now);
   }
 

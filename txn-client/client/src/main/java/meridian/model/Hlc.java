@@ -2,14 +2,15 @@ package meridian.model;
 
 import java.util.Optional;
 
-/// A hybrid logical clock: never goes back, stays close to the wall clock, and runs ahead of every
-/// reading that it has been shown (Kulkarni et al., 2014). Only what an envelope says its sender's
-/// clock was is shown to it; commit timestamps lie in the future by design and never are (rule K6).
+/// A hybrid logical clock: goes back only in a reset, stays close to the wall clock, and runs ahead
+/// of every reading that it has been shown (Kulkarni et al., 2014). Only what an envelope says its
+/// sender's clock was is shown to it; commit timestamps lie in the future by design and never are
+/// (rule K6).
 public final class Hlc {
   /// The last reading given out or merged. Only `resetIfFarAhead` decreases it.
   private Timestamp last;
 
-  /// The highest reading that a reset has given up.
+  /// The highest reading that a reset has given up, or that `unique` has returned since.
   private Timestamp abandoned = Timestamp.ZERO;
 
   private final long offsetMillisMax;
@@ -21,7 +22,7 @@ public final class Hlc {
     this.offsetMillisMax = offsetMillisMax;
   }
 
-  /// A new reading, above all before it.
+  /// A new reading, above all since the last reset.
   public Timestamp tick(long wallMicros) {
     last = Timestamp.max(last.next(), Timestamp.ofMicros(wallMicros));
     return last;
@@ -44,6 +45,16 @@ public final class Hlc {
   /// A new reading for other nodes. It is not below any earlier one, even after a reset (rule K4).
   public Timestamp stamp(long wallMicros) {
     return Timestamp.max(tick(wallMicros), abandoned);
+  }
+
+  /// A new reading for an id. It is above all earlier ones, even after a reset (rule K10).
+  public Timestamp unique(long wallMicros) {
+    Timestamp reading = tick(wallMicros);
+    if (reading.isAfter(abandoned)) {
+      return reading;
+    }
+    abandoned = abandoned.next();
+    return abandoned;
   }
 
   /// Takes note of another clock, unless it is too far ahead: then nothing changes, and the

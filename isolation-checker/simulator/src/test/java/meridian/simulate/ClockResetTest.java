@@ -1,0 +1,110 @@
+package meridian.simulate;
+
+import static meridian.simulate.ThreeRegions.COORDINATORS;
+import static meridian.simulate.ThreeRegions.LAYOUT;
+import static meridian.simulate.ThreeRegions.SECONDS;
+import static meridian.simulate.ThreeRegions.SERVERS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.node.ClockBound;
+import meridian.node.Input;
+import meridian.node.Stamp;
+import meridian.program.Program;
+import meridian.shard.Tuning;
+import meridian.sim.Machine;
+import meridian.txn.Answer;
+import meridian.txn.ClientMessage;
+import meridian.txn.Entry;
+import meridian.txn.TxnEnd;
+import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Test;
+
+/// Late messages set a coordinator's clock back, so that it repeats readings (rule K10).
+class ClockResetTest {
+  private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
+  private final Machine coordinator = cluster.world.machine(COORDINATORS.getFirst());
+  private final List<TxnId> prepared = new ArrayList<>();
+  private final List<Input> requests = new ArrayList<>();
+
+  /// Two programs begin together, and the second reaches the coordinator 4 s late.
+  @Test
+  void aBatchDoesNotTakeTheIdOfAnEarlierOne() {
+    holdRequests();
+    List<TxnEnd> ends = new ArrayList<>();
+    for (String text : List.of("put \"a1\" 1; put \"z1\" 1", "put \"a2\" 1; put \"z2\" 1")) {
+      cluster.execute(0, Program.parse(text), result -> ends.add(result.transaction().end()));
+    }
+    cluster.run(200_000);
+    coordinator.arrive(requests.get(0));
+    cluster.run(4 * SECONDS);
+
+    returnTo(new Timestamp(prepared.getFirst().sequence()));
+    coordinator.arrive(requests.get(1));
+    cluster.world.network().tamper((from, to, message) -> List.of(0L));
+    cluster.run(2 * SECONDS);
+
+    assertEquals(2, ends.stream().filter(TxnEnd.Committed.class::isInstance).count(), "" + ends);
+    assertEquals(Optional.of(Value.utf8("1")), read(Key.utf8("a2")));
+  }
+
+  private void holdRequests() {
+    cluster
+        .world
+        .network()
+        .tamper(
+            (from, to, message) -> {
+              if (message instanceof ParticipantMessage.PrepareTxn prepare) {
+                prepared.add(prepare.part().txn());
+              }
+              if (message instanceof ClientMessage.Execute) {
+                requests.add(new Input.Deliver(from, Stamp.NONE, message));
+                return List.of();
+              }
+              return List.of(0L);
+            });
+  }
+
+  /// Delivers an old message of two servers, and waits until the clock shows a reading again.
+  private void returnTo(Timestamp reading) {
+    deliver(SERVERS.getFirst(), reading.plusMillis(4_000));
+    // A node's time stays up to 1 s ahead of the majority's.
+    SERVERS.subList(1, 3).forEach(server -> deliver(server, reading.minusMillis(1_020)));
+    coordinator.arrive(new Input.Tick());
+    cluster.run(21_800);
+  }
+
+  private void deliver(NodeId server, Timestamp sent) {
+    var message = new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, LAYOUT.map());
+    coordinator.arrive(new Input.Deliver(server, new Stamp(sent, sent), message));
+  }
+
+  private Optional<Value> read(Key key) {
+    List<Optional<Value>> values = new ArrayList<>();
+    cluster.transact(
+        1,
+        TxnOptions.within(5 * SECONDS).reading(TxnOptions.Reads.STRICT),
+        attempt ->
+            attempt.get(
+                key,
+                answer -> {
+                  if (answer instanceof Answer.Ok<Optional<Entry>>(var entry)) {
+                    values.add(entry.map(Entry::value));
+                  }
+                  attempt.commit();
+                }),
+        result -> {});
+    cluster.run(2 * SECONDS);
+    return values.getFirst();
+  }
+}
