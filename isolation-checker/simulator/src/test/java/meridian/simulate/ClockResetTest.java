@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -30,7 +31,7 @@ import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
-/// Late messages set a coordinator's clock back, so that it repeats readings (rule K10).
+/// A coordinator resets a clock that is far ahead, and may then repeat readings (rule K10).
 class ClockResetTest {
   private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
   private final Machine coordinator = cluster.world.machine(COORDINATORS.getFirst());
@@ -58,6 +59,14 @@ class ClockResetTest {
     assertEquals(Optional.of(Value.utf8("1")), read(Key.utf8("a2")));
   }
 
+  @Test
+  void lateMessagesDoNotSetTheClockBack() {
+    var clock = new Hlc(Timestamp.ZERO, 500);
+    Timestamp reading = clock.tick(100 * SECONDS);
+    clock.resetIfFarAhead(90 * SECONDS);
+    assertEquals(reading, clock.peek(90 * SECONDS));
+  }
+
   private void holdRequests() {
     cluster
         .world
@@ -75,8 +84,11 @@ class ClockResetTest {
             });
   }
 
-  /// Delivers an old message of two servers, and waits until the clock shows a reading again.
+  /// Leads the clock a minute ahead, delivers an old message of two servers, and waits until the
+  /// clock shows a reading again.
   private void returnTo(Timestamp reading) {
+    SERVERS.subList(1, 3).forEach(server -> deliver(server, reading.plusMillis(60_000)));
+    coordinator.arrive(new Input.Tick());
     deliver(SERVERS.getFirst(), reading.plusMillis(4_000));
     // A node's time stays up to 1 s ahead of the majority's.
     SERVERS.subList(1, 3).forEach(server -> deliver(server, reading.minusMillis(1_020)));

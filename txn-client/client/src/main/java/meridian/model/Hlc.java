@@ -7,6 +7,9 @@ import java.util.Optional;
 /// sender's clock was is shown to it; commit timestamps lie in the future by design and never are
 /// (rule K6).
 public final class Hlc {
+  /// Late messages and quick restarts cause leads of seconds, which end by themselves.
+  private static final long RESET_LEAD_MILLIS = 30_000;
+
   /// The last reading given out or merged. Only `resetIfFarAhead` decreases it.
   private Timestamp last;
 
@@ -33,10 +36,10 @@ public final class Hlc {
     return Timestamp.max(last, Timestamp.ofMicros(wallMicros));
   }
 
-  /// Returns to the wall clock from a reading that no shard would accept (rule K10).
+  /// Returns to the wall clock from a reading that shards would refuse for a long time (rule K10).
   public void resetIfFarAhead(long wallMicros) {
     Timestamp wall = Timestamp.ofMicros(wallMicros);
-    if (last.isAfter(wall.plusMillis(Limits.AHEAD_MILLIS_MAX))) {
+    if (last.isAfter(wall.plusMillis(RESET_LEAD_MILLIS))) {
       abandoned = Timestamp.max(abandoned, last);
       last = wall;
     }
