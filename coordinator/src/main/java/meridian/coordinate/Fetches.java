@@ -411,6 +411,9 @@ final class Fetches {
   void on(CoordinatorMessage.ReadRefused m, NodeId from, Now now, Effects out) {
     Asked ask = asked.get(m.id());
     if (ask != null && ask.to.equals(from)) {
+      if (m.shard().equals(ShardId.DIRECTORY)) {
+        router.refusedDirectory(from, now.monotonicMicros());
+      }
       askLater(ask, TICK_MICROS, now);
     }
   }

@@ -26,6 +26,9 @@ public final class Router {
   /// A node this near is as good as here.
   private static final long NEAR_MICROS = 5_000;
 
+  /// Longer than a read of the whole map.
+  private static final long REFUSED_MICROS = 10_000_000;
+
   /// As the cluster began: votes of groups that have never changed their members are counted by it.
   private final Layout first;
 
@@ -50,6 +53,9 @@ public final class Router {
 
   /// Nodes that did not answer in time, and until when they come last.
   private final Map<NodeId, Long> slowUntilMicros = new TreeMap<>();
+
+  /// Nodes that refused a read of the directory, and until when they come last for its reads.
+  private final Map<NodeId, Long> refusedUntilMicros = new TreeMap<>();
 
   /// @param distances round trips in microseconds, as far as they are known before the first
   ///   message; a node without one is asked last until it was measured
@@ -205,11 +211,16 @@ public final class Router {
   /// The replicas of a shard, the nearest first, those that were slow lately last.
   public List<NodeId> nearest(ShardId shard, long nowMicros) {
     List<NodeId> near = byDistance.computeIfAbsent(shard, this::byDistance);
-    if (slowUntilMicros.isEmpty()) {
+    boolean hasRefusals = shard.equals(ShardId.DIRECTORY) && !refusedUntilMicros.isEmpty();
+    if (slowUntilMicros.isEmpty() && !hasRefusals) {
       return near;
     }
     List<NodeId> order = new ArrayList<>(near);
     order.sort(Comparator.comparing(node -> slowUntilMicros.getOrDefault(node, 0L) > nowMicros));
+    if (hasRefusals) {
+      refusedUntilMicros.values().removeIf(until -> until <= nowMicros);
+      order.sort(Comparator.comparing(refusedUntilMicros::containsKey));
+    }
     return order;
   }
 
@@ -235,6 +246,12 @@ public final class Router {
   /// A node did not answer in time.
   void slow(NodeId node, long untilMicros) {
     slowUntilMicros.put(node, untilMicros);
+  }
+
+  /// A node may have left the directory. Only the map tells, and it takes several requests to read.
+  /// If each began with that node, they could together exceed their timeout (rule C10).
+  void refusedDirectory(NodeId node, long nowMicros) {
+    refusedUntilMicros.put(node, nowMicros + REFUSED_MICROS);
   }
 
   void answered(NodeId node) {

@@ -3,10 +3,12 @@ package meridian.coordinate;
 import static meridian.coordinate.CoordinatorBench.key;
 import static meridian.coordinate.CoordinatorBench.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -45,6 +47,25 @@ class DirectoryKeysTest {
     for (Reading.Mode mode : List.of(Reading.Mode.NEAREST, Reading.Mode.STRICT)) {
       assertEquals(List.of(ShardId.DIRECTORY), askedToRead(client, mode));
     }
+  }
+
+  @Test
+  void aServerThatRefusesAReadOfTheDirectoryIsNotAskedFirstAgain() {
+    NodeId nearest = readDirectory(1);
+    long id = bench.takeOne(ParticipantMessage.ReadRequest.class).id();
+    bench.from(nearest, new CoordinatorMessage.ReadRefused(ShardId.DIRECTORY, id, "gone"));
+    assertNotEquals(nearest, readDirectory(2));
+    bench.pass(11_000_000);
+    assertEquals(nearest, readDirectory(3));
+  }
+
+  /// Returns the server that is asked.
+  private NodeId readDirectory(long id) {
+    List<Reading.Range> ranges = List.of(Reading.Range.point(key("a")));
+    bench.from(
+        NodeId.DIRECTORY_CLIENT,
+        new ClientMessage.Read(id, ranges, Reading.Mode.NEAREST, 1_000_000));
+    return bench.receivers(ParticipantMessage.ReadRequest.class).getLast();
   }
 
   @Test
