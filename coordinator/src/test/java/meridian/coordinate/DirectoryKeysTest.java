@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.log.Ballot;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.ClockBound;
@@ -59,12 +60,22 @@ class DirectoryKeysTest {
     assertEquals(nearest, readDirectory(3));
   }
 
-  /// Returns the server that is asked.
-  private NodeId readDirectory(long id) {
-    List<Reading.Range> ranges = List.of(Reading.Range.point(key("a")));
+  @Test
+  void theNextReadGoesToTheLeaderThatASearchHasFound() {
+    NodeId leader = new NodeId(9);
     bench.from(
-        NodeId.DIRECTORY_CLIENT,
-        new ClientMessage.Read(id, ranges, Reading.Mode.NEAREST, 1_000_000));
+        leader, new CoordinatorMessage.PromisedTo(ShardId.DIRECTORY, 0, new Ballot(7, leader), 3));
+    assertEquals(leader, readDirectory(1, Reading.Mode.STRICT));
+  }
+
+  private NodeId readDirectory(long id) {
+    return readDirectory(id, Reading.Mode.NEAREST);
+  }
+
+  /// Returns the server that is asked.
+  private NodeId readDirectory(long id, Reading.Mode mode) {
+    List<Reading.Range> ranges = List.of(Reading.Range.point(key("a")));
+    bench.from(NodeId.DIRECTORY_CLIENT, new ClientMessage.Read(id, ranges, mode, 1_000_000));
     return bench.receivers(ParticipantMessage.ReadRequest.class).getLast();
   }
 

@@ -106,6 +106,12 @@ class RebuildsTest {
   }
 
   @Test
+  void theNumberOfAnUnlistedMemberCountsAsUsed() {
+    ClusterMap map = Maps.ofServers(4).with(S2, configuration(1, 1, 2, 9));
+    assertEquals(10, Rebuilds.nextServerNumber(map));
+  }
+
+  @Test
   void aRebuildByAnEarlierReleaseSkipsNumbersToo() {
     ClusterMap map = Maps.ofServers(4);
     assertEquals(5, Rebuilds.nextServerNumber(map));

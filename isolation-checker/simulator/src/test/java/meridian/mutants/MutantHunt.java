@@ -2,6 +2,7 @@ package meridian.mutants;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -11,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Looks for a run that tells a mutant from the store as it is meant to be.
@@ -86,7 +89,7 @@ final class MutantHunt {
     }
   }
 
-  /// Supplies the temporary directories that JUnit would.
+  /// Supplies temporary directories, and runs the set-up and tear-down methods, as JUnit would.
   private static void invoke(Method method, Object test) throws ReflectiveOperationException {
     var folders = new ArrayList<Path>();
     try {
@@ -98,7 +101,12 @@ final class MutantHunt {
             field.set(test, folders.getLast());
           }
         }
-        method.invoke(test);
+        invokeAll(BeforeEach.class, test);
+        try {
+          method.invoke(test);
+        } finally {
+          invokeAll(AfterEach.class, test);
+        }
       } finally {
         for (Path folder : folders) {
           try (Stream<Path> files = Files.walk(folder)) {
@@ -110,6 +118,16 @@ final class MutantHunt {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void invokeAll(Class<? extends Annotation> kind, Object test)
+      throws ReflectiveOperationException {
+    for (Method method : test.getClass().getDeclaredMethods()) {
+      if (method.isAnnotationPresent(kind)) {
+        method.setAccessible(true);
+        method.invoke(test);
+      }
     }
   }
 
