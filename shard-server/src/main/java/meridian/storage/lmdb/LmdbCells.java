@@ -36,6 +36,10 @@ final class LmdbCells implements Cells {
   /// since the next transaction writes all its pages anew, and every one before it was synced.
   private static final long BYTES_LEFT_MIN = 1024 * 1024;
 
+  /// Another process may free space between a short write and the check of the free space. So a
+  /// write counts as failed only after this many I/O errors in a row (rule F2).
+  private static final int ATTEMPTS_MAX = 3;
+
   // Error numbers of Linux that mean want of room: EFBIG, ENOSPC, EDQUOT; and EIO.
   private static final int FILE_TOO_LARGE = 27;
   private static final int NO_SPACE = 28;
@@ -151,7 +155,7 @@ final class LmdbCells implements Cells {
       throw new UncheckedIOException(
           new IOException("writing to " + folder + " has failed before"));
     }
-    while (!fits(step)) {
+    while (!fits(step, ATTEMPTS_MAX)) {
       grow();
     }
   }
@@ -231,7 +235,7 @@ final class LmdbCells implements Cells {
   }
 
   /// Runs a step in a transaction; false if the map is too small for it.
-  private boolean fits(Consumer<Writer> step) {
+  private boolean fits(Consumer<Writer> step, int attempts) {
     long id = 0;
     try (Txn<ByteBuffer> txn = env.txnWrite()) {
       id = txn.getId();
@@ -245,6 +249,13 @@ final class LmdbCells implements Cells {
     } catch (LmdbException failure) {
       if (isWantOfRoom(failure) && isUntouchedBy(id)) {
         throw new LogStore.NoSpace("No room for " + folder + ": make room on its disk.");
+      }
+      if (code(failure) == IO_ERROR && attempts > 1 && isUntouchedBy(id)) {
+        LOG.log(
+            Level.WARNING,
+            "A write to {0} failed and is repeated. If the disk was not full just now, check it.",
+            folder);
+        return fits(step, attempts - 1);
       }
       failed = true;
       throw failure("Writing", failure);
@@ -280,12 +291,15 @@ final class LmdbCells implements Cells {
   }
 
   private boolean isWantOfRoom(LmdbException failure) {
-    int code = failure instanceof LmdbNativeException known ? known.getResultCode() : 0;
-    return switch (code) {
+    return switch (code(failure)) {
       case NO_SPACE, QUOTA_EXCEEDED, FILE_TOO_LARGE -> true;
       case IO_ERROR -> bytesLeft() < BYTES_LEFT_MIN;
       default -> false;
     };
+  }
+
+  private static int code(LmdbException failure) {
+    return failure instanceof LmdbNativeException known ? known.getResultCode() : 0;
   }
 
   private long bytesLeft() {

@@ -36,16 +36,24 @@ final class FileDescriptors {
 
   /// Has a descriptor lead elsewhere for as long as something runs.
   static void leadingTo(String device, int descriptor, Runnable action) {
-    int kept = call("dup", descriptor);
-    int other = open(device);
-    call("dup2", other, descriptor);
+    Runnable restore = redirect(descriptor, device);
     try {
       action.run();
     } finally {
+      restore.run();
+    }
+  }
+
+  /// Redirects a descriptor to a device until the caller runs the result.
+  static Runnable redirect(int descriptor, String device) {
+    int kept = call("dup", descriptor);
+    int other = open(device);
+    call("dup2", other, descriptor);
+    return () -> {
       call("dup2", kept, descriptor);
       call("close", kept);
       call("close", other);
-    }
+    };
   }
 
   private static boolean leadsTo(Path link, Path file) {
