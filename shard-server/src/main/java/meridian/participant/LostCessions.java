@@ -5,6 +5,7 @@ import meridian.ledger.Ledger;
 import meridian.model.Cessions;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.Timestamp;
 
 /// Compares the log of a rebuilt shard with the directory, for one ballot (rule N11). The rebuild
 /// may have lost the entry by which the shard ceded or inherited keys.
@@ -44,6 +45,18 @@ final class LostCessions {
                 .filter(shard -> logged.plan().isPresent() || !shard.range().equals(group.keys()))
                 .isPresent();
     return isMissing ? Optional.of(recorded.withoutPlan()) : Optional.empty();
+  }
+
+  /// The latest begin of a transaction whose writes may have reached an heir while its outcome is
+  /// lost here (rule H6). Zero if the log lacks no cession by this shard.
+  Timestamp cutoff(ShardMap missing) {
+    Cessions recorded = missing.cessions();
+    return recorded.recent().reversed().stream()
+        .limit(recorded.count() - ledger.ownership().cessions().count())
+        .filter(made -> made.from().equals(ledger.shard()) && !made.isWithdrawal())
+        .map(Cessions.Made::cutoff)
+        .findFirst()
+        .orElse(Timestamp.ZERO);
   }
 
   /// Whether another shard may own some of this shard's keys.

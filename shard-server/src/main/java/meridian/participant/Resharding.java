@@ -2,6 +2,7 @@ package meridian.participant;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
@@ -79,6 +80,9 @@ final class Resharding {
     Cessions told = group.map().cessions();
     Optional<ShardMap> missing = lost.missing();
     if (missing.isPresent()) {
+      // A client that hears "aborted" would repeat what the heir already has (rules L2, N11).
+      voter.append(
+          new Command.Collect(lost.cutoff(missing.get()), new TreeMap<>(), 0, Timestamp.ZERO), out);
       // The limit replaces the floor that the ceding shard had sent (rule H5).
       voter.append(new Command.TsLimit(clock), out);
       voter.append(new Command.Remap(missing.get()), out);

@@ -18,6 +18,7 @@ import meridian.commit.ParticipantMessage.CopyKeys;
 import meridian.commit.ParticipantMessage.HeirReply;
 import meridian.commit.ParticipantMessage.KeysCeded;
 import meridian.commit.ParticipantMessage.ReadRequest;
+import meridian.commit.TxnStatus;
 import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.Key;
@@ -131,6 +132,20 @@ class LostCessionsTest {
     assertEquals(made.cessions(), bench.ledger().ownership().cessions());
     assertFalse(accepts("h"));
     assertFalse(reads("i"));
+    assertTrue(accepts("a"));
+  }
+
+  /// The lost log may have committed it, and the heir then has its write.
+  @Test
+  void aTransactionFromBeforeALostCessionIsForgottenAndNotAborted() {
+    rebuild();
+    TxnPart resent = bench.part(bench.txn(), List.of(), put("h", "1"));
+    record(PLANNED.ceded(resent.txn().begin()), 5);
+    bench.pass(1_000_000);
+    bench.prepare(resent);
+    assertEquals(
+        List.of(new CoordinatorMessage.Status(SHARD, resent.txn(), new TxnStatus.Forgotten())),
+        bench.take(CoordinatorMessage.Status.class));
     assertTrue(accepts("a"));
   }
 
