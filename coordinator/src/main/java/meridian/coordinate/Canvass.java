@@ -16,14 +16,16 @@ import meridian.node.Now;
 /// learns from what comes of it when and whom to ask (rule C1).
 final class Canvass {
   private final Hlc hlc;
+  private final MachineClock machineClock;
   private final Router router;
   private final Ahead ahead;
   private final FastGain gain = new FastGain();
   private final LoadCount load;
 
-  Canvass(Hlc hlc, Router router, LoadCount load, ClockBound bound) {
+  Canvass(Hlc hlc, MachineClock machineClock, Router router, LoadCount load, ClockBound bound) {
     this.ahead = new Ahead(bound.aheadMillis());
     this.hlc = hlc;
+    this.machineClock = machineClock;
     this.router = router;
     this.load = load;
   }
@@ -40,7 +42,9 @@ final class Canvass {
         millis = Math.max(millis, ahead.millis(shard, router.wayMicros(router.leader(shard))));
       }
     }
-    return hlc.tick(now.wallMicros()).plusMillis(millis);
+    // Without participants, no shard would refuse the reading of a wrong clock.
+    Timestamp floor = participants.isEmpty() ? Timestamp.ZERO : machineClock.floor(now);
+    return Timestamp.max(hlc.tick(now.wallMicros()), floor).plusMillis(millis);
   }
 
   /// Asks the leader of a participant.

@@ -49,6 +49,7 @@ public final class Coordinator implements Node {
   private boolean knowsTime = true;
 
   private final ClockQuorum clockQuorum;
+  private final MachineClock machineClock;
   private final DirectorySearch search;
 
   /// Of a cluster in which nobody vouches for clocks.
@@ -97,7 +98,8 @@ public final class Coordinator implements Node {
     this.clockQuorum = new ClockQuorum(self, router, search);
     this.rule = rule;
     this.commitWait = new CommitWait(rule.bound());
-    this.canvass = new Canvass(hlc, router, load, rule.bound());
+    this.machineClock = new MachineClock(self, router, rule.bound());
+    this.canvass = new Canvass(hlc, machineClock, router, load, rule.bound());
     this.collector = new VoteCollector(router, canvass, patience);
     this.commits =
         new Commits(self, hlc, router, canvass, collector, patience, commitWait, contention);
@@ -135,6 +137,7 @@ public final class Coordinator implements Node {
 
   /// Keeps this node's clocks with those of the servers. Called at each tick.
   void refresh(ClusterClock clock, Now now, Effects out) {
+    machineClock.tick(now, out);
     if (knowsTime) {
       hlc.resetIfFarAhead(now.wallMicros());
       clockQuorum.refresh(clock, now, out);
@@ -207,6 +210,7 @@ public final class Coordinator implements Node {
       rule = heard;
       commitWait.waitFor(rule.bound());
       canvass.goBy(rule.bound());
+      machineClock.goBy(rule.bound());
       fetches.goBy(rule, now, out);
     }
   }
@@ -232,6 +236,8 @@ public final class Coordinator implements Node {
         search.on(m, deliver.from());
         clockQuorum.on(m, deliver.from(), deliver.sent(), now);
       }
+      case CoordinatorMessage.PromisedTo m when MachineClock.isAnswer(m) ->
+          machineClock.on(m, deliver.from(), deliver.sent());
       case CoordinatorMessage m -> onShard(m, deliver.from(), now, out);
       default -> {}
     }

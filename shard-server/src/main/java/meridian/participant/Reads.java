@@ -159,8 +159,9 @@ final class Reads {
     }
     boolean asksMajority = request.mode() == Reading.Mode.STRICT && !request.witnessed();
     long probe = asksMajority ? group.probe() : 0;
-    Timestamp begin = begin(request, sentAt, clock);
-    beginMax = Timestamp.max(beginMax, begin);
+    Timestamp begin = begin(request, sentAt, clock, now);
+    // A limit that wrong clocks put far ahead would keep others from being logged at once.
+    beginMax = Timestamp.max(beginMax, Timestamp.min(begin, clock));
     waiting.add(new Waiting(request, from, probe, group.log().slotLast(), begin, clock, now));
     dirty = true;
   }
@@ -169,13 +170,15 @@ final class Reads {
   /// than this. Reads by the clock show writes in the order of their timestamps, so a write that
   /// the strict read misses must get a later one (rule S13).
   private Timestamp begin(
-      ParticipantMessage.ReadRequest request, Timestamp sentAt, Timestamp clock) {
+      ParticipantMessage.ReadRequest request, Timestamp sentAt, Timestamp clock, Now now) {
     // Under a bound, limits do not trail the clock. They may be ahead by less than a millisecond.
     boolean hasClockBound = group.closing().closedLagMillis() <= 0;
     if (request.mode() != Reading.Mode.STRICT || !hasClockBound) {
       return Timestamp.ZERO;
     }
-    return sentAt.equals(Timestamp.ZERO) ? clock : Timestamp.min(sentAt, clock);
+    // Late messages put a node's time behind its machine's clock (rule K11).
+    Timestamp arrival = Timestamp.max(clock, Timestamp.ofMicros(now.machineMicros()));
+    return sentAt.equals(Timestamp.ZERO) ? arrival : Timestamp.min(sentAt, arrival);
   }
 
   /// Whether a strict read has begun after a TsLimit, and so needs a later one.
