@@ -126,12 +126,10 @@ final class LockPointReads implements TwoPhaseCommit.Owner {
     }
     // An id of this coordinator alone (rule H12): another may get the same request at the same
     // time, and divide it by another map. Larger sequences are those of batches.
-    Timestamp begin = hlc.tick(now.wallMicros()).minusMillis(HEAD_START_MILLIS);
-    long sequence = Math.floorMod(fetch.request.id(), HandingOn.CLIENT_SEQUENCE_MAX);
+    // The begin may repeat after a reset of the clock, so the sequence must not (rule K10).
+    long sequence = hlc.unique(now.wallMicros()).packed() % HandingOn.CLIENT_SEQUENCE_MAX;
+    Timestamp begin = hlc.peek(now.wallMicros()).minusMillis(HEAD_START_MILLIS);
     TxnId id = new TxnId(begin, ~self.number(), sequence, 0);
-    if (collector.isRunning(id)) {
-      return false;
-    }
     long dueMicros = Math.min(fetch.dueMicros, now.monotonicMicros() + PATIENCE_MICROS);
     begin(id, fetch, questions.get(), dueMicros, now, out);
     return true;

@@ -41,10 +41,6 @@ final class VoteCollector {
     this.lateness = new Lateness(patience.resendMicros());
   }
 
-  boolean isRunning(TxnId txn) {
-    return running.containsKey(txn);
-  }
-
   /// Whether every shard has heard how each transaction ended.
   boolean isIdle() {
     return running.isEmpty();

@@ -13,6 +13,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.model.Hlc;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -27,6 +28,7 @@ import meridian.sim.Machine;
 import meridian.txn.Answer;
 import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
+import meridian.txn.Reading;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,30 @@ class ClockResetTest {
 
     assertEquals(2, ends.stream().filter(TxnEnd.Committed.class::isInstance).count(), "" + ends);
     assertEquals(Optional.of(Value.utf8("1")), read(Key.utf8("a2")));
+  }
+
+  /// A copy of a read of two shards arrives after a split has made them three.
+  @Test
+  void aStrictReadDoesNotTakeTheIdOfAnEarlierOne() {
+    FourServers servers = new FourServers(cluster);
+    holdRequests();
+    List<Reading.Range> all = List.of(new Reading.Range(KeyRange.from(Key.EMPTY), 0, false));
+    var request = new ClientMessage.Read(7, all, Reading.Mode.STRICT, 5 * SECONDS);
+    Input copy = new Input.Deliver(new NodeId(80_000), Stamp.NONE, request);
+    coordinator.arrive(copy);
+    cluster.run(SECONDS);
+    TxnId first = prepared.getFirst();
+    servers.cede(1, 3, KeyRange.of(Key.utf8("h"), Key.utf8("m")), SERVERS, () -> {});
+    coordinator.arrive(copy); // The coordinator learns the new map.
+    cluster.run(4 * SECONDS);
+
+    returnTo(first.begin().plusMillis(500));
+    prepared.clear();
+    coordinator.arrive(copy);
+    cluster.run(2 * SECONDS);
+
+    assertEquals(first.begin(), prepared.getFirst().begin());
+    assertEquals(Optional.empty(), read(Key.utf8("i")));
   }
 
   @Test

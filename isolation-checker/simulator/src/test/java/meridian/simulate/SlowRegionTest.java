@@ -87,7 +87,8 @@ class SlowRegionTest {
         .tamper(
             (from, to, message) -> {
               if (from.isServer() && region(from) != 1 && region(to) == 1) {
-                return List.of(Math.clamp(slowUntilMicros - cluster.world.nowMicros(), 0L, 700_000L));
+                return List.of(
+                    Math.clamp(slowUntilMicros - cluster.world.nowMicros(), 0L, 700_000L));
               }
               boolean isPrepare = message instanceof ParticipantMessage.PrepareTxn;
               return List.of(isPrepare && region(to) == 1 ? prepareDelayMicros : 0);
