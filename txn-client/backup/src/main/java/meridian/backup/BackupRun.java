@@ -154,15 +154,11 @@ final class BackupRun {
 
   /// What is in the files must be of the cluster that the rest will come from.
   private void refuseAnotherCluster(Manifest begun, Moment moment) {
-    Optional<Witness> witness =
-        begun.parts().stream().flatMap(part -> part.witness().stream()).findFirst();
-    if (witness.isEmpty()) {
-      return;
-    }
-    KeyRange point = KeyRange.point(witness.get().key());
+    Witness witness = begun.witness().orElseThrow();
+    KeyRange point = KeyRange.point(witness.key());
     try (ClusterRows rows = read(point, moment, Pace.free(), Progress.untold())) {
       rows.next();
-      if (!rows.last().flatMap(Entry::version).equals(witness.map(Witness::committed))) {
+      if (!rows.last().flatMap(Entry::version).equals(Optional.of(witness.committed()))) {
         throw new BackupException(
             Exit.OCCUPIED,
             folder + " has the beginning of a backup of another cluster: name another folder");

@@ -63,6 +63,11 @@ record Manifest(Head head, List<Part> parts, Optional<String> seal) {
     return seal.isPresent();
   }
 
+  /// Empty if no file is finished, or each is of a range in which the cluster had no rows.
+  Optional<Witness> witness() {
+    return parts.stream().flatMap(part -> part.witness().stream()).findFirst();
+  }
+
   /// The keys that no file speaks for: between files there may be some yet.
   List<KeyRange> left() {
     var left = new ArrayList<KeyRange>();

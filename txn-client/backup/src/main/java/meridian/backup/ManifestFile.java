@@ -76,8 +76,8 @@ final class ManifestFile implements Closeable {
     }
   }
 
-  /// What an earlier run has left. Nothing if that finished no file, as a later moment is then
-  /// worth more than an earlier one.
+  /// What an earlier run has left. Nothing if no finished file has a witness: a new cluster would
+  /// then pass for the old one, and show every key as deleted at that moment (rule N19).
   Optional<Manifest> begun() throws IOException {
     byte[] text = text();
     int whole = ManifestText.wholeLines(text);
@@ -86,7 +86,7 @@ final class ManifestFile implements Closeable {
       if (before.isFinished()) {
         return Optional.of(before);
       }
-      if (!before.parts().isEmpty()) {
+      if (before.witness().isPresent()) {
         end = whole;
         file.truncate(end);
         return Optional.of(before);

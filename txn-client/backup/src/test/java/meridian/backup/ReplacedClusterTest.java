@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -16,6 +17,7 @@ import meridian.client.Options;
 import meridian.client.Transport;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.model.KeyRange;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,5 +112,36 @@ class ReplacedClusterTest {
   @Test
   void aBackupThatHasCopiedNothingYetFailsToo() throws IOException {
     failsAfter(1);
+  }
+
+  /// At the moment of the first run, the restored cluster would show every key as deleted.
+  @Test
+  void aBackupWithOnlyDeletionsSoFarBeginsAgain() throws IOException {
+    Path whole = folder.resolve("whole");
+    Path changes = folder.resolve("changes");
+    var rows = Stores.random(1, 50);
+    try (Database lost = Stores.open();
+        Database restored = Stores.open()) {
+      Stores.put(lost, rows);
+      Stores.backUp(lost, whole);
+      Optional<Backup> base = Optional.of(Backup.open(whole));
+      // What a thread leaves whose range of keys has been deleted.
+      var link = new Manifest.Base("../whole", base.get().manifest().seal().orElseThrow());
+      try (var manifest = ManifestFile.open(changes);
+          var part = new PartWriter(changes.resolve("000001.gz"), 1)) {
+        manifest.begin(
+            new Manifest.Head(
+                lost.now(), KeyRange.ALL, Optional.of(link), Optional.empty(), Codec.gzip));
+        part.write(new Row(rows.firstKey(), Optional.empty()));
+        manifest.add(part.finish(Optional.empty()));
+      }
+
+      Stores.restore(whole, restored, "");
+      Stores.backUp(restored, changes, base);
+    }
+    try (Database target = Stores.open()) {
+      Stores.restore(changes, target, "");
+      assertEquals(rows, Stores.all(target));
+    }
   }
 }
