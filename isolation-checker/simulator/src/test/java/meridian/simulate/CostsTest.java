@@ -65,19 +65,20 @@ class CostsTest {
 
     @Override
     public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
-      boolean counts =
+      long count =
           switch (message) {
-            case ParticipantMessage.MapRequest m -> false;
-            case ParticipantMessage.Resolved m -> false;
-            case ParticipantMessage.LoadReport m -> false;
-            case CoordinatorMessage.MapReply m -> false;
-            case ParticipantMessage m -> true;
-            case CoordinatorMessage m -> true;
-            case PaxosMessage.Accept m -> m.entries().stream().anyMatch(this::counts);
-            default -> false;
+            case ParticipantMessage.MapRequest m -> 0;
+            case ParticipantMessage.Resolved m -> 0;
+            case ParticipantMessage.LoadReport m -> 0;
+            case CoordinatorMessage.MapReply m -> 0;
+            case ParticipantMessage m -> 1;
+            case CoordinatorMessage m -> 1;
+            // Whether two entries share a message depends on jitter, so each counts as one.
+            case PaxosMessage.Accept m -> m.entries().stream().filter(this::counts).count();
+            default -> 0;
           };
-      if (counts && ThreeRegions.region(from) != ThreeRegions.region(to)) {
-        messages++;
+      if (ThreeRegions.region(from) != ThreeRegions.region(to)) {
+        messages += count;
       }
     }
 
