@@ -1,5 +1,6 @@
 package meridian.coordinate;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -20,8 +21,11 @@ import meridian.node.Stamp;
 /// such limit: late messages put it behind, just as if this machine's clock were ahead. Only a
 /// round trip tells the two apart. A server reads its clock after the question was sent, so that
 /// clock is at most the reading plus the age of the question, however late the answer is.
+///
+/// A floor that is too high costs a wait or a retry. One that is too low breaks real-time order.
 final class MachineClock {
-  /// The id of a question is this plus the time when it was sent. No read has such an id.
+  /// The id of a question is this plus the machine's clock when it was sent, so it differs from
+  /// those before a restart. No read has such an id.
   private static final long FIRST_ID = 1L << 62;
 
   private static final long ASK_MICROS = 1_000_000;
@@ -29,15 +33,18 @@ final class MachineClock {
   /// A server that has missed the questions of this long may be gone for good.
   private static final long SILENCE_MICROS = 5_000_000;
 
-  private record Answer(long askedMicros, Timestamp time) {
-    /// Readings are rounded down to milliseconds.
-    long latestMicros(Now now) {
-      return (time.millis() + 1) * 1_000 + now.monotonicMicros() - askedMicros;
+  private record Answer(Now asked, Timestamp time) {
+    long askedMicros() {
+      return asked.monotonicMicros();
     }
   }
 
   private final NodeId self;
   private final Router router;
+
+  /// When each recent question was sent, by its id.
+  private final Map<Long, Now> questions = new TreeMap<>();
+
   private final Map<NodeId, Answer> answers = new TreeMap<>();
   private ClockBound bound;
   private long askedMicros = Long.MIN_VALUE / 2;
@@ -56,45 +63,70 @@ final class MachineClock {
     bound = other;
   }
 
-  /// This machine's clock, less what a round trip proves it to be beyond the bound. Zero without a
-  /// bound.
-  Timestamp floor(Now now) {
-    return bound.isKnown() ? Timestamp.ofMicros(plausibleMicros(now)) : Timestamp.ZERO;
+  /// Reads by the clock begin once every server knows the bound (rule K8). A standalone coordinator
+  /// may hear of it only from the votes on what it has proposed.
+  private boolean mayHaveBound() {
+    return bound.isKnown() || !self.isServer();
   }
 
+  /// This machine's clock, less what round trips prove it to be beyond the bound. Zero if nothing
+  /// speaks for that clock: neither a bound nor an answer.
+  Timestamp floor(Now now) {
+    boolean isBacked = bound.isKnown() || (mayHaveBound() && !answers.isEmpty());
+    return isBacked ? Timestamp.ofMicros(plausibleMicros(now)) : Timestamp.ZERO;
+  }
+
+  /// Goes by the median, since one server's answer may be from before its clock was corrected.
   private long plausibleMicros(Now now) {
-    long micros = now.machineMicros();
-    for (Answer answer : answers.values()) {
-      micros = Math.min(micros, answer.latestMicros(now) + 1_000 * bound.millis());
+    long[] latest = answers.values().stream().mapToLong(one -> latestMicros(one, now)).toArray();
+    Arrays.sort(latest);
+    return latest.length == 0
+        ? now.machineMicros()
+        : Math.min(now.machineMicros(), latest[latest.length / 2] + 1_000 * bound.millis());
+  }
+
+  /// The most that a server's clock shows now.
+  private long latestMicros(Answer answer, Now now) {
+    long age = now.monotonicMicros() - answer.askedMicros();
+    if (bound.isKnown()) {
+      // If this clock has jumped forward, the bound says that the server's has done so too.
+      age = Math.max(age, now.machineMicros() - answer.asked().machineMicros());
     }
-    return micros;
+    // Readings are rounded down to milliseconds.
+    return (answer.time().millis() + 1) * 1_000 + age;
   }
 
   /// Asks at the start, and then only while this machine's clock seems to be ahead.
   void tick(Now now, Effects out) {
-    if (!bound.isKnown() || now.monotonicMicros() - askedMicros < ASK_MICROS || isConfirmed(now)) {
+    if (!mayHaveBound() || now.monotonicMicros() - askedMicros < ASK_MICROS || isConfirmed(now)) {
       return;
     }
     askedMicros = now.monotonicMicros();
+    long id = FIRST_ID + now.machineMicros();
+    questions.values().removeIf(old -> old.monotonicMicros() < askedMicros - SILENCE_MICROS);
+    questions.putIfAbsent(id, now);
     SortedSet<NodeId> asked = new TreeSet<>();
     asked.add(self);
     for (ShardMap.Shard shard : router.map().shards()) {
-      var question = new ParticipantMessage.WhoLeads(shard.id(), FIRST_ID + askedMicros);
+      var question = new ParticipantMessage.WhoLeads(shard.id(), id);
       shard.replicas().stream().filter(asked::add).forEach(server -> out.send(server, question));
     }
   }
 
+  /// Without a bound, clocks may differ for good, and a small lead is no reason to ask.
   private boolean isConfirmed(Now now) {
     return !answers.isEmpty()
-        && now.machineMicros() <= Math.min(plausibleMicros(now), now.wallMicros());
+        && now.machineMicros() <= now.wallMicros()
+        && (!bound.isKnown() || now.machineMicros() <= plausibleMicros(now));
   }
 
   void on(CoordinatorMessage.PromisedTo m, NodeId from, Stamp sent) {
-    Answer answer = new Answer(m.id() - FIRST_ID, sent.time());
-    // A later question was asked before a restart.
-    if (answer.askedMicros() <= askedMicros) {
-      answers.merge(from, answer, (old, next) -> old.askedMicros > next.askedMicros ? old : next);
-      answers.values().removeIf(old -> old.askedMicros < answer.askedMicros - SILENCE_MICROS);
+    Now asked = questions.get(m.id());
+    if (asked != null) {
+      Answer answer = new Answer(asked, sent.time());
+      answers.merge(
+          from, answer, (old, next) -> old.askedMicros() > next.askedMicros() ? old : next);
+      answers.values().removeIf(old -> old.askedMicros() < answer.askedMicros() - SILENCE_MICROS);
     }
   }
 }

@@ -2,7 +2,9 @@ package meridian.simulate;
 
 import static meridian.simulate.ThreeRegions.A;
 import static meridian.simulate.ThreeRegions.COORDINATORS;
+import static meridian.simulate.ThreeRegions.LAYOUT;
 import static meridian.simulate.ThreeRegions.SECONDS;
+import static meridian.simulate.ThreeRegions.SERVERS;
 import static meridian.simulate.ThreeRegions.Z;
 import static meridian.simulate.ThreeRegions.region;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,7 +18,10 @@ import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+import meridian.node.Input;
 import meridian.shard.Tuning;
+import meridian.sim.SimClock;
 import meridian.txn.Answer;
 import meridian.txn.Entry;
 import meridian.txn.TxnEnd;
@@ -29,17 +34,81 @@ import org.junit.jupiter.api.Test;
 class SlowRegionTest {
   private static final TxnOptions PLAIN = TxnOptions.within(10 * SECONDS);
   private static final Value ONE = Value.number(1);
+  private static final ClockBound BOUND = new ClockBound(10, 50);
 
-  private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, new ClockBound(10, 50));
+  private ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, BOUND);
   private final History history = new History(new Losses());
   private int begun;
   private long slowUntilMicros = Long.MAX_VALUE;
   private long prepareDelayMicros;
+  private boolean isCutOff;
 
   /// The read by the clock must not show the second write without the first.
   @Test
   void aWriteFollowsThoseAcknowledgedBeforeIt() {
     slowDown();
+    checkTwoWrites();
+  }
+
+  /// The coordinator gets answers to the questions that it asked before its last restart.
+  @Test
+  void alsoAfterRestarts() {
+    slowDown();
+    for (long micros : List.of(500_000L, 330_000L)) {
+      cluster.world.machine(COORDINATORS.get(1)).crash();
+      cluster.world.machine(COORDINATORS.get(1)).boot();
+      cluster.run(micros);
+    }
+    checkTwoWrites();
+  }
+
+  /// The coordinator's last answers are from before the step.
+  @Test
+  void alsoAfterAllClocksWereSetForward() {
+    slowDown();
+    cluster.world.machines().forEach(machine -> machine.clock().step(800_000));
+    cluster.run(300_000);
+    checkTwoWrites();
+  }
+
+  /// The coordinator's last answer of one server is from before the correction.
+  @Test
+  void alsoAfterAClockWasCorrected() {
+    SimClock clock = cluster.world.machine(SERVERS.getLast()).clock();
+    clock.step(-900_000);
+    slowDown();
+    clock.step(900_000);
+    cluster.run(300_000);
+    checkTwoWrites();
+  }
+
+  /// The second coordinator does not reach the directory, and has not heard of the bound.
+  @Test
+  void alsoThroughACoordinatorThatMissedTheBound() {
+    cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE, true);
+    slowDown();
+    isCutOff = true;
+    cluster.run(SECONDS);
+    for (ClockRule rule : List.of(new ClockRule(1, BOUND, false), new ClockRule(2, BOUND, true))) {
+      var clocks = new Input.Mapped.Clocks(rule, -BOUND.aheadMillis(), ClockBound.CLOSE_MICROS);
+      var mapped = new Input.Mapped(LAYOUT.map(), SERVERS, Optional.empty(), Optional.of(clocks));
+      SERVERS.forEach(id -> cluster.world.machine(id).arrive(mapped));
+      cluster.world.machine(COORDINATORS.getFirst()).arrive(mapped);
+      cluster.run(3 * SECONDS);
+    }
+    read(0, TxnOptions.Reads.NOW, List.of(A, Z));
+    cluster.run(5_000);
+    write(
+        0,
+        Z,
+        () -> {
+          isCutOff = false;
+          write(1, A, () -> {});
+        });
+    check();
+  }
+
+  private void checkTwoWrites() {
     read(0, TxnOptions.Reads.NOW, List.of(A, Z));
     cluster.run(5_000);
     write(0, Z, () -> write(1, A, () -> {}));
@@ -86,6 +155,9 @@ class SlowRegionTest {
         .network()
         .tamper(
             (from, to, message) -> {
+              if (isCutOff && from.isServer() && to.equals(COORDINATORS.get(1))) {
+                return List.of();
+              }
               if (from.isServer() && region(from) != 1 && region(to) == 1) {
                 return List.of(
                     Math.clamp(slowUntilMicros - cluster.world.nowMicros(), 0L, 700_000L));
