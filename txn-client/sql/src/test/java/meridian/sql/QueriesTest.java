@@ -135,6 +135,15 @@ class QueriesTest extends Cases {
   }
 
   @Test
+  void theNameOfASequenceMayBeQuoted() throws SQLException {
+    run("create sequence \"My ids\"", "create table t(id int default nextval('\"My ids\"'))");
+    gives("1", "select nextval('\"My ids\"')");
+    gives("1", "select currval('\"My ids\"')");
+    gives("2", "insert into t default values returning id");
+    fails("90107", "depends", "drop sequence \"My ids\"");
+  }
+
+  @Test
   void stringsHaveEscapesAndTags() throws SQLException {
     gives("it's\r\n\\é😀", "select E'it\\'s\\r\\n\\\\\\303\\xa9\\U0001F600'");
     gives("a;'$$? b", "select $x$a;'$$?$x$, /* a /* nested; */ ? */ $$b$$;");
@@ -187,6 +196,7 @@ class QueriesTest extends Cases {
             "I i January",
             "select upper('i'), lower('I'), formatdatetime(date '2024-01-07', 'MMMM')");
         gives("2024-01", "select to_char(date '2024-01-07', 'YYYY-MM')");
+        gives("2020 20 53 7 1", "select to_char(date '2021-01-03', 'IYYY IY IW ID W')");
       }
       fails("0A000", "locale", "select to_char(date '2024-01-07', 'Month')");
     } finally {

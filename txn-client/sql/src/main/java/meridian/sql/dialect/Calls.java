@@ -49,7 +49,8 @@ final class Calls {
 
   /// Formats without names, separators or symbols of a locale.
   private static final Pattern NEUTRAL_FORMAT =
-      Pattern.compile("(?i)(?:YYYY|YY|MM|DDD|DD|HH24|HH12|HH|MI|SS|IW|FM|\"[^\"]*\"|[-09 :/.,])*+");
+      Pattern.compile(
+          "(?i)(?:YYYY|YY|MM|DDD|DD|HH24|HH12|HH|MI|SS|IW|IYYY|IY|ID|W|FM|\"[^\"]*\"|[-09 :/.,])*+");
 
   /// A remainder repeats its dividend, so each level of nesting triples the text.
   private static final int DIVIDEND_CHARS_MAX = 200_000;
@@ -105,8 +106,8 @@ final class Calls {
           Numbers.isUnlimited(all, columns) && !all.getFirst().isAny(Set.of("DISTINCT", "ALL"))
               ? Node.sql("#(#)", name, Numbers.limited(all))
               : List.of();
-      case "COALESCE", "GREATEST", "LEAST" ->
-          Node.sql("#(#)", name, Term.joined(Casts.alike(arguments)));
+      case "COALESCE", "GREATEST", "LEAST" -> choice();
+      case "NEXTVAL", "CURRVAL" -> all.size() == 1 ? ofSequence(all.getFirst()) : List.of();
       case "NULLIF" -> hasTwo ? nullIf(Casts.alike(arguments)) : List.of();
       case "JSON_BUILD_OBJECT", "JSONB_BUILD_OBJECT" -> Node.sql("JSON_OBJECT(#)", members());
       case "JSON_BUILD_ARRAY", "JSONB_BUILD_ARRAY" ->
@@ -115,6 +116,21 @@ final class Calls {
       case "JSON_OBJECT_AGG", "JSONB_OBJECT_AGG" -> Node.sql("JSON_OBJECTAGG(#)", members());
       default -> List.of();
     };
+  }
+
+  /// H2 finds no type for one parameter among NULLs, as in JPA's idiom `coalesce(?, null) is null`.
+  private List<Node> choice() throws SQLException {
+    List<Term> values = arguments.stream().filter(one -> !one.is("NULL")).toList();
+    return values.size() == 1 && values.getFirst().is(Node.Kind.PARAMETER)
+        ? Node.sql("(#)", values.getFirst().nodes())
+        : Node.sql("#(#)", name, Term.joined(Casts.alike(arguments)));
+  }
+
+  /// H2 takes the quotes in `nextval('"s"')` for a part of the name, unless a schema precedes them.
+  private List<Node> ofSequence(Node sequence) throws SQLException {
+    return sequence.kind() == Node.Kind.STRING && sequence.value().matches("\"[^\"]+\"")
+        ? Node.sql("#(#)", name, Node.string("main." + sequence.value()))
+        : List.of();
   }
 
   /// H2 would compare the texts of JSON, and keep an integer's type beside a NUMERIC.

@@ -404,9 +404,10 @@ final class Operators extends Arithmetic {
     if (call.getFirst().is("NEXTVAL")
         && call.size() == 2
         && arguments.size() == 1
-        && arguments.getFirst().text().matches("'\\w+'")) {
+        && arguments.getFirst().text().matches("'(\\w+|main\\.\"[^\"]+\")'")) {
       at++; // only in this form does H2 keep the sequence from being dropped
-      emit(SqlType.INTEGER, "NEXT VALUE FOR #", Node.quoted(arguments.getFirst().value()));
+      String sequence = arguments.getFirst().value().replaceAll("^main\\.\"|\"$", "");
+      emit(SqlType.INTEGER, "NEXT VALUE FOR #", Node.quoted(sequence));
     } else if (next(0).is(Node.Kind.STRING)) {
       out.add(Casts.coerced(in.get(at++), type));
     }
