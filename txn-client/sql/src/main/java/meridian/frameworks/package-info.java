@@ -1,3 +1,3 @@
-/// Adapters by which Hibernate, Flyway and Liquibase recognize Meridian. Each library finds its own
-/// as a service; none of them is needed to use the driver.
+/// Adapters by which Hibernate, Flyway, Liquibase and Spring recognize Meridian. Each library finds
+/// its own as a service; none of them is needed to use the driver.
 package meridian.frameworks;
