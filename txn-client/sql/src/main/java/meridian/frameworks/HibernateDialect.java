@@ -1,5 +1,9 @@
 package meridian.frameworks;
 
+import jakarta.persistence.TemporalType;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.hibernate.boot.model.FunctionContributions;
 import org.hibernate.boot.model.TypeContributions;
 import org.hibernate.dialect.DatabaseVersion;
 import org.hibernate.dialect.Dialect;
@@ -9,9 +13,11 @@ import org.hibernate.dialect.aggregate.H2AggregateSupport;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolver;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.exception.spi.ViolatedConstraintNameExtractor;
 import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.SqlTypedMapping;
 import org.hibernate.metamodel.spi.RuntimeModelCreationContext;
+import org.hibernate.query.IllegalQueryOperationException;
 import org.hibernate.query.common.TemporalUnit;
 import org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy;
 import org.hibernate.query.sqm.mutation.spi.SqmMultiTableMutationStrategy;
@@ -33,6 +39,10 @@ public final class HibernateDialect extends H2Dialect {
   /// Of the H2 that parses the statements; the connection reports Meridian's.
   private static final DatabaseVersion VERSION = DatabaseVersion.make(2, 5, 252);
 
+  /// Finds the name in "unique constraint NAME on TABLE(COLUMNS)", or the kind if it has no name.
+  private static final Pattern DUPLICATE =
+      Pattern.compile("(?:(?:unique constraint|primary key) (?!on ))?(.+?) on ");
+
   public HibernateDialect() {
     super(VERSION);
   }
@@ -42,6 +52,73 @@ public final class HibernateDialect extends H2Dialect {
   @SuppressWarnings("deprecation") // the overridden method takes this type
   public String extractPattern(TemporalUnit unit) {
     return unit == TemporalUnit.SECOND ? "extract(second from ?2)" : super.extractPattern(unit);
+  }
+
+  /// `DATEDIFF` would count the boundaries between two times, and ignore their offsets.
+  @Override
+  @SuppressWarnings("deprecation") // the overridden method takes these types
+  public String timestampdiffPattern(
+      @Nullable TemporalUnit unit, TemporalType from, TemporalType to) {
+    if (unit == null) {
+      return "(?3-?2)";
+    }
+    boolean ofDates = from == TemporalType.DATE && to == TemporalType.DATE;
+    if (ofDates && unit == TemporalUnit.YEAR) {
+      return "((cast(to_char(?3,'YYYYMMDD') as integer)-cast(to_char(?2,'YYYYMMDD') as integer))/10000)";
+    }
+    String days =
+        ofDates ? "cast(cast(?3 as date)-cast(?2 as date) as bigint)" : "extract(day from ?3-?2)";
+    return switch (unit) {
+      // On PostgreSQL, Hibernate returns 0 for timestamps, and drops the years between dates.
+      case YEAR, QUARTER, MONTH ->
+          throw new IllegalQueryOperationException(
+              "Meridian does not support this difference by "
+                  + unit
+                  + "; use 'by day', or subtract fields, as in year(b) - year(a)");
+      case WEEK, DAY -> "(" + days + TemporalUnit.DAY.conversionFactor(unit, this) + ")";
+      default ->
+          ofDates
+              ? "(" + days + TemporalUnit.DAY.conversionFactor(unit, this) + ")"
+              : "(extract(epoch from ?3-?2)"
+                  + TemporalUnit.EPOCH.conversionFactor(unit, this)
+                  + ")";
+    };
+  }
+
+  @Override
+  public void initializeFunctionRegistry(FunctionContributions functions) {
+    super.initializeFunctionRegistry(functions);
+    HibernateFunctions.register(this, functions);
+  }
+
+  /// The message of a duplicate key differs from H2's.
+  @Override
+  public ViolatedConstraintNameExtractor getViolatedConstraintNameExtractor() {
+    ViolatedConstraintNameExtractor ofH2 = super.getViolatedConstraintNameExtractor();
+    return error -> {
+      String name = ofH2.extractConstraintName(error);
+      if (name == null) {
+        return null;
+      }
+      Matcher duplicate = DUPLICATE.matcher(name);
+      return duplicate.lookingAt() ? duplicate.group(1) : name;
+    };
+  }
+
+  /// To truncate the tables, Hibernate then drops the foreign keys and adds them again.
+  @Override
+  public boolean canDisableConstraints() {
+    return false;
+  }
+
+  @Override
+  public @Nullable String getDisableConstraintsStatement() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String getEnableConstraintsStatement() {
+    return null;
   }
 
   /// Tables have no row identifier, so an UPDATE or DELETE with a join matches rows by their keys.

@@ -6,7 +6,13 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
 import org.hibernate.sql.ast.tree.Statement;
 import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.ast.tree.from.QueryPartTableReference;
+import org.hibernate.sql.ast.tree.from.TableGroup;
+import org.hibernate.sql.ast.tree.insert.ConflictClause;
+import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
+import org.hibernate.sql.ast.tree.predicate.Predicate;
 import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.jspecify.annotations.Nullable;
 
 /// Corrects the SQL that Hibernate writes for H2 where it would change a value.
 final class HibernateTranslator<T extends JdbcOperation> extends H2SqlAstTranslator<T> {
@@ -28,6 +34,29 @@ final class HibernateTranslator<T extends JdbcOperation> extends H2SqlAstTransla
   @Override
   public String getSql() {
     return withJsonStrings(super.getSql());
+  }
+
+  @Override
+  protected @Nullable Predicate determineLateralEmulationPredicate(TableGroup table) {
+    if (table.getPrimaryTableReference() instanceof QueryPartTableReference subquery) {
+      HibernateLaterals.check(subquery.getStatement().getQueryPart());
+    }
+    return super.determineLateralEmulationPredicate(table);
+  }
+
+  /// For H2, Hibernate leaves out `do nothing` and catches the violation, but only of a single row.
+  @Override
+  protected void visitConflictClause(@Nullable ConflictClause conflict) {
+    if (conflict != null && conflict.isDoNothing()) {
+      visitStandardConflictClause(conflict);
+    } else {
+      super.visitConflictClause(conflict);
+    }
+  }
+
+  @Override
+  protected @Nullable String getUniqueConstraintNameThatMayFail(InsertSelectStatement insert) {
+    return null;
   }
 
   /// Hibernate casts a decimal parameter to the scale of a column, which would round it.

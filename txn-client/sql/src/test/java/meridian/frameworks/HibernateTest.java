@@ -150,6 +150,18 @@ class HibernateTest extends Served {
   }
 
   @Test
+  void truncatesRelatedTablesAndKeepsTheirForeignKeys() throws SQLException {
+    String book = "insert into book(id, version, author_id) values (1, 0, 1)";
+    try (SessionFactory factory = start("create")) {
+      Local.each(c, "insert into author(id) values (1)", book);
+      factory.getSchemaManager().truncate();
+    }
+    assertEquals(
+        "0;0", Local.rows(c, "select count(*) from author union all select count(*) from book"));
+    assertEquals("23506", Local.state(c, book));
+  }
+
+  @Test
   void aDecimalParameterKeepsItsDigitsInEveryExecution() throws SQLException {
     try (SessionFactory factory = start("create")) {
       Local.each(c, "insert into book(id, version, price) values (1, 0, 1000)");

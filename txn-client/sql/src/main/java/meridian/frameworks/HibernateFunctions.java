@@ -1,0 +1,119 @@
+package meridian.frameworks;
+
+import static org.hibernate.query.sqm.produce.function.FunctionParameterType.INTEGER;
+import static org.hibernate.query.sqm.produce.function.FunctionParameterType.STRING;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.boot.model.FunctionContributions;
+import org.hibernate.dialect.Dialect;
+import org.hibernate.dialect.function.TimestampaddFunction;
+import org.hibernate.dialect.function.json.JsonArrayFunction;
+import org.hibernate.metamodel.model.domain.ReturnableType;
+import org.hibernate.query.common.TemporalUnit;
+import org.hibernate.query.sqm.function.SqmFunctionRegistry;
+import org.hibernate.query.sqm.produce.function.internal.PatternRenderer;
+import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
+import org.hibernate.sql.ast.SqlAstTranslator;
+import org.hibernate.sql.ast.spi.SqlAppender;
+import org.hibernate.sql.ast.tree.SqlAstNode;
+import org.hibernate.sql.ast.tree.expression.DurationUnit;
+import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.ast.tree.expression.JsonNullBehavior;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.SqlTypes;
+import org.hibernate.type.StandardBasicTypes;
+import org.hibernate.type.descriptor.jdbc.JdbcType;
+import org.hibernate.type.spi.TypeConfiguration;
+
+/// Replaces the HQL functions whose translation for H2 has other results than PostgreSQL.
+final class HibernateFunctions {
+  /// Hibernate itself keeps the fraction of a second.
+  private static final Map<TemporalUnit, String> INTERVALS =
+      Map.of(
+          TemporalUnit.YEAR, "12 month",
+          TemporalUnit.QUARTER, "3 month",
+          TemporalUnit.MONTH, "1 month",
+          TemporalUnit.WEEK, "7 day",
+          TemporalUnit.DAY, "1 day",
+          TemporalUnit.HOUR, "1 hour",
+          TemporalUnit.MINUTE, "1 minute");
+
+  private HibernateFunctions() {}
+
+  static void register(Dialect dialect, FunctionContributions functions) {
+    SqmFunctionRegistry registry = functions.getFunctionRegistry();
+    TypeConfiguration types = functions.getTypeConfiguration();
+    BasicType<String> text = types.getBasicTypeRegistry().resolve(StandardBasicTypes.STRING);
+    // Hibernate also translates overlay to this. H2's INSERT ignores NULL and empty arguments.
+    registry
+        .patternDescriptorBuilder(
+            "insert",
+            "(substring(?1 from 1 for cast(?2 as integer)-1)||?4"
+                + "||substring(?1 from cast(?2 as integer)+cast(?3 as integer)))")
+        .setInvariantType(text)
+        .setExactArgumentCount(4)
+        .setParameterTypes(STRING, INTEGER, INTEGER, STRING)
+        .register();
+    registry.register("format", new HibernateFormat(types));
+    registry.register("timestampadd", new TimestampAdd(dialect, types));
+    registry.register("json_array", new JsonArray(types));
+  }
+
+  /// `DATEADD` rounds its amount, so a fraction such as `1.5 day` multiplies an interval instead.
+  private static final class TimestampAdd extends TimestampaddFunction {
+    TimestampAdd(Dialect dialect, TypeConfiguration types) {
+      super(
+          dialect,
+          types,
+          SqlAstNodeRenderingMode.DEFAULT,
+          SqlAstNodeRenderingMode.NO_PLAIN_PARAMETER,
+          SqlAstNodeRenderingMode.NO_PLAIN_PARAMETER);
+    }
+
+    @Override
+    public void render(
+        SqlAppender sql,
+        List<? extends SqlAstNode> arguments,
+        ReturnableType<?> type,
+        SqlAstTranslator<?> translator) {
+      TemporalUnit unit = ((DurationUnit) arguments.getFirst()).getUnit();
+      JdbcType amount = jdbcType(arguments.get(1));
+      if (!INTERVALS.containsKey(unit) || !(amount.isFloat() || amount.isDecimal())) {
+        super.render(sql, arguments, type, translator);
+        return;
+      }
+      String sum = "?3+(?2)*interval '" + INTERVALS.get(unit) + "'";
+      boolean isDate = jdbcType(arguments.getLast()).getDdlTypeCode() == SqlTypes.DATE;
+      new PatternRenderer(
+              isDate ? "cast(" + sum + " as date)" : "(" + sum + ")",
+              SqlAstNodeRenderingMode.NO_PLAIN_PARAMETER)
+          .render(sql, arguments, translator);
+    }
+
+    private static JdbcType jdbcType(SqlAstNode value) {
+      return ((Expression) value).getExpressionType().getSingleJdbcMapping().getJdbcType();
+    }
+  }
+
+  /// Keeps NULL unless the query says `absent on null`.
+  private static final class JsonArray extends JsonArrayFunction {
+    JsonArray(TypeConfiguration types) {
+      super(types);
+    }
+
+    @Override
+    public void render(
+        SqlAppender sql,
+        List<? extends SqlAstNode> arguments,
+        ReturnableType<?> type,
+        SqlAstTranslator<?> translator) {
+      var all = new ArrayList<SqlAstNode>(arguments);
+      if (!all.isEmpty() && !(all.getLast() instanceof JsonNullBehavior)) {
+        all.add(JsonNullBehavior.NULL);
+      }
+      super.render(sql, all, type, translator);
+    }
+  }
+}
