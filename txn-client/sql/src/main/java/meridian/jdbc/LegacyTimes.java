@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Converts `java.util.Date` and its subclasses. JDBC gives their fields in the zone of the
 /// caller's `Calendar`, or else of the JVM. H2 would use the session's zone.
 final class LegacyTimes {
+  private static final long START_OF_ZONE_HISTORY =
+      Instant.parse("1900-01-01T00:00:00Z").toEpochMilli();
+
   private LegacyTimes() {}
 
   /// The date, the time or both in a zone.
@@ -81,10 +84,26 @@ final class LegacyTimes {
       stored = local(h2, LegacyDateTimeUtils.toTimestamp(h2, zone, stored), zone);
     }
     return switch (value) {
-      case Date _ -> LegacyDateTimeUtils.toDate(h2, zone, stored);
+      case Date _ -> new Date(timestamp(h2, zone, stored.convertToDate(h2)).getTime());
       case Time _ -> LegacyDateTimeUtils.toTime(h2, zone, stored);
-      case Timestamp _ -> LegacyDateTimeUtils.toTimestamp(h2, zone, stored);
-      default -> new java.util.Date(LegacyDateTimeUtils.toTimestamp(h2, zone, stored).getTime());
+      case Timestamp _ -> timestamp(h2, zone, stored);
+      default -> new java.util.Date(timestamp(h2, zone, stored).getTime());
     };
+  }
+
+  /// H2 reads a local time with the rules of `java.time`, which has local mean time for early
+  /// years. A `TimeZone` has no history before 1900, so the fields of the result would differ from
+  /// those that were stored, and a date would become the previous day.
+  @SuppressWarnings("JavaUtilDate") // JDBC's own types
+  private static Timestamp timestamp(JdbcConnection h2, TimeZone zone, Value stored) {
+    Timestamp read = LegacyDateTimeUtils.toTimestamp(h2, zone, stored);
+    if (stored instanceof ValueTimestampTimeZone || read.getTime() >= START_OF_ZONE_HISTORY) {
+      return read;
+    }
+    long local =
+        LegacyDateTimeUtils.toTimestamp(h2, TimeZone.getTimeZone(ZoneOffset.UTC), stored).getTime();
+    var early = new Timestamp(local - zone.getOffset(read.getTime()));
+    early.setNanos(read.getNanos());
+    return early;
   }
 }

@@ -21,9 +21,12 @@ import meridian.sql.dialect.ParameterTimes;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.value.DataType;
+import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 import org.h2.value.ValueNumeric;
+import org.h2.value.ValueTimestamp;
+import org.h2.value.ValueTimestampTimeZone;
 import org.h2.value.ValueToObjectConverter;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class Parameters {
   /// More than any row has: a longer stream is refused without being read to its end.
   private static final int LENGTH_MAX = Limits.VALUE_BYTES_MAX + 1;
+
+  private static final int MICROSECOND_DIGITS = 6;
 
   private final @Nullable Value[] values;
 
@@ -54,16 +59,13 @@ final class Parameters {
   }
 
   /// The same parameters, with each timestamp as the local time or the instant that its place
-  /// takes.
-  Parameters placed(Map<Integer, ParameterTimes.Kind> places) throws SQLException {
-    if (instants.isEmpty()) {
-      return this;
-    }
+  /// takes, and with its precision.
+  Parameters placed(Map<Integer, ParameterTimes.Place> places) throws SQLException {
     var placed = new Parameters(values.clone());
     for (int number : instants.keySet()) {
       boolean isDate = get(number).getValueType() == Value.DATE;
       placed.values[number - 1] =
-          switch (places.getOrDefault(number, ParameterTimes.Kind.UNKNOWN)) {
+          switch (places.getOrDefault(number, ParameterTimes.Place.UNKNOWN).kind()) {
             case UNKNOWN, LOCAL -> get(number);
             case INSTANT -> instants.get(number);
             case NEAR_INSTANT -> isDate ? get(number) : instants.get(number);
@@ -77,6 +79,15 @@ final class Parameters {
                   "0A000");
             }
           };
+    }
+    for (int i = 0; i < values.length; i++) {
+      Value value = placed.get(i + 1);
+      if ((value instanceof ValueTimestamp || value instanceof ValueTimestampTimeZone)
+          && places.getOrDefault(i + 1, ParameterTimes.Place.UNKNOWN).isRounded()) {
+        placed.values[i] =
+            value.castTo(
+                TypeInfo.getTypeInfo(value.getValueType(), 0, MICROSECOND_DIGITS, null), null);
+      }
     }
     return placed;
   }

@@ -73,6 +73,42 @@ class SessionZoneTest extends Cases {
   }
 
   @Test
+  void aTimeBeforeStandardZonesIsReadAsItWasWritten() throws SQLException {
+    var calendar = new GregorianCalendar(TimeZone.getTimeZone("America/New_York"));
+    calendar.clear();
+    for (int year : new int[] {1, 1850, 1899, 1900}) {
+      calendar.set(year, 5, 1);
+      var midnight = new Timestamp(calendar.getTimeInMillis());
+      var day = new Date(calendar.getTimeInMillis());
+      try (var query = c.prepareStatement("select ?::date, ?::timestamp")) {
+        query.setDate(1, day, calendar);
+        query.setTimestamp(2, midnight, calendar);
+        var rows = query.executeQuery();
+        assertTrue(rows.next());
+        assertEquals(day, rows.getDate(1, calendar));
+        assertEquals(midnight, rows.getTimestamp(2, calendar));
+      }
+    }
+  }
+
+  @Test
+  void aTimestampWithNanosecondsFindsTheRowThatStoredIt() throws SQLException {
+    createTable();
+    run("create table fine(id int primary key, ts timestamp(9))");
+    Timestamp given = Timestamp.valueOf("2024-01-01 12:00:00.123456789");
+    gives("1 changed", "insert into t values (1, ?, ?)", given, given);
+    gives("1", "select id from t where ts = ? and at <= ?", given, given);
+    gives(
+        "1",
+        "select id from t where (ts, at) = (?, ?)",
+        given.toLocalDateTime(),
+        given.toInstant());
+    gives("1 changed", "insert into fine select id, ? from t where ts is not null", given);
+    gives("2024-01-01 12:00:00.123456789", "select ts from fine where ts = ?", given);
+    gives("1", "select id from (select * from fine) s where ts = ?", given);
+  }
+
+  @Test
   void aCalendarDoesNotMoveAnInstant() throws SQLException {
     createTable();
     var given = Timestamp.from(Instant.ofEpochSecond(1_700_000_000));

@@ -45,7 +45,7 @@ public final class Dialect {
       Optional<Conflict> conflict,
       Optional<H2Text> returning,
       boolean readsAfterWriting,
-      Map<Integer, ParameterTimes.Kind> times) {
+      Map<Integer, ParameterTimes.Place> times) {
     public Spoken(
         H2Text text,
         Optional<String> asOf,
@@ -99,7 +99,7 @@ public final class Dialect {
     }
     Optional<String> asOf = removeAsOf(nodes);
     List<Node> statement;
-    var times = new HashMap<Integer, ParameterTimes.Kind>();
+    var times = new HashMap<Integer, ParameterTimes.Place>();
     try {
       statement = rewritten(nodes, new Work(written), times);
     } catch (Work.Exceeded complex) {
@@ -130,7 +130,7 @@ public final class Dialect {
 
   /// @param times receives what the parameters take
   private List<Node> rewritten(
-      List<Node> written, Work work, Map<Integer, ParameterTimes.Kind> times) throws SQLException {
+      List<Node> written, Work work, Map<Integer, ParameterTimes.Place> times) throws SQLException {
     List<Node> statement = Clauses.ofDefinitions(Node.everywhere(written, Clauses::escapes));
     statement = Clauses.ofSettings(statement, schema);
     statement = new WithQueries(true).renamed(statement);

@@ -4,12 +4,14 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import meridian.sql.dialect.Term.SqlType;
 
 /// Finds whether each parameter of a statement stands for a local time or for an instant. A
@@ -45,6 +47,16 @@ public final class ParameterTimes {
     }
   }
 
+  /// What a statement does with one parameter.
+  ///
+  /// @param isRounded whether a timestamp is rounded to microseconds, so that it equals the value
+  ///   that a column has stored for it. It is, unless the statement has a finer column.
+  public record Place(Kind kind, boolean isRounded) {
+    public static final Place UNKNOWN = new Place(Kind.UNKNOWN, false);
+  }
+
+  private static final Pattern FINER_THAN_MICROSECONDS = Pattern.compile("TIMESTAMP\\([7-9]\\).*");
+
   private static final Set<String> SEPARATORS =
       Set.of(
           ", AND OR SELECT FROM ON WHERE GROUP HAVING ORDER SET VALUES RETURNING WHEN THEN ELSE"
@@ -59,13 +71,16 @@ public final class ParameterTimes {
   /// The parameters and groups that an INSERT assigns to a column, or that face a field of a row.
   private final IdentityHashMap<Node, Kind> targets = new IdentityHashMap<>();
 
+  /// The declared types of the columns that the statement names or inserts into.
+  private final Set<String> columnTypes = new HashSet<>();
+
   private ParameterTimes(Function<String, List<Dialect.Column>> columnsOf) {
     this.columnsOf = columnsOf;
   }
 
   /// @param statement resolved, but not translated
   /// @return by the user's numbers
-  static Map<Integer, Kind> of(
+  static Map<Integer, Place> of(
       List<Node> statement, Function<String, List<Dialect.Column>> columnsOf) throws SQLException {
     var times = new ParameterTimes(columnsOf);
     if (Node.any(statement, node -> node.kind() == Node.Kind.PARAMETER)) {
@@ -77,7 +92,12 @@ public final class ParameterTimes {
       }
       times.visit(grouped, Kind.UNKNOWN);
     }
-    return Map.copyOf(times.found);
+    boolean isRounded =
+        times.columnTypes.stream().anyMatch(type -> type.startsWith("TIMESTAMP"))
+            && times.columnTypes.stream().noneMatch(FINER_THAN_MICROSECONDS.asMatchPredicate());
+    var places = new HashMap<Integer, Place>();
+    times.found.forEach((number, kind) -> places.put(number, new Place(kind, isRounded)));
+    return Map.copyOf(places);
   }
 
   /// Puts each CASE, without its END, in parentheses.
@@ -136,9 +156,9 @@ public final class ParameterTimes {
     }
     int into = Node.find(statement, 0, "INTO");
     Node table = Node.at(statement, into + (Node.at(statement, into + 2).is(".") ? 3 : 1));
-    return columnsOf.apply(table.value()).stream()
-        .map(column -> Kind.of(SqlType.named(column.type())))
-        .toList();
+    List<String> types = columnsOf.apply(table.value()).stream().map(Dialect.Column::type).toList();
+    columnTypes.addAll(types);
+    return types.stream().map(type -> Kind.of(SqlType.named(type))).toList();
   }
 
   private void assign(List<List<Node>> values, List<Kind> columns) {
@@ -178,6 +198,9 @@ public final class ParameterTimes {
       Kind beside = shown(expression);
       for (int i = 0; i < expression.size(); i++) {
         Node node = expression.get(i);
+        if (node.source() instanceof Source.Declared declared) {
+          columnTypes.add(declared.column().type());
+        }
         Kind kind = beside.or(targets.getOrDefault(node, Kind.UNKNOWN)).or(ofLevel);
         if (node.kind() != Node.Kind.PARAMETER) {
           visit(node.children(), kind);
