@@ -17,6 +17,7 @@ import org.hibernate.exception.spi.ViolatedConstraintNameExtractor;
 import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.SqlTypedMapping;
 import org.hibernate.metamodel.spi.RuntimeModelCreationContext;
+import org.hibernate.persister.entity.mutation.EntityMutationTarget;
 import org.hibernate.query.IllegalQueryOperationException;
 import org.hibernate.query.common.TemporalUnit;
 import org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy;
@@ -27,6 +28,8 @@ import org.hibernate.sql.ast.SqlAstTranslatorFactory;
 import org.hibernate.sql.ast.spi.StandardSqlAstTranslatorFactory;
 import org.hibernate.sql.ast.tree.Statement;
 import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.hibernate.sql.model.MutationOperation;
+import org.hibernate.sql.model.internal.OptionalTableUpdate;
 import org.hibernate.type.SqlTypes;
 import org.hibernate.type.descriptor.jdbc.SmallIntJdbcType;
 import org.hibernate.type.descriptor.jdbc.VarcharJdbcType;
@@ -89,6 +92,23 @@ public final class HibernateDialect extends H2Dialect {
   public void initializeFunctionRegistry(FunctionContributions functions) {
     super.initializeFunctionRegistry(functions);
     HibernateFunctions.register(this, functions);
+  }
+
+  @Override
+  protected int getMaximumArraySize() {
+    return HibernateTranslator.NO_LIMIT;
+  }
+
+  @Override
+  protected int getMaximumSeriesSize() {
+    return HibernateTranslator.NO_LIMIT;
+  }
+
+  /// Writes upserts and changes of secondary tables, for which H2's dialect has its own translator.
+  @Override
+  public MutationOperation createOptionalTableUpdateOperation(
+      EntityMutationTarget target, OptionalTableUpdate update, SessionFactoryImplementor factory) {
+    return new HibernateTranslator<>(factory, update).createMergeOperation(update);
   }
 
   /// The message of a duplicate key differs from H2's.

@@ -59,7 +59,7 @@ final class HibernateFormat extends FormatFunction {
     };
   }
 
-  private static boolean hasZone(Expression value) {
+  static boolean hasZone(Expression value) {
     var type = value.getExpressionType();
     if (type == null || type.getJdbcTypeCount() != 1) {
       return false;

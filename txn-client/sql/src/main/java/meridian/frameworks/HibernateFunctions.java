@@ -1,17 +1,21 @@
 package meridian.frameworks;
 
 import static org.hibernate.query.sqm.produce.function.FunctionParameterType.INTEGER;
+import static org.hibernate.query.sqm.produce.function.FunctionParameterType.NUMERIC;
 import static org.hibernate.query.sqm.produce.function.FunctionParameterType.STRING;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.hibernate.boot.model.FunctionContributions;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.function.TimestampaddFunction;
 import org.hibernate.dialect.function.json.JsonArrayFunction;
 import org.hibernate.metamodel.model.domain.ReturnableType;
 import org.hibernate.query.common.TemporalUnit;
+import org.hibernate.query.sqm.function.AbstractSqmFunctionDescriptor;
+import org.hibernate.query.sqm.function.NamedSqmFunctionDescriptor;
 import org.hibernate.query.sqm.function.SqmFunctionRegistry;
 import org.hibernate.query.sqm.produce.function.internal.PatternRenderer;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
@@ -59,6 +63,54 @@ final class HibernateFunctions {
     registry.register("format", new HibernateFormat(types));
     registry.register("timestampadd", new TimestampAdd(dialect, types));
     registry.register("json_array", new JsonArray(types));
+    // RAWTOHEX of a text would give its UTF-16 code units.
+    registry
+        .patternDescriptorBuilder("hex", "rawtohex(cast(?1 as varbinary))")
+        .setInvariantType(text)
+        .setExactArgumentCount(1)
+        .register();
+    // Hibernate's emulation overflows to NaN, and makes a comment of a negative literal.
+    for (String name : List.of("sinh", "cosh", "tanh")) {
+      registry
+          .namedDescriptorBuilder(name)
+          .setInvariantType(types.getBasicTypeRegistry().resolve(StandardBasicTypes.DOUBLE))
+          .setExactArgumentCount(1)
+          .setParameterTypes(NUMERIC)
+          .register();
+    }
+    for (String name :
+        List.of("day_of_week", "day_of_month", "day_of_year", "dayname", "monthname")) {
+      registry.register(name, new LocalField(name, existing(registry, name)));
+    }
+  }
+
+  private static AbstractSqmFunctionDescriptor existing(SqmFunctionRegistry registry, String name) {
+    return (AbstractSqmFunctionDescriptor)
+        Objects.requireNonNull(registry.findFunctionDescriptor(name));
+  }
+
+  /// A field of an instant in the session's zone, like `day` and `extract`, and not at its offset.
+  private static final class LocalField extends NamedSqmFunctionDescriptor {
+    LocalField(String name, AbstractSqmFunctionDescriptor ofH2) {
+      super(
+          name,
+          true,
+          ofH2.getArgumentsValidator(),
+          ofH2.getReturnTypeResolver(),
+          ofH2.getArgumentTypeResolver());
+    }
+
+    @Override
+    public void render(
+        SqlAppender sql,
+        List<? extends SqlAstNode> arguments,
+        ReturnableType<?> type,
+        SqlAstTranslator<?> translator) {
+      var value = (Expression) arguments.getFirst();
+      sql.appendSql(getName() + "((");
+      value.accept(translator);
+      sql.appendSql(HibernateFormat.hasZone(value) ? ") at local)" : "))");
+    }
   }
 
   /// `DATEADD` rounds its amount, so a fraction such as `1.5 day` multiplies an interval instead.

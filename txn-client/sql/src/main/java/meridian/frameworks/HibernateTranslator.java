@@ -3,15 +3,21 @@ package meridian.frameworks;
 import java.math.BigDecimal;
 import org.hibernate.dialect.sql.ast.H2SqlAstTranslator;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.query.IllegalQueryOperationException;
 import org.hibernate.sql.ast.SqlAstNodeRenderingMode;
 import org.hibernate.sql.ast.tree.Statement;
+import org.hibernate.sql.ast.tree.expression.ColumnReference;
 import org.hibernate.sql.ast.tree.expression.Expression;
+import org.hibernate.sql.ast.tree.expression.FunctionExpression;
+import org.hibernate.sql.ast.tree.expression.SelfRenderingExpression;
 import org.hibernate.sql.ast.tree.from.QueryPartTableReference;
 import org.hibernate.sql.ast.tree.from.TableGroup;
 import org.hibernate.sql.ast.tree.insert.ConflictClause;
 import org.hibernate.sql.ast.tree.insert.InsertSelectStatement;
 import org.hibernate.sql.ast.tree.predicate.Predicate;
+import org.hibernate.sql.ast.tree.predicate.SelfRenderingPredicate;
 import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.hibernate.sql.model.ast.ColumnValueBinding;
 import org.jspecify.annotations.Nullable;
 
 /// Corrects the SQL that Hibernate writes for H2 where it would change a value.
@@ -19,6 +25,10 @@ final class HibernateTranslator<T extends JdbcOperation> extends H2SqlAstTransla
   /// How Hibernate removes the quotes of a JSON string. A user's literal cannot contain this text,
   /// because its apostrophes are doubled.
   private static final String UNQUOTE = ",'^\"(.*)\"$','$1')";
+
+  /// Hibernate emulates series and the elements of arrays with a range of a fixed size, and drops
+  /// what lies beyond it. The dialect gives this as the size, which marks each such emulation.
+  static final int NO_LIMIT = Integer.MIN_VALUE;
 
   private static final int DEFAULT_PRECISION = 38;
 
@@ -33,7 +43,56 @@ final class HibernateTranslator<T extends JdbcOperation> extends H2SqlAstTransla
 
   @Override
   public String getSql() {
-    return withJsonStrings(super.getSql());
+    String sql = super.getSql();
+    if (sql.contains("system_range(1," + NO_LIMIT + ")")) {
+      throw new IllegalQueryOperationException(
+          "Meridian does not support json_table, a join to an array, or"
+              + " generate_series with dates, index() or computed bounds; use an @ElementCollection,"
+              + " or a series of integers between literals or parameters");
+    }
+    return withJsonStrings(sql);
+  }
+
+  @Override
+  public void visitSelfRenderingExpression(SelfRenderingExpression expression) {
+    checkSupported(expression);
+    super.visitSelfRenderingExpression(expression);
+  }
+
+  @Override
+  public void visitSelfRenderingPredicate(SelfRenderingPredicate predicate) {
+    checkSupported(predicate.getSelfRenderingExpression());
+    super.visitSelfRenderingPredicate(predicate);
+  }
+
+  private static void checkSupported(SelfRenderingExpression expression) {
+    String name = expression instanceof FunctionExpression call ? call.getFunctionName() : "";
+    // Hibernate stores and binds an array as a serialized object, in which H2 finds no elements.
+    if (name.equals("array") || name.startsWith("array_")) {
+      throw new IllegalQueryOperationException(
+          "Meridian does not support "
+              + name
+              + ", because it has no arrays; use an @ElementCollection, or 'in' with a list");
+    }
+    // H2 indents XML, which adds line breaks to its texts, and writes an element for NULL.
+    if (name.startsWith("xml")) {
+      throw new IllegalQueryOperationException(
+          "Meridian does not support " + name + "; build the XML in the application");
+    }
+  }
+
+  /// A cast to the column's type would shorten a text that the column refuses, and cut a UUID in a
+  /// CHAR column to one character.
+  @Override
+  protected void renderMergeUsingQuerySelection(ColumnValueBinding binding) {
+    ColumnReference column = binding.getColumnReference();
+    if (column.getJdbcMapping().getJdbcType().isString()) {
+      appendSql("cast(");
+      binding.getValueExpression().accept(this);
+      appendSql(" as varchar) " + column.getColumnExpression());
+    } else {
+      super.renderMergeUsingQuerySelection(binding);
+    }
   }
 
   @Override

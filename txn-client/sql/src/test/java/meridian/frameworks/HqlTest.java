@@ -5,23 +5,40 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
+import jakarta.persistence.Enumerated;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.Table;
 import jakarta.persistence.UniqueConstraint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.sql.Local;
+import org.hibernate.JDBCException;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.cfg.Configuration;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.exception.ConstraintViolationException;
+import org.hibernate.exception.DataException;
+import org.hibernate.type.SqlTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +55,18 @@ class HqlTest extends Served {
     LocalDate due;
     LocalDateTime started;
     Instant ended;
+
+    @Enumerated(EnumType.STRING)
+    DayOfWeek state;
+
+    @JdbcTypeCode(SqlTypes.CHAR)
+    UUID token;
+
+    List<String> tags;
   }
+
+  /// Each line is a query or a select list for the first task, then ` => ` and its rows.
+  private static final Path CALLS = Path.of("src/test/resources/hql-calls.txt");
 
   private SessionFactory factory;
   private Session session;
@@ -49,6 +77,7 @@ class HqlTest extends Served {
         new Configuration()
             .addAnnotatedClass(Task.class)
             .setProperty("hibernate.query.hql.json_functions_enabled", "true")
+            .setProperty("hibernate.query.hql.xml_functions_enabled", "true")
             .setProperty("jakarta.persistence.jdbc.url", url)
             .setProperty("hibernate.hbm2ddl.auto", "create")
             .buildSessionFactory();
@@ -56,8 +85,8 @@ class HqlTest extends Served {
     Local.each(
         c,
         "set time zone 'America/New_York'",
-        "insert into task(id, name, due, started, ended) values"
-            + " (1, 'abc', '2021-01-03', '2021-01-03 23:50:00', '2021-01-04 02:00:00Z')",
+        "insert into task(id, name, due, started, ended, state) values"
+            + " (1, 'abc', '2021-01-03', '2021-01-03 23:50:00', '2021-01-04 02:00:00Z', 'TUESDAY')",
         "insert into task(id, parent_id, size) values (2, 1, 5), (3, 1, 5)");
   }
 
@@ -111,6 +140,60 @@ class HqlTest extends Served {
             + " overlay(name placing '' from 2 for 1)");
     gives("a😀X, null", "overlay('a😀b' placing 'X' from 3), overlay(name placing 'X' from size)");
     gives("[1,null], [1]", "json_array(id, size), json_array(id, size absent on null)");
+  }
+
+  @Test
+  void everyFunctionOfTheDialectGivesItsRecordedAnswer() throws IOException {
+    var words = new HashSet<String>();
+    var wrong = new ArrayList<String>();
+    for (String line : Files.readAllLines(CALLS)) {
+      if (!line.startsWith("--")) {
+        String hql = line.substring(0, line.indexOf(" => "));
+        words.addAll(List.of(hql.split("\\W+")));
+        String answer =
+            answer(hql.startsWith("select ") ? hql : "select " + hql + " from Task where id = 1");
+        if (!line.equals(hql + " => " + answer)) {
+          wrong.add(line + ", but is " + answer);
+        }
+      }
+    }
+    assertEquals("", String.join("\n", wrong));
+    var registry =
+        factory.unwrap(SessionFactoryImplementor.class).getQueryEngine().getSqmFunctionRegistry();
+    var uncovered = new TreeSet<>(registry.getValidFunctionKeys());
+    registry.getSetReturningFunctionsByName().forEach(one -> uncovered.add(one.getKey()));
+    uncovered.removeAll(words);
+    // Another name of the same function needs no call of its own.
+    var called =
+        words.stream().map(registry::findFunctionDescriptor).filter(Objects::nonNull).toList();
+    uncovered.removeIf(name -> called.contains(registry.findFunctionDescriptor(name)));
+    assertEquals(Set.of(), uncovered, "compare these with PostgreSQL, and add them to " + CALLS);
+  }
+
+  private String answer(String hql) {
+    try {
+      return rows(hql);
+    } catch (JDBCException failed) {
+      return "error";
+    } catch (RuntimeException failed) {
+      return failed.toString().contains("Meridian does not support")
+          ? "refused"
+          : failed.toString();
+    }
+  }
+
+  @Test
+  void anUpsertDoesNotShortenATextAndAnArrayIsNotSearched() {
+    var task = new Task();
+    task.id = 1;
+    task.token = new UUID(1, 2);
+    task.tags = List.of("a");
+    factory.inStatelessTransaction(s -> s.upsert(task));
+    gives(task.token + ", [a]", "token, tags");
+    refuses("no arrays", "select id from Task where 'a' in tags");
+    refuses("no arrays", "select id from Task where array_contains(tags, 'a')");
+    task.name = "x".repeat(256);
+    assertThrows(DataException.class, () -> factory.inStatelessTransaction(s -> s.upsert(task)));
   }
 
   @Test
