@@ -18,7 +18,6 @@ import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.SqlTypedMapping;
 import org.hibernate.metamodel.spi.RuntimeModelCreationContext;
 import org.hibernate.persister.entity.mutation.EntityMutationTarget;
-import org.hibernate.query.IllegalQueryOperationException;
 import org.hibernate.query.common.TemporalUnit;
 import org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy;
 import org.hibernate.query.sqm.mutation.spi.SqmMultiTableMutationStrategy;
@@ -72,12 +71,8 @@ public final class HibernateDialect extends H2Dialect {
     String days =
         ofDates ? "cast(cast(?3 as date)-cast(?2 as date) as bigint)" : "extract(day from ?3-?2)";
     return switch (unit) {
-      // On PostgreSQL, Hibernate returns 0 for timestamps, and drops the years between dates.
-      case YEAR, QUARTER, MONTH ->
-          throw new IllegalQueryOperationException(
-              "Meridian does not support this difference by "
-                  + unit
-                  + "; use 'by day', or subtract fields, as in year(b) - year(a)");
+      // PostgreSQL is no model here: Hibernate returns 0 for timestamps, and drops whole years.
+      case YEAR, QUARTER, MONTH -> super.timestampdiffPattern(unit, from, to);
       case WEEK, DAY -> "(" + days + TemporalUnit.DAY.conversionFactor(unit, this) + ")";
       default ->
           ofDates

@@ -121,8 +121,7 @@ class HqlTest extends Served {
     gives("3", "(due + 3 day - due) by day");
     gives("2021-01-05T11:50, 2021-01-04", "started + 1.5 day, due + 1.5 day");
     gives("2021-01-04T00:10", "started + " + span);
-    refuses("by month", "select (local date - due) by month from Task");
-    refuses("by year", "select " + span + " by year from Task");
+    gives("1, 0", "(date 2021-02-01 - due) by month, " + span + " by year");
     String ages =
         "select datediff(year, due, :now), datediff(day, due, :now) from Task where id = 1";
     var query = session.createQuery(ages, Object[].class);
