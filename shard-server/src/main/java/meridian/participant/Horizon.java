@@ -19,6 +19,10 @@ import meridian.node.Now;
 final class Horizon {
   private static final long SAMPLE_MICROS = 1_000_000;
 
+  /// A replica in touch with its group applies a `Collect` more often than this. A shorter outage
+  /// cannot make a reader's claim run out.
+  private static final long CUT_OFF_MICROS = Limits.SNAPSHOT_SILENCE_MICROS_MAX / 2;
+
   /// When a slot was applied, and the largest timestamp in the log up to it.
   private record Sample(long micros, Timestamp ctsMax) {}
 
@@ -32,6 +36,8 @@ final class Horizon {
   /// those of its clients that it has heard from since.
   private final NavigableMap<Timestamp, Long> keptUntilMicros = new TreeMap<>();
 
+  private long appliedMicros;
+
   Horizon(Settings settings, Ledger ledger) {
     this.settings = settings;
     this.ledger = ledger;
@@ -39,6 +45,8 @@ final class Horizon {
 
   /// The ledger has come to another slot.
   void applied(Now now) {
+    keepAllIfCutOff(now);
+    appliedMicros = now.monotonicMicros();
     int samplesMax = settings.budgets().horizonSamplesMax();
     long gap = Math.max(SAMPLE_MICROS, 2_000 * settings.snapshotMillis() / samplesMax);
     if (samples.isEmpty()
@@ -75,6 +83,14 @@ final class Horizon {
     keptUntilMicros.put(at, now.monotonicMicros() + Limits.SNAPSHOT_SILENCE_MICROS_MAX);
   }
 
+  /// A replica that was cut off or paused has missed the claims of readers, so their silence proves
+  /// nothing. It keeps everything until they have had time to claim again (rule G5).
+  private void keepAllIfCutOff(Now now) {
+    if (!samples.isEmpty() && now.monotonicMicros() - appliedMicros > CUT_OFF_MICROS) {
+      keep(Timestamp.ZERO, now);
+    }
+  }
+
   private void dropSilent(Now now) {
     keptUntilMicros.values().removeIf(until -> until < now.monotonicMicros());
   }
@@ -93,6 +109,7 @@ final class Horizon {
   /// before the last slot that is old enough in both respects.
   Command.Collect collect(
       Timestamp watermark, SortedMap<ShardId, Timestamp> resolved, Timestamp clock, Now now) {
+    keepAllIfCutOff(now);
     long before = now.monotonicMicros() - 1_000 * settings.txnMillisMax();
     Timestamp oldest = oldest(clock, now);
     long slot = ledger.horizonSlot();

@@ -319,7 +319,8 @@ final class Reads {
       Effects out) {
     List<Reading.Page> pages = new ArrayList<>();
     Timestamp newest = Timestamp.ZERO;
-    Timestamp deletion = Timestamp.ZERO;
+    // A key may be absent because of a deletion that has been collected (rule S10).
+    Timestamp deletion = ledger.horizon();
     try {
       long bytes = 0;
       ScanBudget budget = new ScanBudget(settings.budgets());

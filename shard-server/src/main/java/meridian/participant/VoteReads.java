@@ -123,7 +123,8 @@ final class VoteReads {
   /// @throws meridian.storage.CorruptRecord if some of it is stored damaged here
   static Optional<Found> read(ShardId shard, int generation, long slot, TxnPart part, Tail tail) {
     List<Reading.Page> pages = new ArrayList<>();
-    Timestamp deletion = Timestamp.ZERO;
+    // A key may be absent because of a deletion that has been collected (rule S10).
+    Timestamp deletion = tail.horizon();
     Room room = new Room(bytesMax(part));
     for (Observed read : part.reads()) {
       if (read.isAtVote()) {

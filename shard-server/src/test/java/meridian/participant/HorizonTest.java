@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,8 +45,22 @@ class HorizonTest {
 
   @Test
   void aReaderThatNeverEndsHoldsADay() {
-    long lag = lagAfter(30 * HOUR_MILLIS, 20_000, _ -> START);
+    long lag = lagAfter(30 * HOUR_MILLIS, 15_000, _ -> START);
     assertTrue(lag < 25 * HOUR_MILLIS, lag + " ms");
+  }
+
+  @Test
+  void aLeaderThatWasPausedWaitsForReadersAndThenCollectsAgain() {
+    long paused = 3 * MINUTE_MILLIS;
+    lagAfter(paused, 1_000, _ -> START);
+    long resumed = paused + 40_000;
+    for (long passed = resumed; passed <= resumed + 40_000; passed += 10_000) {
+      Timestamp clock = START.plusMillis(passed);
+      Now now = new Now(1_000 * passed, 1_000 * clock.millis());
+      apply(horizon.collect(Timestamp.ZERO, new TreeMap<>(), clock, now));
+      horizon.applied(now);
+      assertEquals(passed > resumed + 30_000, ledger.horizon().isAfter(START));
+    }
   }
 
   /// Writes a key at each step, and has a reader ask for a timestamp.

@@ -1,0 +1,141 @@
+package meridian.simulate;
+
+import static meridian.simulate.ThreeRegions.A;
+import static meridian.simulate.ThreeRegions.COORDINATORS;
+import static meridian.simulate.ThreeRegions.SECONDS;
+import static meridian.simulate.ThreeRegions.SERVERS;
+import static meridian.simulate.ThreeRegions.Z;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.ClockBound;
+import meridian.participant.Settings;
+import meridian.paxos.FastPath;
+import meridian.shard.ShardNode;
+import meridian.shard.Tuning;
+import meridian.sim.SimNetwork;
+import meridian.txn.Answer;
+import meridian.txn.Attempt;
+import meridian.txn.Entry;
+import meridian.txn.Moment;
+import meridian.txn.TxnEnd;
+import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Test;
+
+/// Versions are collected while a server is cut off (rules G5, S10).
+class OldVersionsTest {
+  private static final TxnOptions OPTIONS = TxnOptions.within(5 * SECONDS);
+  private static final Value FIRST = Value.number(1);
+
+  /// Versions are collected after 3 s.
+  private static final Settings SHORT_MEMORY =
+      new Settings(1_000_000, 30_000, 1_000_000, 300, 300_000, 3_000, 2_000, 10_000, 50_000, 3_000);
+
+  /// Frequent flushes drop what is collected. A replica catches up from the log.
+  private static final Tuning TUNING =
+      new Tuning(
+          Tuning.DEFAULT.timing(),
+          SHORT_MEMORY,
+          1 << 20,
+          20,
+          SECONDS,
+          1_000,
+          500,
+          FastPath.NEAREST);
+
+  private final ThreeRegions cluster = new ThreeRegions(2, TUNING, ClockBound.NONE);
+
+  private void write(Consumer<Attempt> change) {
+    cluster.transact(
+        1,
+        OPTIONS,
+        attempt -> {
+          change.accept(attempt);
+          attempt.commit();
+        },
+        written -> assertInstanceOf(TxnEnd.Committed.class, written.end()));
+    cluster.run(SECONDS);
+  }
+
+  /// The value of the first key.
+  private Optional<Value> read(TxnOptions options, List<Key> keys) {
+    List<Answer<List<Optional<Entry>>>> answers = new ArrayList<>();
+    cluster.transact(
+        0,
+        options,
+        attempt ->
+            attempt.getAll(
+                keys,
+                answer -> {
+                  answers.add(answer);
+                  attempt.commit();
+                }),
+        ended -> {});
+    cluster.run(2 * SECONDS);
+    return switch (answers.getLast()) {
+      case Answer.Ok<List<Optional<Entry>>>(var rows) -> rows.getFirst().map(Entry::value);
+      case Answer.Failed<List<Optional<Entry>>>(var why) -> throw why;
+    };
+  }
+
+  private SimNetwork.Rule separate(NodeId server, List<NodeId> others) {
+    SimNetwork.Rule apart = SimNetwork.Rule.apart(List.of(server), others, 0);
+    cluster.world.network().add(apart);
+    return apart;
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsTheIsolationOfALeader() {
+    write(attempt -> attempt.put(A, FIRST));
+    Timestamp then = cluster.session(1).seen();
+    read(OPTIONS, List.of(A));
+    cluster.session(0).keep(then);
+    write(attempt -> attempt.put(A, Value.number(2)));
+    cluster.run(2 * SECONDS);
+    NodeId leader = SERVERS.get(1);
+    SimNetwork.Rule apart =
+        separate(leader, List.of(SERVERS.get(0), SERVERS.get(2), COORDINATORS.get(0)));
+    cluster.run(33 * SECONDS);
+    cluster.world.network().remove(apart);
+    cluster.run(10 * SECONDS);
+
+    var node = (ShardNode) cluster.world.machine(leader).node().orElseThrow();
+    assertTrue(node.replica(new ShardId(1)).orElseThrow().replica().leader().isPresent());
+    assertEquals(
+        Optional.of(FIRST), read(OPTIONS.readingAsOf(new Moment.Exactly(then)), List.of(A)));
+  }
+
+  @Test
+  void aCollectedDeletionThatASessionSawStays() {
+    staysDeletedAfterAStrictReadOf(List.of(A));
+  }
+
+  @Test
+  void aCollectedDeletionThatASessionSawByVotesStays() {
+    staysDeletedAfterAStrictReadOf(List.of(A, Z));
+  }
+
+  private void staysDeletedAfterAStrictReadOf(List<Key> keys) {
+    write(attempt -> attempt.put(A, FIRST));
+    cluster.run(2 * SECONDS);
+    long presentMicros = cluster.world.nowMicros() - SECONDS;
+    separate(SERVERS.getFirst(), SERVERS.subList(1, 3));
+    write(attempt -> attempt.delete(A));
+    for (int i = 0; i < 10; i++) {
+      write(attempt -> attempt.put(Key.utf8("b"), FIRST));
+    }
+    assertEquals(Optional.empty(), read(OPTIONS.reading(TxnOptions.Reads.STRICT), keys));
+    var stale = new Moment.Recent(cluster.world.nowMicros() - presentMicros, true);
+    assertEquals(Optional.empty(), read(OPTIONS.readingAsOf(stale), List.of(A)));
+  }
+}
