@@ -20,7 +20,7 @@ final class Exit {
   /// A file could not be read or written.
   static final int IO = 74;
 
-  /// The cluster no longer has the moment.
+  /// The cluster no longer has the moment, or the keys that a restore has written.
   static final int GONE = 75;
 
   private Exit() {}

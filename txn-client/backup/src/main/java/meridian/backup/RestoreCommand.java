@@ -31,7 +31,8 @@ import picocli.CommandLine.Spec;
       "65:the backup is damaged, not finished, or not one; nothing was written",
       "69:no coordinator answers, or the cluster refuses",
       "73:the cluster has other data there; nothing was written",
-      "74:a file could not be read"
+      "74:a file could not be read",
+      "75:the cluster has lost restored keys; run the same command again"
     },
     footerHeading = "%nExamples:%n",
     footer = {

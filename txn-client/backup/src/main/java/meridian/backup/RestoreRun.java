@@ -2,6 +2,8 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import meridian.backup.Changes.Change;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -34,7 +36,10 @@ final class RestoreRun {
   /// @return how many rows were written
   long run() throws IOException {
     refuseLongKeys();
-    boolean isEmpty = database.scan(target).limit(1).stream().findAny().isEmpty();
+    // The first row found and the first row written: a cluster that replaces this one lacks them.
+    List<Key> witnesses = new ArrayList<>();
+    database.scan(target).limit(1).stream().forEach(first -> witnesses.add(first.key()));
+    boolean isEmpty = witnesses.isEmpty();
     if (!isEmpty) {
       refuseOtherData();
     }
@@ -46,12 +51,31 @@ final class RestoreRun {
         refuseOther(change.get()); // another client may have written there since the comparison
         var row = new Row(change.get().key(), change.get().after());
         writer.put(row.key(), row.value().orElseThrow());
+        if (written == 0) {
+          // Alone, or a retry could send it to a new cluster after other rows have reached the old.
+          writer.finish();
+          witnesses.add(row.key());
+        }
         progress.add(1, row.size());
         written++;
       }
     }
     writer.finish();
+    confirmCluster(witnesses);
     return written;
+  }
+
+  /// The client reconnects to any cluster at its addresses (rule N20).
+  private void confirmCluster(List<Key> witnesses) {
+    for (Key key : witnesses) {
+      if (new Patience().retry(() -> database.get(key)).isEmpty()) {
+        throw new BackupException(
+            Exit.GONE,
+            ("the restored key %s is gone, so the cluster was replaced, a shard was rebuilt, or"
+                    + " another client has deleted it: run the same command again")
+                .formatted(key));
+      }
+    }
   }
 
   private void refuseLongKeys() {

@@ -9,28 +9,38 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.Transport;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// All disks are lost during a backup, and a new cluster answers at the same addresses.
+/// All disks are lost during a backup or restore, and a new cluster answers at the same addresses.
 class ReplacedClusterTest {
   @TempDir private Path folder;
 
-  /// Sends some reads to the first cluster, and all later requests to an empty one.
+  /// Sends some requests to the first cluster, and all later requests to an empty one.
   private static final class Replaced implements Transport {
     private final Transport lost = new InMemoryTransport(new FakeStore(7), "oregon");
     private final Transport empty = new InMemoryTransport(new FakeStore(7), "oregon");
-    private final AtomicInteger readsLeft = new AtomicInteger(Integer.MAX_VALUE);
+    private final AtomicInteger requestsLeft = new AtomicInteger(Integer.MAX_VALUE);
+    private final Predicate<ClientMessage.Request> counts;
+
+    Replaced(Predicate<ClientMessage.Request> counts) {
+      this.counts = counts;
+    }
 
     @Override
     public int endpoints() {
@@ -64,7 +74,7 @@ class ReplacedClusterTest {
 
     @Override
     public void send(int endpoint, ClientMessage.Request request) {
-      int left = readsLeft.addAndGet(request instanceof ClientMessage.Read ? -1 : 0);
+      int left = requestsLeft.addAndGet(counts.test(request) ? -1 : 0);
       (left >= 0 ? lost : empty).send(endpoint, request);
     }
 
@@ -76,7 +86,7 @@ class ReplacedClusterTest {
   }
 
   private void failsAfter(int reads) throws IOException {
-    var transport = new Replaced();
+    var transport = new Replaced(ClientMessage.Read.class::isInstance);
     try (Database database = Meridian.connect(transport, Options.defaults())) {
       Stores.put(database, Stores.random(1, 500));
       // The first row must be older than the client's clock.
@@ -84,7 +94,7 @@ class ReplacedClusterTest {
       while (database.now().millis() <= written.millis() + 1) {
         Thread.onSpinWait();
       }
-      transport.readsLeft.set(reads);
+      transport.requestsLeft.set(reads);
       var failure = assertThrows(BackupException.class, () -> Stores.backUp(database, folder));
       assertEquals(Exit.GONE, failure.exitCode());
       assertFalse(ManifestFile.read(folder).isFinished());
@@ -112,6 +122,38 @@ class ReplacedClusterTest {
   @Test
   void aBackupThatHasCopiedNothingYetFailsToo() throws IOException {
     failsAfter(1);
+  }
+
+  @Test
+  void aRestoreFailsWithoutTheRowsThatItHasWritten() throws IOException {
+    restoreFails(Stores.random(1, 5), new TreeMap<>(), 1);
+  }
+
+  @Test
+  void aRestoreFailsWithoutTheRowsOfAnEarlierRun() throws IOException {
+    var rows = Stores.random(1, 5);
+    restoreFails(rows, rows.tailMap(rows.firstKey(), false), 0);
+  }
+
+  /// @param present the rows that the lost cluster has at the start
+  /// @param commits how many of the restore's commits go to the lost cluster
+  private void restoreFails(
+      NavigableMap<Key, Value> rows, NavigableMap<Key, Value> present, int commits)
+      throws IOException {
+    try (Database source = Stores.open()) {
+      Stores.put(source, rows);
+      Stores.backUp(source, folder);
+    }
+    var transport = new Replaced(ClientMessage.Commit.class::isInstance);
+    try (Database database = Meridian.connect(transport, Options.defaults())) {
+      Stores.put(database, present);
+      transport.requestsLeft.set(commits);
+      var failure = assertThrows(BackupException.class, () -> Stores.restore(folder, database, ""));
+      assertEquals(Exit.GONE, failure.exitCode());
+
+      Stores.restore(folder, database, "");
+      assertEquals(rows, Stores.all(database));
+    }
   }
 
   /// At the moment of the first run, the restored cluster would show every key as deleted.
