@@ -83,11 +83,15 @@ final class Horizon {
     keptUntilMicros.put(at, now.monotonicMicros() + Limits.SNAPSHOT_SILENCE_MICROS_MAX);
   }
 
-  /// A replica that was cut off or paused has missed the claims of readers, so their silence proves
-  /// nothing. It keeps everything until they have had time to claim again (rule G5).
+  /// This replica may have missed the claims of readers, so their silence proves nothing. It keeps
+  /// everything until they have had time to claim again (rule G5).
+  void missedClaims(Now now) {
+    keep(Timestamp.ZERO, now);
+  }
+
   private void keepAllIfCutOff(Now now) {
     if (!samples.isEmpty() && now.monotonicMicros() - appliedMicros > CUT_OFF_MICROS) {
-      keep(Timestamp.ZERO, now);
+      missedClaims(now);
     }
   }
 

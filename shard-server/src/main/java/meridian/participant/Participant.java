@@ -357,10 +357,20 @@ public final class Participant {
     }
     housekeptMicros = now.monotonicMicros();
     elector.reportStale(now, out);
+    if (!shard.equals(ShardId.DIRECTORY) && !isSentClaims()) {
+      horizon.missedClaims(now);
+    }
     if (leadership.voter().isPresent()) {
       reads.changed();
     }
     leadership.active().ifPresent(leading -> keepHouse(leading, clock, now, out));
+  }
+
+  /// Coordinators send the claims of readers only to servers that hold keys in the directory's map.
+  /// A new server may found an heir, or follow and lead a shard, long before that (rule G5).
+  private boolean isSentClaims() {
+    return group.recordedMap().shards().stream()
+        .anyMatch(other -> other.replicas().contains(group.self()));
   }
 
   private void keepHouse(Voter leading, Timestamp clock, Now now, Effects out) {

@@ -48,6 +48,14 @@ final class FourServers {
     tell(new Input.Mapped(map, SERVERS));
   }
 
+  /// Gives the map to the first coordinator, which otherwise learns only what replicas tell it.
+  void tellCoordinator() {
+    cluster
+        .world
+        .machine(ThreeRegions.COORDINATORS.getFirst())
+        .arrive(new Input.Mapped(map, SERVERS));
+  }
+
   void restart(NodeId id) {
     cluster.world.machine(id).crash();
     boot(id);

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -28,11 +30,12 @@ import meridian.txn.Answer;
 import meridian.txn.Attempt;
 import meridian.txn.Entry;
 import meridian.txn.Moment;
+import meridian.txn.Session;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
-/// Versions are collected while a server is cut off (rules G5, S10).
+/// Versions are collected while servers are cut off or new (rules G5, S10).
 class OldVersionsTest {
   private static final TxnOptions OPTIONS = TxnOptions.within(5 * SECONDS);
   private static final Value FIRST = Value.number(1);
@@ -94,14 +97,89 @@ class OldVersionsTest {
     return apart;
   }
 
-  @Test
-  void aKeptSnapshotOutlastsTheIsolationOfALeader() {
+  /// Opens a snapshot in which a key has its first value, and overwrites that.
+  private Timestamp keepFirstValue() {
     write(attempt -> attempt.put(A, FIRST));
     Timestamp then = cluster.session(1).seen();
     read(OPTIONS, List.of(A));
     cluster.session(0).keep(then);
     write(attempt -> attempt.put(A, Value.number(2)));
     cluster.run(2 * SECONDS);
+    return then;
+  }
+
+  private void assertShowsFirstValue(Timestamp then) {
+    assertEquals(
+        Optional.of(FIRST), read(OPTIONS.readingAsOf(new Moment.Exactly(then)), List.of(A)));
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsASplitToANewServer() {
+    var servers = new FourServers(cluster);
+    Timestamp then = keepFirstValue();
+    List<NodeId> founders = List.of(FourServers.SPARE, SERVERS.get(0), SERVERS.get(1));
+    servers.cede(
+        1,
+        3,
+        KeyRange.of(A, Key.utf8("m")),
+        founders,
+        () -> {
+          long copiedMicros = cluster.world.nowMicros() + 8 * SECONDS;
+          cluster
+              .world
+              .network()
+              .tamper(
+                  (from, to, message) ->
+                      message instanceof ParticipantMessage.HeirReply
+                              && cluster.world.nowMicros() < copiedMicros
+                          ? List.of()
+                          : List.of(0L));
+        });
+    servers.tellCoordinator();
+    cluster.run(3 * SECONDS);
+
+    assertEquals(FourServers.SPARE, servers.ballot(new ShardId(3)).leader());
+    assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsALeaderThatTheMapListsLate() {
+    var servers = new FourServers(cluster);
+    Timestamp then = keepFirstValue();
+    ShardId shard = new ShardId(1);
+    servers.replace(
+        shard,
+        SERVERS.get(1),
+        () -> {
+          servers.await(
+              "the handover",
+              () -> {
+                servers.handOver(shard, FourServers.SPARE);
+                return servers.ballot(shard).leader().equals(FourServers.SPARE);
+              });
+          cluster.run(6 * SECONDS);
+        });
+    servers.tellCoordinator();
+
+    assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsTheRollbackOfAnInterruptedReader() {
+    Timestamp then = keepFirstValue();
+    Session session = cluster.session(0);
+    List<Attempt> attempts = new ArrayList<>();
+    TxnOptions reads = OPTIONS.readingAsOf(new Moment.Exactly(then));
+    session.transact(session.memory(), reads, attempts::add, ended -> {}).letGo();
+    attempts.getFirst().rollback();
+    cluster.run(33 * SECONDS);
+
+    assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsTheIsolationOfALeader() {
+    Timestamp then = keepFirstValue();
     NodeId leader = SERVERS.get(1);
     SimNetwork.Rule apart =
         separate(leader, List.of(SERVERS.get(0), SERVERS.get(2), COORDINATORS.get(0)));
@@ -111,8 +189,7 @@ class OldVersionsTest {
 
     var node = (ShardNode) cluster.world.machine(leader).node().orElseThrow();
     assertTrue(node.replica(new ShardId(1)).orElseThrow().replica().leader().isPresent());
-    assertEquals(
-        Optional.of(FIRST), read(OPTIONS.readingAsOf(new Moment.Exactly(then)), List.of(A)));
+    assertShowsFirstValue(then);
   }
 
   @Test

@@ -139,6 +139,9 @@ final class Run implements Underway {
   }
 
   void onRollback(Attempt attempt) {
+    if (isOver) {
+      return; // A second end would release another reader's claim on the snapshot (rule G5).
+    }
     end(attempt, aborted(Kind.CANCELLED, "rolled back"));
   }
 
