@@ -25,6 +25,7 @@ import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 import org.h2.value.ValueNumeric;
+import org.h2.value.ValueTime;
 import org.h2.value.ValueTimestamp;
 import org.h2.value.ValueTimestampTimeZone;
 import org.h2.value.ValueToObjectConverter;
@@ -59,7 +60,7 @@ final class Parameters {
   }
 
   /// The same parameters, with each timestamp as the local time or the instant that its place
-  /// takes, and with its precision.
+  /// takes, and each time and timestamp with the precision of its place.
   Parameters placed(Map<Integer, ParameterTimes.Place> places) throws SQLException {
     var placed = new Parameters(values.clone());
     for (int number : instants.keySet()) {
@@ -82,7 +83,7 @@ final class Parameters {
     }
     for (int i = 0; i < values.length; i++) {
       Value value = placed.get(i + 1);
-      if ((value instanceof ValueTimestamp || value instanceof ValueTimestampTimeZone)
+      if ((value instanceof ValueTime || value instanceof ValueTimestamp || value instanceof ValueTimestampTimeZone)
           && places.getOrDefault(i + 1, ParameterTimes.Place.UNKNOWN).isRounded()) {
         placed.values[i] =
             value.castTo(

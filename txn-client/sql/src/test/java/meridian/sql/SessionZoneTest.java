@@ -10,6 +10,7 @@ import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.LocalTime;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
@@ -106,6 +107,18 @@ class SessionZoneTest extends Cases {
     gives("1 changed", "insert into fine select id, ? from t where ts is not null", given);
     gives("2024-01-01 12:00:00.123456789", "select ts from fine where ts = ?", given);
     gives("1", "select id from (select * from fine) s where ts = ?", given);
+  }
+
+  @Test
+  void aTimeWithNanosecondsFindsTheRowThatStoredIt() throws SQLException {
+    run("create table slot(id int primary key, opens time, exact time(9))");
+    LocalTime given = LocalTime.parse("10:11:12.123456789");
+    gives("1 changed", "insert into slot values (1, ?, ?)", given, given);
+    gives("1 changed", "insert into slot(id, opens) values (2, ?)", LocalTime.MAX);
+    gives("1", "select id from slot where opens = ?", given);
+    gives("1", "select id from slot where exact = ?", given);
+    gives("2", "select id from slot where opens > ?", given);
+    gives("2", "select id from slot where opens = ?", LocalTime.MAX);
   }
 
   @Test

@@ -49,13 +49,13 @@ public final class ParameterTimes {
 
   /// What a statement does with one parameter.
   ///
-  /// @param isRounded whether a timestamp is rounded to microseconds, so that it equals the value
-  ///   that a column has stored for it. It is, unless the statement has a finer column.
+  /// @param isRounded whether a time or a timestamp is rounded to microseconds, so that it equals
+  ///   the value that a column has stored for it. It is, unless the statement has a finer column.
   public record Place(Kind kind, boolean isRounded) {
     public static final Place UNKNOWN = new Place(Kind.UNKNOWN, false);
   }
 
-  private static final Pattern FINER_THAN_MICROSECONDS = Pattern.compile("TIMESTAMP\\([7-9]\\).*");
+  private static final Pattern FINER_THAN_MICROSECONDS = Pattern.compile("TIME(STAMP)?\\([7-9]\\).*");
 
   private static final Set<String> SEPARATORS =
       Set.of(
@@ -93,7 +93,7 @@ public final class ParameterTimes {
       times.visit(grouped, Kind.UNKNOWN);
     }
     boolean isRounded =
-        times.columnTypes.stream().anyMatch(type -> type.startsWith("TIMESTAMP"))
+        times.columnTypes.stream().anyMatch(type -> type.startsWith("TIME"))
             && times.columnTypes.stream().noneMatch(FINER_THAN_MICROSECONDS.asMatchPredicate());
     var places = new HashMap<Integer, Place>();
     times.found.forEach((number, kind) -> places.put(number, new Place(kind, isRounded)));
