@@ -83,7 +83,9 @@ final class Parameters {
     }
     for (int i = 0; i < values.length; i++) {
       Value value = placed.get(i + 1);
-      if ((value instanceof ValueTime || value instanceof ValueTimestamp || value instanceof ValueTimestampTimeZone)
+      if ((value instanceof ValueTime
+              || value instanceof ValueTimestamp
+              || value instanceof ValueTimestampTimeZone)
           && places.getOrDefault(i + 1, ParameterTimes.Place.UNKNOWN).isRounded()) {
         placed.values[i] =
             value.castTo(

@@ -172,12 +172,37 @@ class AlterTest {
       for (String table : new String[] {"thing", "line", "ordr"}) {
         assertTrue(rows(next, "check table " + table).endsWith("all well"), table);
       }
-      each(next, "create table solo(id int, constraint pk primary key(id))");
-      assertEquals("HYC00", state(next, "alter table solo drop constraint pk"));
-      each(next, "insert into solo values (1)");
       each(next, "alter table line drop constraint not_many", "update line set n = 100");
     }
     assertEquals("100;100;100", rows(b, "select n from line"));
+  }
+
+  @Test
+  void aPrimaryKeyIsReplacedInOneTransaction() throws SQLException {
+    each(
+        a,
+        "create table tag(id int generated always as identity primary key, name text unique,"
+            + " up text references tag(name), twice int generated always as (id * 2))",
+        "create view tags as select id, twice from tag",
+        "insert into tag(name, up) values ('x', null), ('y', 'x')",
+        "begin",
+        "alter table tag drop constraint tag_pkey",
+        "alter table line drop constraint line_pkey",
+        "alter table line add primary key(ordr, sku, n)",
+        "commit");
+    each(b, "insert into line values (1, 'a', 5)", "insert into tag(name) values ('z')");
+    assertEquals("23505", state(b, "insert into line values (1, 'a', 5)"));
+    assertEquals("23506", state(b, "insert into line values (9, 'a', 5)"));
+    assertEquals("23502", state(b, "insert into line values (null, 'a', 5)"));
+    assertEquals("23505", state(b, "insert into tag(name) values ('z')"));
+    assertEquals("23503", state(b, "delete from tag where name = 'x'"));
+    assertEquals("1 a 2;1 a 5;1 b 1;2 c 3", rows(a, "select * from line order by 1, 2, 3"));
+    assertEquals("1 2;2 4", rows(a, "select * from tags order by id limit 2"));
+    assertEquals("3", rows(a, "select count(distinct id) from tag"));
+    assertEquals("90152", state(a, "alter table ordr drop constraint ordr_pkey"));
+    for (String table : List.of("tag", "line")) {
+      assertTrue(rows(a, "check table " + table).endsWith("all well"), table);
+    }
   }
 
   /// A commit takes its timestamp from the clock that is furthest ahead, and the client's estimate

@@ -116,6 +116,33 @@ class OnlineChangeTest {
     }
   }
 
+  @Test
+  void aForeignKeyDoesNotKeepADroppedKeyOrIndex() throws SQLException {
+    String[][] cases = {
+      {"alter table k add constraint one unique(t)", "alter table k drop constraint one"},
+      {"alter table k add constraint one primary key(t)", "alter table k drop constraint one"},
+      {"create unique index one on k(t)", "drop index if exists \"one\""}
+    };
+    for (String[] addAndDrop : cases) {
+      for (int count : new int[] {2, 20}) {
+        each(
+            c,
+            "create table k(t int, n int)",
+            addAndDrop[0],
+            "alter table k add foreign key(t) references t on delete cascade",
+            "insert into k select id, 0 from t where id <= " + count,
+            addAndDrop[1]);
+        each(other, "insert into k values (1, 1) on conflict do nothing");
+        assertEquals("0;1", rows(c, "select n from k where t = 1 order by n"));
+        assertEquals("23506", state(c, "insert into k values (99, 0)"));
+        assertTrue(rows(c, "check table k").endsWith("all well"));
+        each(c, "begin", "delete from t where id = 1");
+        assertEquals(String.valueOf(count - 1), rows(c, "select count(*) from k"));
+        each(c, "rollback", "drop table k");
+      }
+    }
+  }
+
   private Catalog stored() {
     return local.database().read(ReadOptions.STRICT, Catalog::read);
   }

@@ -55,7 +55,8 @@ public final class ParameterTimes {
     public static final Place UNKNOWN = new Place(Kind.UNKNOWN, false);
   }
 
-  private static final Pattern FINER_THAN_MICROSECONDS = Pattern.compile("TIME(STAMP)?\\([7-9]\\).*");
+  private static final Pattern FINER_THAN_MICROSECONDS =
+      Pattern.compile("TIME(STAMP)?\\([7-9]\\).*");
 
   private static final Set<String> SEPARATORS =
       Set.of(

@@ -179,12 +179,6 @@ final class Describer {
         constraints.add(describe(table, constraint));
       }
     }
-    if (table.primary().isPresent() && !table.namedIndexes().contains(table.primary().get())) {
-      throw DbException.getUnsupportedException(
-          "to drop the primary key of "
-              + table.getName()
-              + ", which orders its rows: copy them to another table");
-    }
     return new TableDefinition(
         table.layout().number(),
         table.getName(),

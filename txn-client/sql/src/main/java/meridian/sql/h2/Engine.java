@@ -175,6 +175,12 @@ public final class Engine implements AutoCloseable {
       if (dropsWithViews) {
         dropOrphanedViews();
       }
+      var dropped = new DroppedKeys(this, schema.orElseThrow());
+      dropped.dropIndexes();
+      for (KvTable table : dropped.tablesToCopy()) {
+        isAltering = true;
+        dropped.copy(table);
+      }
       if (isAltering) {
         new EarlierRows(h2.session(), schema.orElseThrow(), catalog).check();
       }
@@ -265,7 +271,7 @@ public final class Engine implements AutoCloseable {
   /// Prepares the tables for one execution of a statement; a batch has several in one run.
   ///
   /// @param parameters its values, by the user's numbers
-  public void willExecute(Plan plan, IntFunction<Value> parameters) {
+  public void willExecute(Plan plan, IntFunction<Value> parameters) throws SQLException {
     // H2 reuses the result of a subquery or a view until this changes.
     executionId = h2.database().getNextModificationDataId();
     rowsAdded = 0;
@@ -273,6 +279,13 @@ public final class Engine implements AutoCloseable {
     writes.begin(parameters);
     beforeImages.begin(plan.spoken().readsAfterWriting());
     hasReadCatalog |= plan.readsCatalog();
+    if (plan.kind() == Plan.Kind.DEFINITION) {
+      try {
+        new DroppedKeys(this, schema.orElseThrow()).prepare(plan);
+      } catch (DbException failed) {
+        throw DbException.toSQLException(failed);
+      }
+    }
   }
 
   /// How many rows this execution has inserted. H2 does not count those of CREATE TABLE AS.
@@ -402,6 +415,18 @@ public final class Engine implements AutoCloseable {
   void execute(String sql) throws SQLException {
     try (Statement statement = h2.jdbc().createStatement()) {
       statement.execute(Dialect.ofStored(sql));
+    }
+  }
+
+  /// Does something with H2's objects as H2's own statements do.
+  void withMeta(Runnable action) {
+    h2.session().lock();
+    try {
+      h2.database().lockMeta(h2.session());
+      action.run();
+      h2.session().commit(true);
+    } finally {
+      h2.session().unlock();
     }
   }
 

@@ -71,7 +71,7 @@ final class Installer {
 
   private void addIndexes(TableDefinition definition) {
     KvTable table = table(definition);
-    withMeta(
+    engine.withMeta(
         () -> {
           for (IndexDefinition index : definition.indexes()) {
             IndexColumn[] columns = columns(table, index.places());
@@ -119,7 +119,7 @@ final class Installer {
 
   private void addForeignKeys(TableDefinition definition) {
     KvTable table = table(definition);
-    withMeta(
+    engine.withMeta(
         () -> {
           for (ConstraintDefinition constraint : definition.constraints()) {
             if (constraint instanceof ConstraintDefinition.ForeignKey key) {
@@ -213,17 +213,5 @@ final class Installer {
       case UNIQUE_BUT_ALL_NULL ->
           IndexType.createUnique(true, false, columns, NullsDistinct.ALL_DISTINCT);
     };
-  }
-
-  /// Does something with H2's objects as H2's own statements do.
-  private void withMeta(Runnable action) {
-    session.lock();
-    try {
-      engine.database().lockMeta(session);
-      action.run();
-      session.commit(true);
-    } finally {
-      session.unlock();
-    }
   }
 }

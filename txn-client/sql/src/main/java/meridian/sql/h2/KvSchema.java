@@ -151,9 +151,7 @@ final class KvSchema extends Schema {
   /// Whether rows can stay as they are: columns only come and go, and what old rows have in new
   /// ones is the same for all of them. Otherwise H2 copies every row, in this transaction.
   private boolean canTakeOver(KvTable source, List<Column> columns) {
-    boolean isKeyGone =
-        source.primary().isPresent() && !source.namedIndexes().contains(source.primary().get());
-    return !isKeyGone
+    return !source.isKeyGone()
         && columns.stream()
             .allMatch(
                 column ->

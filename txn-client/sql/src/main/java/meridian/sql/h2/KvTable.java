@@ -109,6 +109,11 @@ final class KvTable extends TableBase {
     return indexes.primary();
   }
 
+  /// Whether the primary key by which its rows are stored has been dropped.
+  boolean isKeyGone() {
+    return primary().isPresent() && !namedIndexes().contains(primary().get());
+  }
+
   /// What the user calls a unique index: by its constraint, if it has one. Names that H2 has drawn
   /// would tell the user nothing.
   String nameOf(KvIndex index) {
