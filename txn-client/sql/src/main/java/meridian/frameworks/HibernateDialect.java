@@ -89,6 +89,16 @@ public final class HibernateDialect extends H2Dialect {
     HibernateFunctions.register(this, functions);
   }
 
+  /// On PostgreSQL both binary types are BYTEA, so a mapping need not say which a column has.
+  @Override
+  public boolean equivalentTypes(int first, int second) {
+    return super.equivalentTypes(varying(first), varying(second));
+  }
+
+  private static int varying(int type) {
+    return type == SqlTypes.BINARY ? SqlTypes.VARBINARY : type;
+  }
+
   @Override
   protected int getMaximumArraySize() {
     return HibernateTranslator.NO_LIMIT;

@@ -94,6 +94,32 @@ class MigrationsTest extends Served {
     assertEquals("1 Ghent null null", Local.rows(c, "select * from city"));
   }
 
+  @Test
+  void liquibaseKeepsDefaultsAndTheLengthOfBytes() throws Exception {
+    liquibase(
+        """
+        databaseChangeLog:
+        - changeSet:
+            id: 1
+            author: test
+            changes:
+            - createTable:
+                tableName: city
+                columns:
+                - column: {name: id, type: int, autoIncrement: true, constraints: {primaryKey: true}}
+                - column: {name: size, type: int, defaultValueNumeric: 7}
+                - column: {name: hash, type: BINARY(16)}
+            - sql: {sql: "insert into city(hash) values (X'01')"}
+            - modifyDataType: {tableName: city, columnName: id, newDataType: bigint}
+            - modifyDataType: {tableName: city, columnName: size, newDataType: varchar(9)}
+            - dropPrimaryKey: {tableName: city}
+        """,
+        new CommandScope("update"));
+    Local.each(c, "insert into city(hash) values (X'01')");
+    assertEquals("7;7", Local.rows(c, "select size from city where hash = X'01'"));
+    assertEquals("2", Local.rows(c, "select count(distinct id) from city"));
+  }
+
   private void liquibase(String changelog, CommandScope command) throws Exception {
     Files.writeString(scripts.resolve("changes.yaml"), changelog);
     command.addArgumentValue("url", url).addArgumentValue("changelogFile", "changes.yaml");
