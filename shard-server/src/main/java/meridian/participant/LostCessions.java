@@ -38,13 +38,22 @@ final class LostCessions {
     }
     ShardMap recorded = group.recordedMap();
     Cessions logged = ledger.ownership().cessions();
+    boolean awaitsEnd = logged.plan().isPresent() || hasMissedFirstPlan(recorded.cessions());
     boolean isMissing =
         recorded.cessions().count() > logged.count()
             && recorded
                 .find(ledger.shard())
-                .filter(shard -> logged.plan().isPresent() || !shard.range().equals(group.keys()))
+                .filter(shard -> awaitsEnd || !shard.range().equals(group.keys()))
                 .isPresent();
     return isMissing ? Optional.of(recorded.withoutPlan()) : Optional.empty();
+  }
+
+  /// Whether this is an heir whose first plan has ended without reaching its log. Its keys need not
+  /// differ from the recorded ones: it has none, and a merge may have taken them all since.
+  private boolean hasMissedFirstPlan(Cessions recorded) {
+    return ledger.map().isEmpty()
+        && group.keys().isEmpty()
+        && recorded.plan().filter(plan -> plan.heir().equals(ledger.shard())).isEmpty();
   }
 
   /// The latest begin of a transaction whose writes may have reached an heir while its outcome is
