@@ -178,6 +178,64 @@ class AlterTest {
   }
 
   @Test
+  void aUniqueConstraintMayRepeatThePrimaryKeyAndOutliveIt() throws SQLException {
+    String fill = "insert into twice values (1, 1), (2, 2)";
+    String[][] cases = {
+      {"create table twice(id int primary key, n int, constraint one unique(id))", fill},
+      {
+        "create table twice(id int, n int)",
+        fill,
+        "alter table twice add primary key(id)",
+        "alter table twice add constraint one unique(id)"
+      }
+    };
+    for (String[] statements : cases) {
+      each(a, statements);
+      assertEquals("1 1;2 2", rows(b, "select * from twice order by id"));
+      each(b, "alter table twice drop constraint twice_pkey");
+      assertEquals("23505", state(a, "insert into twice values (1, 3)"));
+      each(a, "alter table twice add primary key(n)", "alter table twice drop constraint one");
+      each(b, "insert into twice values (1, 3)");
+      assertEquals("1 1;2 2;1 3", rows(a, "select * from twice order by n"));
+      assertTrue(rows(a, "check table twice").endsWith("all well"));
+      each(a, "drop table twice");
+    }
+  }
+
+  @Test
+  void theDefaultOfASerialIsDroppedOrReplaced() throws SQLException {
+    String insert = "insert into tag(n) values (0)";
+    each(
+        a,
+        "create table tag(id serial primary key, n int, m int generated always as (n + 1))",
+        "create sequence high start with 1000",
+        "begin",
+        "alter table tag alter column id drop default",
+        "rollback",
+        insert,
+        "alter table tag alter column id drop default");
+    assertEquals("23502", state(a, insert));
+    assertEquals("23502", state(b, insert));
+    each(a, "alter table tag alter id set default nextval('tag_id_seq')");
+    each(b, insert);
+    each(a, "alter table tag add column k serial", "alter table tag alter k set default -1");
+    each(a, "alter table tag alter id set default nextval('high')", "drop sequence tag_id_seq");
+    each(b, insert);
+    assertEquals("1000 -1", rows(a, "select id, k from tag where id > 999"));
+    assertEquals("3", rows(a, "select count(*) from tag"));
+    assertEquals("42601", state(a, "alter table tag alter m set default 1"));
+  }
+
+  @Test
+  void aReferencedColumnIsDroppedOnlyWithCascade() throws SQLException {
+    assertEquals("2BP01", state(a, "alter table item drop column sku"));
+    assertEquals("23506", state(a, "insert into line values (1, 'z', 1)"));
+    each(a, "alter table item drop column sku cascade");
+    each(b, "insert into line values (1, 'z', 1)");
+    assertEquals("3", rows(b, "select count(*) from item"));
+  }
+
+  @Test
   void aPrimaryKeyIsReplacedInOneTransaction() throws SQLException {
     each(
         a,

@@ -9,7 +9,9 @@ import meridian.sql.catalog.TableDefinition;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintReferential;
 import org.h2.constraint.ConstraintUnique;
+import org.h2.index.Index;
 import org.h2.index.IndexType;
+import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
 import org.h2.util.StringUtils;
@@ -64,17 +66,50 @@ final class DroppedKeys {
     }
   }
 
-  /// The tables whose rows are stored by a primary key that they no longer have.
+  /// After a statement without CASCADE. H2 drops the foreign keys that reference a dropped column.
+  void refuseLostForeignKeys() {
+    for (TableDefinition old : engine.catalog().all(TableDefinition.class)) {
+      for (ConstraintDefinition constraint : old.constraints()) {
+        if (constraint instanceof ConstraintDefinition.ForeignKey key
+            && schema.findConstraint(engine.session(), key.name()) == null
+            && key.places().stream().allMatch(place -> hasColumn(old, place))) {
+          throw DbException.fromUser(
+              "2BP01",
+              "foreign key %s of table %s references the column: drop it first, or add CASCADE"
+                  .formatted(key.name(), old.name()));
+        }
+      }
+    }
+  }
+
+  private boolean hasColumn(TableDefinition old, int place) {
+    String name = old.columnAt(place).name();
+    return engine.table(old.name()).filter(table -> table.doesColumnExist(name)).isPresent();
+  }
+
+  /// The tables whose rows are stored by a primary key that they no longer have, or in which a
+  /// UNIQUE has inherited the index of that key.
   List<KvTable> tablesToCopy() {
     return engine.catalog().all(TableDefinition.class).stream()
+        .filter(DroppedKeys::hadPrimaryKey)
         .flatMap(old -> kept(old).stream())
-        .filter(KvTable::isKeyGone)
+        .filter(table -> !table.hasPrimaryKey())
+        .filter(table -> table.primary().isPresent() || table.findPrimaryKey() != null)
         .toList();
+  }
+
+  private static boolean hadPrimaryKey(TableDefinition old) {
+    return old.constraints().stream()
+        .anyMatch(one -> one instanceof ConstraintDefinition.Unique key && key.isPrimary());
   }
 
   /// Stores the rows of a table by row number. USING makes H2 copy them, though no type changes.
   void copy(KvTable table) throws SQLException {
-    Column column = table.primary().orElseThrow().getColumns()[0];
+    Column column =
+        table.primary().map(Index.class::cast).orElseGet(table::getPrimaryKey).getColumns()[0];
+    for (Column one : table.getColumns()) {
+      one.setPrimaryKey(false);
+    }
     String name = StringUtils.quoteIdentifier(column.getName());
     engine.execute(
         "ALTER TABLE %s ALTER COLUMN %s SET DATA TYPE %s USING %s"

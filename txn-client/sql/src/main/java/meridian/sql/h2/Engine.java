@@ -68,6 +68,7 @@ public final class Engine implements AutoCloseable {
   private boolean isAltering;
   private boolean isConverting;
   private boolean dropsWithViews;
+  private boolean keepsForeignKeys;
   private boolean isBulkLoad;
   private boolean hasReadCatalog;
 
@@ -176,6 +177,9 @@ public final class Engine implements AutoCloseable {
         dropOrphanedViews();
       }
       var dropped = new DroppedKeys(this, schema.orElseThrow());
+      if (keepsForeignKeys) {
+        dropped.refuseLostForeignKeys();
+      }
       dropped.dropIndexes();
       for (KvTable table : dropped.tablesToCopy()) {
         isAltering = true;
@@ -244,6 +248,7 @@ public final class Engine implements AutoCloseable {
     isAltering = plan.alters();
     isConverting = plan.converts();
     dropsWithViews = plan.dropsWithViews();
+    keepsForeignKeys = plan.keepsForeignKeys();
     hasReadCatalog = false;
     var begun = new GuessingRun(tx, writer, number, isBulkLoad, cost);
     setRun(Optional.of(begun));
@@ -282,6 +287,7 @@ public final class Engine implements AutoCloseable {
     if (plan.kind() == Plan.Kind.DEFINITION) {
       try {
         new DroppedKeys(this, schema.orElseThrow()).prepare(plan);
+        ReplacedDefaults.prepare(this, sequences, plan);
       } catch (DbException failed) {
         throw DbException.toSQLException(failed);
       }
@@ -319,6 +325,7 @@ public final class Engine implements AutoCloseable {
     isAltering = false;
     isConverting = false;
     dropsWithViews = false;
+    keepsForeignKeys = false;
     views = Optional.empty();
   }
 

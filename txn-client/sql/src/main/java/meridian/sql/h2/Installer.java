@@ -102,7 +102,11 @@ final class Installer {
 
   private void add(KvTable table, ConstraintDefinition.Unique unique) {
     KvIndex index = index(table, unique.index());
-    NullsDistinct nulls = index.getIndexType().getNullsDistinct();
+    // A UNIQUE on the columns of the primary key shares its index, which has no rule for NULL.
+    NullsDistinct nulls =
+        index.getIndexType().isPrimaryKey() && !unique.isPrimary()
+            ? NullsDistinct.DISTINCT
+            : index.getIndexType().getNullsDistinct();
     add(
         table,
         new ConstraintUnique(

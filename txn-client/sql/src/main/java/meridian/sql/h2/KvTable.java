@@ -111,7 +111,17 @@ final class KvTable extends TableBase {
 
   /// Whether the primary key by which its rows are stored has been dropped.
   boolean isKeyGone() {
-    return primary().isPresent() && !namedIndexes().contains(primary().get());
+    return primary().isPresent() && !hasPrimaryKey();
+  }
+
+  /// Whether it has the constraint. Another constraint may have inherited the index.
+  boolean hasPrimaryKey() {
+    for (Constraint constraint : getConstraints()) {
+      if (constraint.getConstraintType() == Constraint.Type.PRIMARY_KEY) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// What the user calls a unique index: by its constraint, if it has one. Names that H2 has drawn

@@ -135,6 +135,11 @@ public record Plan(
     return kind == Kind.DEFINITION && h2Sql().matches("(?is)DROP\\s+(TABLE|VIEW)\\b.*\\sCASCADE");
   }
 
+  /// Whether it may drop a column, but not the foreign keys that reference the column.
+  boolean keepsForeignKeys() {
+    return alters && !Dialect.withoutComments(sql).matches("(?is).*\\sCASCADE[\\s;]*");
+  }
+
   /// Whether an ALTER TABLE says how to convert rows.
   boolean converts() {
     return alters && sql.toUpperCase(Locale.ROOT).contains("USING");

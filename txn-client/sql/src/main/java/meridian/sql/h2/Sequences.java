@@ -113,6 +113,16 @@ public final class Sequences {
     return uncommitted.computeIfPresent(definition.number(), (number, old) -> taken) != null;
   }
 
+  /// Makes the sequence of a column an ordinary one.
+  void detach(Sequence sequence) {
+    sequence.setBelongsToTable(false);
+    known.computeIfPresent(
+        sequence,
+        (same, old) ->
+            new Definition.Sequence(
+                old.number(), old.name(), old.first(), old.step(), old.least(), old.most(), false));
+  }
+
   Optional<Definition.Sequence> definition(Sequence sequence) {
     return Optional.ofNullable(known.get(sequence));
   }
