@@ -143,6 +143,24 @@ class OnlineChangeTest {
     }
   }
 
+  @Test
+  void keysAndSerialsOfALargeTableAreDropped() throws SQLException {
+    each(
+        c,
+        "create table k(id serial, n int)",
+        "insert into k select id, 0 from t where id <= 20",
+        "alter table k add primary key(id)",
+        "alter table k add constraint one unique(id)",
+        "alter table k drop constraint k_pkey",
+        "alter table k alter column id set default -1",
+        "create table child(k int references k(id))");
+    assertEquals("23505", state(other, "insert into k values (1, 1)"));
+    assertEquals("2BP01", state(c, "alter table k drop column id"));
+    each(other, "insert into k(n) values (1)");
+    assertEquals("21 -1", rows(c, "select count(*), min(id) from k"));
+    assertTrue(rows(c, "check table k").endsWith("all well"));
+  }
+
   private Catalog stored() {
     return local.database().read(ReadOptions.STRICT, Catalog::read);
   }
