@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,11 +58,11 @@ final class MutantHunt {
   static Result bySeeds(Mutant mutant, long seedsMax, String kind) {
     ClassLoader loader = MutantLoader.of(mutant);
     for (long seed = 1; seed <= seedsMax; seed++) {
-      Optional<String> how = call(loader, "meridian.mutants.Judge", kind, Long.class, seed);
+      Optional<String> how = judge(loader, kind, seed);
       if (how.isPresent()) {
         // A seed that fails anyway would pass for a catch of every mutant.
         ClassLoader unchanged = MutantLoader.ofNothing();
-        if (call(unchanged, "meridian.mutants.Judge", kind, Long.class, seed).isPresent()) {
+        if (judge(unchanged, kind, seed).isPresent()) {
           throw new AssertionError("it fails without a mutant too: " + how.get());
         }
         return new Result(mutant, seed, how);
@@ -73,6 +75,24 @@ final class MutantHunt {
   ///
   /// @param name of the class and the method, with `#` between them
   static Optional<String> test(ClassLoader loader, String name) {
+    return onNewThread(name, () -> runTest(loader, name));
+  }
+
+  /// A reused thread would pass its interrupt status to the next test, and its thread-local values
+  /// would keep every mutant's classes in memory.
+  private static Optional<String> onNewThread(String name, Supplier<Optional<String>> run) {
+    return CompletableFuture.supplyAsync(run, Thread.ofPlatform().name(name)::start).join();
+  }
+
+  /// Any exception exposes a mutant, except an exhausted heap: other tests share the heap.
+  private static Optional<String> failure(InvocationTargetException thrown) {
+    if (thrown.getCause() instanceof OutOfMemoryError error) {
+      throw new IllegalStateException(Thread.currentThread().getName() + " ran out of heap", error);
+    }
+    return Optional.of(String.valueOf(thrown.getCause()));
+  }
+
+  private static Optional<String> runTest(ClassLoader loader, String name) {
     int at = name.indexOf('#');
     try {
       Class<?> type = loader.loadClass(name.substring(0, at));
@@ -83,7 +103,7 @@ final class MutantHunt {
       invoke(method, constructor.newInstance());
       return Optional.empty();
     } catch (InvocationTargetException thrown) {
-      return Optional.of(String.valueOf(thrown.getCause()));
+      return failure(thrown);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
@@ -131,14 +151,16 @@ final class MutantHunt {
     }
   }
 
-  private static <T> Optional<String> call(
-      ClassLoader loader, String type, String method, Class<T> parameter, T argument) {
+  private static Optional<String> judge(ClassLoader loader, String kind, long seed) {
+    return onNewThread(kind + " " + seed, () -> runSeed(loader, kind, seed));
+  }
+
+  private static Optional<String> runSeed(ClassLoader loader, String kind, long seed) {
     try {
-      Object result = loader.loadClass(type).getMethod(method, parameter).invoke(null, argument);
-      return ((Optional<?>) result).map(String::valueOf);
+      Method run = loader.loadClass("meridian.mutants.Judge").getMethod(kind, Long.class);
+      return ((Optional<?>) run.invoke(null, seed)).map(String::valueOf);
     } catch (InvocationTargetException thrown) {
-      // Whatever a mutant throws gives it away.
-      return Optional.of(String.valueOf(thrown.getCause()));
+      return failure(thrown);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
