@@ -20,6 +20,8 @@
 
   <properties>
     <meridian.test.tier>4</meridian.test.tier>
+    <!-- Tests run side by side, and the mutants of size limits take up to 700 MB each. -->
+    <meridian.test.heap>-Xmx2g</meridian.test.heap>
     <jvm>${project.basedir}/bin/java</jvm>
     <failIfNoTests>true</failIfNoTests>
     <skipITs>true</skipITs>
@@ -70,6 +72,28 @@
             <BUILD_JAVA_HOME>${java.home}</BUILD_JAVA_HOME>
           </environmentVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/MutantHuntTest.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <!-- Each mutant loads the store again and discards it before the optimizing compiler would pay. -->
+          <execution>
+            <id>mutants</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <test>MutantHuntTest</test>
+              <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=1
+                -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m</argLine>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

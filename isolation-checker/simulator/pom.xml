@@ -17,6 +17,8 @@
 
   <properties>
     <meridian.test.tier>4</meridian.test.tier>
+    <!-- Tests run side by side, and the mutants of size limits take up to 700 MB each. -->
+    <meridian.test.heap>-Xmx2g</meridian.test.heap>
   </properties>
 
   <dependencies>

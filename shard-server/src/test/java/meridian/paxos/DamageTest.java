@@ -136,7 +136,7 @@ class DamageTest {
   void aDamagedLogCatchesUpHoweverMuchItLacks() {
     damageB();
     group.propose(A, 9_000);
-    group.lose(to(B));
+    group.lose(to(B).or(to(C)));
     for (int i = 0; i < 20 && group.get(B).replica().isDamaged(); i++) {
       group.beat(A, B);
     }

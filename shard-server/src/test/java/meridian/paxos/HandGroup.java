@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -391,7 +392,7 @@ final class HandGroup {
 
   List<Letter> lose(Predicate<Letter> which) {
     List<Letter> lost = letters.stream().filter(which).toList();
-    letters.removeAll(lost);
+    letters.removeAll(new HashSet<>(lost));
     return lost;
   }
 

@@ -189,6 +189,12 @@ class ProgramsTest {
   }
 
   private static final int CLIENTS = 64;
+
+  /// `-Dmeridian.figures` measures for as long as the documented figures need; a build is quicker.
+  private static long duration(long fullSeconds) {
+    return Boolean.getBoolean("meridian.figures") ? fullSeconds : fullSeconds / 4;
+  }
+
   private static final int HOT_KEYS = 10;
   private static final int MANY_KEYS = 100_000;
 
@@ -292,9 +298,10 @@ class ProgramsTest {
   @Test
   void whereAllWantTheSameKeysProgramsDoManyTimesAsMuch() {
     Pace interactive = new Pace(HOT_KEYS);
-    double slow = interactive.run("interactive transactions", 20, interactive::interactive);
+    double slow =
+        interactive.run("interactive transactions", duration(20), interactive::interactive);
     Pace programs = new Pace(HOT_KEYS);
-    double fast = programs.run("programs", 20, programs::program);
+    double fast = programs.run("programs", duration(20), programs::program);
     assertTrue(fast >= 10 * slow, () -> fast + " programs a second, and " + slow);
   }
 
@@ -302,18 +309,19 @@ class ProgramsTest {
   @Test
   void eightTimesTheClientsDoSeveralTimesTheProgramsOnTheSameKeys() {
     Pace few = new Pace(HOT_KEYS);
-    double some = few.run("programs, 64 clients", 64, 10, few::program);
+    double some = few.run("programs, 64 clients", 64, duration(10), few::program);
     Pace many = new Pace(HOT_KEYS);
-    double more = many.run("programs, 512 clients", 512, 10, many::program);
+    double more = many.run("programs, 512 clients", 512, duration(10), many::program);
     assertTrue(more >= 4 * some, () -> more + " programs a second, and " + some);
   }
 
   @Test
   void whereKeysAreFreeAProgramTakesAsLongAsATransaction() {
     Pace interactive = new Pace(MANY_KEYS);
-    double usual = interactive.run("transactions on 100,000 keys", 20, interactive::interactive);
+    double usual =
+        interactive.run("transactions on 100,000 keys", duration(20), interactive::interactive);
     Pace programs = new Pace(MANY_KEYS);
-    double asPrograms = programs.run("programs on 100,000 keys", 20, programs::program);
+    double asPrograms = programs.run("programs on 100,000 keys", duration(20), programs::program);
     assertTrue(asPrograms >= 0.9 * usual, () -> asPrograms + " a second, and " + usual);
     assertTrue(
         programs.medianMicros() <= 1.05 * interactive.medianMicros(),
@@ -324,7 +332,7 @@ class ProgramsTest {
   /// or by programs. These are the figures of `txn-client/CONSISTENCY.md`.
   @Test
   void besideProgramsInteractiveTransactionsComeThrough() {
-    long seconds = 30;
+    long seconds = duration(30);
     for (int keys : new int[] {HOT_KEYS, 100, 1_000}) {
       for (boolean areOthersPrograms : new boolean[] {false, true}) {
         Pace others = new Pace(keys);

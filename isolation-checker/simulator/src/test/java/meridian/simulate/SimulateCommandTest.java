@@ -39,8 +39,8 @@ class SimulateCommandTest {
   void theControlPlaneRunsWithItsOwnClusterOnlyAndInEvery20thSwarmSeed() {
     assertEquals(USAGE, command.execute("--control", "--nodes=5"), said::toString);
     assertTrue(said.toString().contains("leave out --nodes"), said::toString);
-    assertEquals(0, command.execute("--swarm", "--seed=160"), said::toString);
-    assertTrue(said.toString().contains("seed 8 (control)"), said::toString);
+    assertEquals(0, command.execute("--swarm", "--seed=80"), said::toString);
+    assertTrue(said.toString().contains("seed 4 (control)"), said::toString);
   }
 
   @Test

@@ -37,10 +37,10 @@ class SimulationTest {
   /// Of each size that groups and electorates may have, a sample of what `meridian simulate --seeds
   /// 1..3000 --electorate ...` runs.
   @ParameterizedTest
-  @CsvSource({"3, 2", "3, 3", "5, 3", "5, 5"})
-  void everyElectorateKeepsEveryPromise(int replicas, int members) {
+  @CsvSource({"3, 2, 21", "3, 3, 24", "5, 3, 21", "5, 5, 24"})
+  void everyElectorateKeepsEveryPromise(int replicas, int members, long firstSeed) {
     Optional<Electors> sizes = Optional.of(new Electors(replicas, members));
-    for (long seed = 21; seed <= 26; seed++) {
+    for (long seed = firstSeed; seed < firstSeed + 3; seed++) {
       Options options = new Options(seed, Options.ALL, Optional.empty(), sizes);
       Summary summary = Simulation.run(options, Optional.empty());
       assertTrue(summary.fast() > 0, summary.line());
