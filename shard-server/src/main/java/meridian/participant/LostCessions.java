@@ -30,6 +30,11 @@ final class LostCessions {
     return isRebuilt() && group.configuration().isRebuilt();
   }
 
+  /// Whether the shard was just rebuilt, and this node's map may lack the end of any plan.
+  boolean awaitsMap() {
+    return isJustRebuilt() && !isMapCurrent();
+  }
+
   /// The map to log, if the directory has recorded a cession of this shard that the applied log
   /// lacks.
   Optional<ShardMap> missing() {

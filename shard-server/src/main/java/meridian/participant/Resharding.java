@@ -48,7 +48,9 @@ final class Resharding {
 
   /// Logs what a request asks of an heir, and returns whether it could.
   boolean take(ParticipantMessage.ToHeir m, NodeId from, Effects out) {
-    return group.mayPropose() && inheriting.take(m, from, out);
+    // The sender's map would hide a lost cession, and the watermark would stay below its cutoff.
+    boolean mayLackCession = lost.awaitsMap() || lost.missing().isPresent();
+    return group.mayPropose() && !mayLackCession && inheriting.take(m, from, out);
   }
 
   void on(ParticipantMessage.HeirReply m, Now now) {
@@ -75,6 +77,11 @@ final class Resharding {
     if (!group.mayPropose()
         || !ledger.isWhole()
         || stage != ledger.ownership().cessions().stage()) {
+      return;
+    }
+    // By an old map, it could end a plan that has ended otherwise, or finish a copy that it must
+    // withdraw (rule N11).
+    if (lost.awaitsMap()) {
       return;
     }
     Cessions told = group.map().cessions();

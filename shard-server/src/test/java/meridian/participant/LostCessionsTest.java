@@ -290,6 +290,40 @@ class LostCessionsTest {
     assertTrue(accepts("h"));
   }
 
+  /// The request came too late, and the directory has recorded the cession since.
+  @Test
+  void anOldMapCancelsNoSplit() {
+    logPlan();
+    rebuild();
+    bench.learn(
+        ShardMap.of(4, PLANNED.all(), PLANNED.cessions().with(Cessions.Withdrawal.REQUESTED)));
+    bench.pass(1_000_000);
+    ShardMap made = PLANNED.ceded(bench.clock());
+    record(made, 5);
+    bench.pass(1_000_000);
+    assertEquals(made.cessions(), bench.ledger().ownership().cessions());
+  }
+
+  /// The bench's shard has the first keys, so a later map of any other cession stands for a merge.
+  @Test
+  void noKeysAreInheritedBeforeALostCessionIsLogged() {
+    rebuild();
+    Timestamp cutoff = bench.clock();
+    ShardMap made = PLANNED.ceded(cutoff);
+    var next =
+        new Cessions.Plan(ELSEWHERE, new ShardId(4), KeyRange.from(Key.utf8("t")), List.of(PEER));
+    var ceded = new KeysCeded(SHARD, ELSEWHERE, 1, made.planning(next).ceded(cutoff), cutoff);
+    bench.from(PEER, ceded);
+    record(made, 5);
+    bench.from(PEER, ceded);
+    bench.pass(1_000_000);
+    assertEquals(cutoff, bench.ledger().watermark());
+
+    bench.from(PEER, ceded);
+    bench.pass(1_000_000);
+    assertEquals(ceded.map().cessions(), bench.ledger().ownership().cessions());
+  }
+
   /// The heir may have copies of lost commits, which the survivor's older versions do not replace.
   @Test
   void aCopyFromBeforeTheRebuildIsWithdrawnAndNotFinished() {
