@@ -35,7 +35,7 @@ import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
-/// Versions are collected while servers are cut off or new (rules G5, S10).
+/// Versions are collected while servers are cut off or new (rules G5, S8, S10).
 class OldVersionsTest {
   private static final TxnOptions OPTIONS = TxnOptions.within(5 * SECONDS);
   private static final Value FIRST = Value.number(1);
@@ -190,6 +190,22 @@ class OldVersionsTest {
     var node = (ShardNode) cluster.world.machine(leader).node().orElseThrow();
     assertTrue(node.replica(new ShardId(1)).orElseThrow().replica().leader().isPresent());
     assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aStalenessOfACenturyStillReadsOneMoment() {
+    write(attempt -> attempt.put(Z, FIRST));
+    cluster.run(2 * SECONDS);
+    separate(SERVERS.getFirst(), List.of(SERVERS.get(2)));
+    write(
+        attempt -> {
+          attempt.put(A, FIRST);
+          attempt.delete(Z);
+        });
+
+    // No shard keeps so old a state, so the second attempt reads the present at the leaders.
+    var anyAge = new Moment.Recent(100 * 365 * 86_400L * SECONDS, false);
+    assertEquals(Optional.empty(), read(OPTIONS.readingAsOf(anyAge), List.of(Z, A)));
   }
 
   @Test

@@ -207,10 +207,16 @@ final class Run implements Underway {
       case Moment.Exactly(Timestamp at) -> at;
       case Moment.Recent(long agoMicros, boolean isAfterSession) -> {
         Timestamp now = session.clock().at(nowMicros());
-        Timestamp then = isFirst() ? now.minusMillis(agoMicros / 1_000) : now;
+        Timestamp then = isFirst() ? earlier(now, agoMicros) : now;
         yield isAfterSession ? Timestamp.max(then, memory.seen()) : then;
       }
     };
+  }
+
+  /// Never zero, which asks each shard for its newest versions instead of a snapshot (rule S8).
+  private static Timestamp earlier(Timestamp now, long agoMicros) {
+    Timestamp then = now.minusMillis(Math.min(agoMicros / 1_000, now.millis()));
+    return Timestamp.max(then, Timestamp.ZERO.next());
   }
 
   /// Has it decided whether all that the attempt read holds, and its writes happen.
