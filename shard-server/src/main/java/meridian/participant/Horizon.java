@@ -23,6 +23,10 @@ final class Horizon {
   /// cannot make a reader's claim run out.
   private static final long CUT_OFF_MICROS = Limits.SNAPSHOT_SILENCE_MICROS_MAX / 2;
 
+  /// Such an outage can lose two claims in a row. The third is sent when the silence has just
+  /// reached its limit, so it needs time to arrive (rule G5).
+  private static final long CLAIM_MICROS = Limits.SNAPSHOT_SILENCE_MICROS_MAX + 5_000_000;
+
   /// When a slot was applied, and the largest timestamp in the log up to it.
   private record Sample(long micros, Timestamp ctsMax) {}
 
@@ -80,7 +84,7 @@ final class Horizon {
   /// Somebody reads as of a timestamp or later.
   void keep(Timestamp at, Now now) {
     dropSilent(now);
-    keptUntilMicros.put(at, now.monotonicMicros() + Limits.SNAPSHOT_SILENCE_MICROS_MAX);
+    keptUntilMicros.put(at, now.monotonicMicros() + CLAIM_MICROS);
   }
 
   /// This replica may have missed the claims of readers, so their silence proves nothing. It keeps

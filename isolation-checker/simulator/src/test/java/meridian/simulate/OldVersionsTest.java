@@ -172,7 +172,7 @@ class OldVersionsTest {
     TxnOptions reads = OPTIONS.readingAsOf(new Moment.Exactly(then));
     session.transact(session.memory(), reads, attempts::add, ended -> {}).letGo();
     attempts.getFirst().rollback();
-    cluster.run(33 * SECONDS);
+    cluster.run(38 * SECONDS);
 
     assertShowsFirstValue(then);
   }
@@ -183,12 +183,46 @@ class OldVersionsTest {
     NodeId leader = SERVERS.get(1);
     SimNetwork.Rule apart =
         separate(leader, List.of(SERVERS.get(0), SERVERS.get(2), COORDINATORS.get(0)));
-    cluster.run(33 * SECONDS);
+    cluster.run(43 * SECONDS);
     cluster.world.network().remove(apart);
     cluster.run(10 * SECONDS);
 
     var node = (ShardNode) cluster.world.machine(leader).node().orElseThrow();
     assertTrue(node.replica(new ShardId(1)).orElseThrow().replica().leader().isPresent());
+    assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsAShortOutageThatLosesTwoClaims() {
+    var servers = new FourServers(cluster);
+    Timestamp then = keepFirstValue();
+    NodeId follower = SERVERS.get(2);
+    List<Long> claimedMicros = new ArrayList<>();
+    cluster
+        .world
+        .network()
+        .tamper(
+            (from, to, message) -> {
+              if (!(message instanceof ParticipantMessage.KeepPast) || !to.equals(follower)) {
+                return List.of(0L);
+              }
+              claimedMicros.add(cluster.world.nowMicros());
+              return List.of(claimedMicros.size() == 1 ? 0L : 240_000L);
+            });
+    servers.await("the wait for a claim", () -> !claimedMicros.isEmpty());
+    cluster.world.runUntil(claimedMicros.getFirst() + 9_500_000);
+    SimNetwork.Rule apart =
+        separate(follower, List.of(SERVERS.get(0), SERVERS.get(1), COORDINATORS.get(0)));
+    cluster.run(11 * SECONDS);
+    cluster.world.network().remove(apart);
+
+    // A new leader collects at once, and the third claim is still on its way.
+    cluster.world.runUntil(claimedMicros.getFirst() + 29_950_000);
+    ShardId shard = new ShardId(1);
+    servers.handOver(shard, follower);
+    cluster.run(SECONDS);
+
+    assertEquals(follower, servers.ballot(shard).leader());
     assertShowsFirstValue(then);
   }
 

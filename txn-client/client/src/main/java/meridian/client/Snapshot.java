@@ -18,8 +18,8 @@ import meridian.model.Value;
 /// }
 /// ```
 ///
-/// Servers keep it for a day at most, and forget it half a minute after they last heard from here;
-/// who reads it after that is told that it is gone. To keep old versions costs disk space.
+/// Servers keep it for a day at most, and forget it about half a minute after they last heard from
+/// here; who reads it after that is told that it is gone. To keep old versions costs disk space.
 public final class Snapshot implements AutoCloseable {
   private final Database database;
   private final Driver driver;

@@ -12,7 +12,7 @@ final class Keeping {
   /// So long one may read before anybody is told; servers keep much more than that anyway.
   private static final long FIRST_MICROS = 5_000_000;
 
-  /// Three of these may get lost before servers forget.
+  /// Two of these in a row may be lost without servers forgetting the moment.
   private static final long AGAIN_MICROS = 10_000_000;
 
   private final Requests requests;
