@@ -35,7 +35,7 @@ import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
-/// Versions are collected while servers are cut off or new (rules G5, S10).
+/// Versions are collected while servers are cut off or new (rules G5, S8, S10).
 class OldVersionsTest {
   private static final TxnOptions OPTIONS = TxnOptions.within(5 * SECONDS);
   private static final Value FIRST = Value.number(1);
@@ -172,7 +172,7 @@ class OldVersionsTest {
     TxnOptions reads = OPTIONS.readingAsOf(new Moment.Exactly(then));
     session.transact(session.memory(), reads, attempts::add, ended -> {}).letGo();
     attempts.getFirst().rollback();
-    cluster.run(33 * SECONDS);
+    cluster.run(38 * SECONDS);
 
     assertShowsFirstValue(then);
   }
@@ -183,13 +183,63 @@ class OldVersionsTest {
     NodeId leader = SERVERS.get(1);
     SimNetwork.Rule apart =
         separate(leader, List.of(SERVERS.get(0), SERVERS.get(2), COORDINATORS.get(0)));
-    cluster.run(33 * SECONDS);
+    cluster.run(43 * SECONDS);
     cluster.world.network().remove(apart);
     cluster.run(10 * SECONDS);
 
     var node = (ShardNode) cluster.world.machine(leader).node().orElseThrow();
     assertTrue(node.replica(new ShardId(1)).orElseThrow().replica().leader().isPresent());
     assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aKeptSnapshotOutlastsAShortOutageThatLosesTwoClaims() {
+    var servers = new FourServers(cluster);
+    Timestamp then = keepFirstValue();
+    NodeId follower = SERVERS.get(2);
+    List<Long> claimedMicros = new ArrayList<>();
+    cluster
+        .world
+        .network()
+        .tamper(
+            (from, to, message) -> {
+              if (!(message instanceof ParticipantMessage.KeepPast) || !to.equals(follower)) {
+                return List.of(0L);
+              }
+              claimedMicros.add(cluster.world.nowMicros());
+              return List.of(claimedMicros.size() == 1 ? 0L : 240_000L);
+            });
+    servers.await("the wait for a claim", () -> !claimedMicros.isEmpty());
+    cluster.world.runUntil(claimedMicros.getFirst() + 9_500_000);
+    SimNetwork.Rule apart =
+        separate(follower, List.of(SERVERS.get(0), SERVERS.get(1), COORDINATORS.get(0)));
+    cluster.run(11 * SECONDS);
+    cluster.world.network().remove(apart);
+
+    // A new leader collects at once, and the third claim is still on its way.
+    cluster.world.runUntil(claimedMicros.getFirst() + 29_950_000);
+    ShardId shard = new ShardId(1);
+    servers.handOver(shard, follower);
+    cluster.run(SECONDS);
+
+    assertEquals(follower, servers.ballot(shard).leader());
+    assertShowsFirstValue(then);
+  }
+
+  @Test
+  void aStalenessOfACenturyStillReadsOneMoment() {
+    write(attempt -> attempt.put(Z, FIRST));
+    cluster.run(2 * SECONDS);
+    separate(SERVERS.getFirst(), List.of(SERVERS.get(2)));
+    write(
+        attempt -> {
+          attempt.put(A, FIRST);
+          attempt.delete(Z);
+        });
+
+    // No shard keeps so old a state, so the second attempt reads the present at the leaders.
+    var anyAge = new Moment.Recent(100 * 365 * 86_400L * SECONDS, false);
+    assertEquals(Optional.empty(), read(OPTIONS.readingAsOf(anyAge), List.of(Z, A)));
   }
 
   @Test
