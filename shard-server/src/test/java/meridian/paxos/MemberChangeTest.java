@@ -326,7 +326,7 @@ class MemberChangeTest {
   @Test
   void aBusyGroupTakesInADistantMember() {
     order(A, B, D);
-    for (int round = 0; round < 16 && configurationsIn(A) == 0; round++) {
+    for (int round = 0; round < 6 && configurationsIn(A) == 0; round++) {
       List<HandGroup.Letter> inFlight = group.lose(to(D));
       group.propose(A, 600);
       inFlight.forEach(group::hand);
