@@ -168,6 +168,14 @@ public final class Cutter {
     return with(map, map.cuts().cessions().with(Cessions.Withdrawal.REQUESTED));
   }
 
+  /// A map without a request that a shard withdraw its plan. The request may have come too late,
+  /// and a rebuilt shard would obey it although its heir has committed writes (rule N11).
+  public static ClusterMap withoutCancellation(ClusterMap map, ShardId from) {
+    Optional<Cessions.Plan> requested =
+        map.cuts().cessions().plan().filter(p -> p.withdrawal() == Cessions.Withdrawal.REQUESTED);
+    return requested.filter(p -> p.from().equals(from)).isPresent() ? withdrawable(map) : map;
+  }
+
   private static ClusterMap with(ClusterMap map, Cessions cessions) {
     Cuts cuts = map.cuts();
     return map.with(new Cuts(cessions, cuts.automatic(), cuts.merging()));

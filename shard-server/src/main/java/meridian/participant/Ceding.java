@@ -33,6 +33,9 @@ final class Ceding {
   /// How often the heir is told of a cession until the directory has recorded it.
   private static final long TELL_MICROS = 2_000_000;
 
+  /// An heir that has not answered for this long may have been rebuilt without the copy.
+  private static final long ACCEPTED_MICROS_MAX = 1_000_000;
+
   private final Group group;
   private final Ledger ledger;
   private final Voter voter;
@@ -53,6 +56,8 @@ final class Ceding {
 
   /// The heir's leader that accepted the last request.
   private Optional<NodeId> acceptedBy = Optional.empty();
+
+  private long acceptedMicros;
 
   /// Whether the plan may be from before a rebuild. The heir then has copies of commits that the
   /// shard has lost, and they would reappear with the cession (rule N11).
@@ -84,6 +89,7 @@ final class Ceding {
         hasCaughtUp = false;
       }
       acceptedBy = Optional.of(m.leader());
+      acceptedMicros = now.monotonicMicros();
     }
   }
 
@@ -173,7 +179,9 @@ final class Ceding {
     if (!call.isIdle() || (isClosed && !voter.isDrained())) {
       return;
     }
-    if (!running.isDone()) {
+    // An empty piece shows whether the heir still has the same leader (rule N11).
+    boolean isAnswerOld = now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
+    if (!running.isDone() || (isClosed && isAnswerOld)) {
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
       call.ask(

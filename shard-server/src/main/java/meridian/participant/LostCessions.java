@@ -50,7 +50,19 @@ final class LostCessions {
                 .find(ledger.shard())
                 .filter(shard -> awaitsEnd || !shard.range().equals(group.keys()))
                 .isPresent();
-    return isMissing ? Optional.of(recorded.withoutPlan()) : Optional.empty();
+    return isMissing || isContradicted(recorded.cessions())
+        ? Optional.of(recorded.withoutPlan())
+        : Optional.empty();
+  }
+
+  /// Whether the directory has another end of the last plan than the log. The survivor may have
+  /// been a deposed leader, whose entry was not chosen before the rebuild.
+  private boolean isContradicted(Cessions recorded) {
+    Cessions logged = ledger.ownership().cessions();
+    int later = recorded.count() - logged.count();
+    return later >= 0
+        && later < recorded.recent().size()
+        && !logged.last().equals(Optional.of(recorded.recent().reversed().get(later)));
   }
 
   /// Whether this is an heir whose first plan has ended without reaching its log. Its keys need not
@@ -65,8 +77,9 @@ final class LostCessions {
   /// lost here (rule H6). Zero if the log lacks no cession by this shard.
   Timestamp cutoff(ShardMap missing) {
     Cessions recorded = missing.cessions();
+    int later = recorded.count() - ledger.ownership().cessions().count();
     return recorded.recent().reversed().stream()
-        .limit(recorded.count() - ledger.ownership().cessions().count())
+        .limit(isContradicted(recorded) ? later + 1 : later)
         .filter(made -> made.from().equals(ledger.shard()) && !made.isWithdrawal())
         .map(Cessions.Made::cutoff)
         .findFirst()

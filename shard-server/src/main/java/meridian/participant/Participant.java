@@ -145,9 +145,11 @@ public final class Participant {
       case ParticipantMessage.HeirReply m -> resharding.ifPresent(leading -> leading.on(m, now));
       case ParticipantMessage.ToHeir m -> {
         if (resharding.isEmpty() || !resharding.get().take(m, from, out)) {
-          out.send(
-              from,
-              new ParticipantMessage.HeirReply(m.from(), m.id(), false, group.promised().leader()));
+          // A former leader that named itself would be asked for ever (rule H13).
+          NodeId promised = group.promised().leader();
+          boolean isDeposed = resharding.isEmpty() && promised.equals(group.self());
+          NodeId leader = isDeposed ? NodeId.NONE : promised;
+          out.send(from, new ParticipantMessage.HeirReply(m.from(), m.id(), false, leader));
         }
       }
       case ParticipantMessage.WhoLeads m -> {

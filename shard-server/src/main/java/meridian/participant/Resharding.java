@@ -76,7 +76,7 @@ final class Resharding {
     long stage = voter.tail().ownership().cessions().stage();
     if (!group.mayPropose()
         || !ledger.isWhole()
-        || stage != ledger.ownership().cessions().stage()) {
+        || !voter.tail().ownership().cessions().equals(ledger.ownership().cessions())) {
       return;
     }
     // By an old map, it could end a plan that has ended otherwise, or finish a copy that it must

@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage.CopyKeys;
+import meridian.commit.ParticipantMessage.Decided;
 import meridian.commit.ParticipantMessage.HeirReply;
 import meridian.commit.ParticipantMessage.KeysCeded;
 import meridian.commit.ParticipantMessage.ReadRequest;
 import meridian.commit.TxnStatus;
 import meridian.log.Configuration;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
 import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -246,6 +249,40 @@ class LostCessionsTest {
     bench.learn(again.map());
     bench.pass(5_000_000);
     assertEquals(List.of(), bench.take(KeysCeded.class));
+  }
+
+  @Test
+  void theDirectoryOverrulesTheSurvivorsEndOfAPlan() {
+    bench.written("h", "1");
+    logPlan();
+    acceptPiece(PEER);
+    bench.pass(STEP);
+    rebuild();
+    assertTrue(bench.ledger().ownership().lacks(KEYS));
+    record(PLANNED.withdrawn(), 5);
+    bench.pass(1_000_000);
+    assertTrue(bench.ledger().latest(Key.utf8("h")).orElseThrow().value().isPresent());
+    assertTrue(accepts("h"));
+  }
+
+  @Test
+  void noKeysAreCededOnAnOldAnswerOfTheHeir() {
+    bench.written("h", "1");
+    TxnPart part = bench.prepared(bench.txn(), List.of(), put("k", "1"));
+    logPlan();
+    acceptPiece(PEER);
+    bench.pass(1_500_000);
+    bench.from(
+        PEER,
+        new Decided(
+            SHARD,
+            part.txn(),
+            new Decision.Abort(AbortReason.of(AbortReason.Kind.RECOVERED, "a test"))));
+    bench.pass(3 * STEP);
+    assertFalse(bench.ledger().ownership().lacks(KEYS));
+    acceptPiece(OTHER_PEER);
+    bench.tick();
+    assertEquals(1, acceptPiece(OTHER_PEER).piece().rows().size());
   }
 
   /// N9: the rows of later slots are of no use without the entries between.
