@@ -243,6 +243,35 @@ class OldVersionsTest {
   }
 
   @Test
+  void aStalenessBehindTheHorizonDoesNotStopCollection() {
+    var anyAge = new Moment.Recent(3_600 * SECONDS, false);
+    cluster.transact(0, OPTIONS.readingAsOf(anyAge), unread -> {}, ended -> {});
+    write(attempt -> attempt.put(A, FIRST));
+    cluster.run(5 * SECONDS);
+    write(attempt -> attempt.put(A, Value.number(2)));
+    cluster.run(6 * SECONDS);
+
+    var node = (ShardNode) cluster.world.machine(SERVERS.get(1)).node().orElseThrow();
+    Timestamp horizon = node.replica(new ShardId(1)).orElseThrow().ledger().horizon();
+    assertEquals(cluster.session(1).seen(), horizon);
+  }
+
+  @Test
+  void aStaleReaderKeepsWhatItHasBegunToRead() {
+    write(attempt -> attempt.put(A, FIRST));
+    List<Attempt> attempts = new ArrayList<>();
+    var present = new Moment.Recent(0, false);
+    cluster.transact(0, OPTIONS.readingAsOf(present), attempts::add, ended -> {});
+    cluster.run(SECONDS / 10);
+    attempts.getFirst().get(Z, answer -> {});
+    cluster.run(4 * SECONDS);
+    write(attempt -> attempt.put(A, Value.number(2)));
+    cluster.run(6 * SECONDS);
+
+    assertShowsFirstValue(attempts.getFirst().snapshot());
+  }
+
+  @Test
   void aCollectedDeletionThatASessionSawStays() {
     staysDeletedAfterAStrictReadOf(List.of(A));
   }

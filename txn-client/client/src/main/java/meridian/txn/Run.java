@@ -57,6 +57,9 @@ final class Run implements Underway {
   /// As of when the present attempt reads; zero if it reads no snapshot.
   private Timestamp kept = Timestamp.ZERO;
 
+  /// Whether the present attempt has asked servers to keep its snapshot.
+  private boolean hasClaim;
+
   /// How often a coordinator refused its id.
   private int skews;
 
@@ -128,6 +131,7 @@ final class Run implements Underway {
   void onRead(int endpoint, ClientMessage.ReadDone done) {
     requests.endpoints().region(endpoint).ifPresent(regions::add);
     memory.saw(Timestamp.max(done.at(), done.revealed()));
+    claim();
   }
 
   void onCommit(Attempt attempt) {
@@ -163,13 +167,23 @@ final class Run implements Underway {
     Timestamp at = options.reads() == TxnOptions.Reads.SNAPSHOT ? moment() : Timestamp.ZERO;
     attempts++;
     attemptedMicros = nowMicros();
-    if (at.isAfter(Timestamp.ZERO)) {
-      session.keeping().begin(at);
-    }
     kept = at;
+    hasClaim = false;
+    // A staleness may reach far behind the horizon. Its claim would stop all collection, so it
+    // waits until a read has shown that the snapshot exists (rule G5).
+    if (!canReadLater()) {
+      claim();
+    }
     var attempt = new Attempt(this, txn, mode, at, expected);
     step = () -> cancel(attempt);
     body.run(attempt);
+  }
+
+  private void claim() {
+    if (!hasClaim && !isOver && kept.isAfter(Timestamp.ZERO)) {
+      hasClaim = true;
+      session.keeping().begin(kept);
+    }
   }
 
   /// Whether another attempt may read as of later.
@@ -312,7 +326,9 @@ final class Run implements Underway {
 
   private void end(Attempt attempt, TxnEnd end) {
     step = this::cancel;
-    session.keeping().end(kept);
+    if (hasClaim) {
+      session.keeping().end(kept);
+    }
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
     if (end instanceof TxnEnd.Aborted(AbortReason reason) && reason.kind().isRetriable()) {
