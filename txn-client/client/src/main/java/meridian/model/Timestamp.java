@@ -19,9 +19,9 @@ public record Timestamp(long packed) implements Comparable<Timestamp> {
     }
   }
 
-  /// The first timestamp of a millisecond.
+  /// The first timestamp of a millisecond, or of the last millisecond that timestamps can hold.
   public static Timestamp ofMillis(long millis) {
-    return new Timestamp(millis << COUNTER_BITS);
+    return new Timestamp(Math.clamp(millis, -MAX.millis(), MAX.millis()) << COUNTER_BITS);
   }
 
   /// The first timestamp at or after a wall-clock reading in microseconds since 1970, rounded down.
@@ -56,7 +56,7 @@ public record Timestamp(long packed) implements Comparable<Timestamp> {
 
   /// This less some milliseconds, but not below zero.
   public Timestamp minusMillis(long millis) {
-    return new Timestamp(Math.max(0, packed - (millis << COUNTER_BITS)));
+    return millis > millis() ? ZERO : new Timestamp(packed - (millis << COUNTER_BITS));
   }
 
   public boolean isAfter(Timestamp other) {

@@ -229,7 +229,7 @@ final class Run implements Underway {
 
   /// Never zero, which asks each shard for its newest versions instead of a snapshot (rule S8).
   private static Timestamp earlier(Timestamp now, long agoMicros) {
-    Timestamp then = now.minusMillis(Math.min(agoMicros / 1_000, now.millis()));
+    Timestamp then = now.minusMillis(agoMicros / 1_000);
     return Timestamp.max(then, Timestamp.ZERO.next());
   }
 
