@@ -110,9 +110,13 @@ final class LostCessions {
   private boolean isPlannedToCede() {
     Cessions logged = ledger.ownership().cessions();
     Cessions recorded = group.recordedMap().cessions();
-    return (recorded.stage() > logged.stage() ? recorded : logged)
-        .plan()
-        .filter(plan -> plan.from().equals(ledger.shard()))
-        .isPresent();
+    // The heir may still report a cession that was lost, and the directory keeps the first end.
+    boolean isWithdrawn = logged.last().filter(Cessions.Made::isWithdrawal).isPresent();
+    return plansToCede(recorded.stage() > logged.stage() ? recorded : logged)
+        || (isWithdrawn && plansToCede(recorded));
+  }
+
+  private boolean plansToCede(Cessions cessions) {
+    return cessions.plan().filter(plan -> plan.from().equals(ledger.shard())).isPresent();
   }
 }

@@ -318,13 +318,29 @@ class LostCessionsTest {
 
   @Test
   void aSplitIsCancelledAlthoughItsHeirDoesNotAnswer() {
+    cancelInDoubt();
+    record(PLANNED.withdrawn(), 6);
+    assertTrue(accepts("h"));
+  }
+
+  /// The heir has the keys, and its report reaches the directory before the withdrawal.
+  @Test
+  void aShardThatCancelsInDoubtTakesNoWriteBeforeTheDirectoryAgrees() {
+    cancelInDoubt();
+    assertFalse(accepts("h"));
+    record(PLANNED.ceded(bench.clock()), 6);
+    bench.pass(3_000_000);
+    assertFalse(accepts("h"));
+    assertTrue(accepts("a"));
+  }
+
+  private void cancelInDoubt() {
     logPlan();
     rebuild();
     Cessions cancelled = PLANNED.cessions().with(Cessions.Withdrawal.REQUESTED);
     record(ShardMap.of(1, PLANNED.all(), cancelled), 5);
     bench.pass(3_000_000);
     assertTrue(bench.ledger().map().orElseThrow().isDissolved(HEIR));
-    assertTrue(accepts("h"));
   }
 
   /// The request came too late, and the directory has recorded the cession since.
@@ -335,6 +351,7 @@ class LostCessionsTest {
     bench.learn(
         ShardMap.of(4, PLANNED.all(), PLANNED.cessions().with(Cessions.Withdrawal.REQUESTED)));
     bench.pass(1_000_000);
+    assertEquals(PLANNED.cessions(), bench.ledger().ownership().cessions());
     ShardMap made = PLANNED.ceded(bench.clock());
     record(made, 5);
     bench.pass(1_000_000);

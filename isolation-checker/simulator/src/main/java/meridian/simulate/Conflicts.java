@@ -32,7 +32,10 @@ final class Conflicts {
   /// What has committed in one shard, and up to where its past is closed.
   private static final class Shard {
     Timestamp limit = Timestamp.ZERO;
-    KeyRange ceded = KeyRange.NONE;
+
+    /// The keys that each cession took, by its number.
+    final NavigableMap<Integer, KeyRange> ceded = new TreeMap<>();
+
     final NavigableMap<Key, Timestamp> written = new TreeMap<>();
     final Map<KeyRange, Timestamp> read = new LinkedHashMap<>();
     final SortedMap<TxnId, TxnPart> prepared = new TreeMap<>();
@@ -42,6 +45,13 @@ final class Conflicts {
 
   /// The numbers of the cessions that were logged. A rebuilt shard may log one again (rule N11).
   private final Set<Integer> cessions = new TreeSet<>();
+
+  private final Set<ShardId> rebuilt = new TreeSet<>();
+
+  /// From now on the directory may overrule a cession in the log of this shard (rule N11).
+  void rebuilt(ShardId id) {
+    rebuilt.add(id);
+  }
 
   /// Forgets all entries.
   void clear() {
@@ -82,10 +92,13 @@ final class Conflicts {
       return;
     }
     Cessions.Made made = map.cessions().last().orElseThrow();
+    if (made.isWithdrawal() && rebuilt.contains(id)) {
+      shard.ceded.remove(map.cessions().count());
+    }
     if (!made.from().equals(id) || made.isWithdrawal()) {
       return;
     }
-    shard.ceded = KeyRange.from(made.keys().start());
+    shard.ceded.put(map.cessions().count(), KeyRange.from(made.keys().start()));
     if (cessions.add(map.cessions().count())) {
       shard
           .prepared
@@ -111,8 +124,8 @@ final class Conflicts {
   }
 
   private static void check(Shard shard, TxnPart part, Timestamp ts) {
-    Invariant.check(
-        part.keys().noneMatch(shard.ceded::overlaps), "%s after %s was ceded", part, shard.ceded);
+    KeyRange ceded = shard.ceded.isEmpty() ? KeyRange.NONE : shard.ceded.lastEntry().getValue();
+    Invariant.check(part.keys().noneMatch(ceded::overlaps), "%s after %s was ceded", part, ceded);
     checkAbove(part, ts, shard.limit, "the past was closed");
     for (Write write : part.writes()) {
       Timestamp before = shard.written.getOrDefault(write.key(), Timestamp.ZERO);

@@ -87,6 +87,7 @@ final class Oracles {
       }
     }
     versions.rebuilt();
+    conflicts.rebuilt(shard);
     if (!lost.isEmpty()) {
       world.tally().count("fault: lost end of a log");
       conflicts.clear();

@@ -10,12 +10,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Cutter;
+import meridian.log.Command;
 import meridian.model.Cessions;
 import meridian.model.Key;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.paxos.PaxosMessage;
+import meridian.sim.SimNetwork;
 import org.junit.jupiter.api.Test;
 
 /// Splits and merges whose shards lose their leader or their majority (rules H13, N11).
@@ -41,6 +47,58 @@ class HeirRacesTest {
           cluster.site(N3).setWithheld(Optional.empty());
           assertEquals(1, operator.map().shardMap().shards().size());
         });
+  }
+
+  /// Only the survivor has logged the cession. The other members withdrew the split.
+  @Test
+  void aCessionThatWasNeverChosenDeletesNoKeys() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> other = join(operator, 1);
+          NodeId via = other.getFirst();
+          List.of(ShardId.DIRECTORY, S1).forEach(id -> move(operator, id, other));
+          Key key = Key.utf8("t-kept");
+          var client = new ScriptedClient(cluster, via);
+          client.call(operator, db -> db.add(key, 1));
+          var isCutOff = new AtomicBoolean();
+          SimNetwork network = cluster.world().network();
+          network.tamper(
+              (from, to, message) -> {
+                if (from.equals(N3) && proposesCession(message)) {
+                  isCutOff.set(true);
+                }
+                boolean isLost = !cluster.admits(from, to) || (isCutOff.get() && from.equals(N3));
+                return isLost ? List.of() : List.of(0L);
+              });
+          operator.ask(
+              via,
+              server ->
+                  Operator.changed(
+                      server,
+                      "a test",
+                      map -> server.admin().cutter(map).split(S2, Key.utf8("t"))));
+          operator.await("the cession", isCutOff::get);
+          operator.pause(SECONDS / 10);
+          cluster.world().machine(N3).crash();
+          assertTrue(operator.ask(via, server -> server.admin().cancelSplit(false)).isPresent());
+          operator.await("the withdrawal", () -> !operator.map().cuts().isChanging());
+
+          LOST.forEach(cluster::remove);
+          network.tamper((from, to, message) -> cluster.admits(from, to) ? List.of(0L) : List.of());
+          cluster.world().machine(N3).boot();
+          operator.pause(3 * SECONDS);
+          assertTrue(rebuild(operator, via, S2).isPresent());
+          operator.pause(4 * SECONDS);
+          assertEquals(Optional.of(Value.number(1)), client.call(operator, db -> db.get(key)));
+          LOST.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  private static boolean proposesCession(Message message) {
+    return message instanceof PaxosMessage.Accept accept
+        && accept.entries().stream()
+            .anyMatch(
+                e -> e.command() instanceof Command.Remap r && r.map().cessions().count() == 1);
   }
 
   @Test
