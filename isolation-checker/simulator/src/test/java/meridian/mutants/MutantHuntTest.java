@@ -102,20 +102,15 @@ class MutantHuntTest {
     return results;
   }
 
-  /// A test must not catch a mutant merely because [MutantHunt] sets it up or loads it differently
-  /// from JUnit. Set-up belongs to the class, so a build runs one test of each class, and
-  /// `-Dmeridian.mutants=all` runs them all. JUnit itself runs every test without a mutant.
+  /// What catches a mutant must not be a fault of the store as it is, nor of being loaded in this
+  /// way.
   @Test
-  void theTestsPassWithoutAMutant() {
-    boolean isEveryTestRun = ALL.equals(System.getProperty("meridian.mutants"));
+  void theStoreAsItIsPassesEveryTest() {
     ClassLoader loader = MutantLoader.ofNothing();
     var tests = new TreeSet<String>();
     MutantBank.all().forEach(mutant -> mutant.test().ifPresent(tests::add));
-    var classes = new TreeSet<String>();
     for (String test : tests) {
-      if (classes.add(test.substring(0, test.indexOf('#'))) || isEveryTestRun) {
-        assertEquals(Optional.empty(), MutantHunt.test(loader, test), test);
-      }
+      assertEquals(Optional.empty(), MutantHunt.test(loader, test), test);
     }
   }
 }
