@@ -127,7 +127,7 @@ public record NodeView(
               replica.ledger().versions().writtenBytes(),
               replica.ledger().versions().flushedBytes(),
               replica.copies(),
-              serves ? replica.ledger().ownership().map() : LoggedMaps.newest(replica),
+              serves ? replica.participant().confirmedMap() : LoggedMaps.newest(replica),
               serves && replica.participant().isSpent(),
               replica.obstacleToLeading()));
     }

@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -118,6 +119,8 @@ final class Ceding {
                   copy(map, plan, clock, now, out);
                 }
               });
+    } else if (isInDoubt) {
+      probeHeir(now, out);
     } else if (isHeirToBeTold(cessions, now)) {
       tellMicros = OptionalLong.of(now.monotonicMicros() + TELL_MICROS);
       cessions
@@ -125,6 +128,25 @@ final class Ceding {
           .filter(made -> made.from().equals(ledger.shard()) && !made.isWithdrawnSplit())
           .ifPresent(made -> tell(map, made, now, out));
     }
+  }
+
+  /// The log has a withdrawal that the directory lacks. The heir accepts an empty piece only if it
+  /// has not taken the keys (rule N22).
+  private void probeHeir(Now now, Effects out) {
+    Cessions recorded = group.recordedMap().cessions();
+    if (call.isIdle() && recorded.plan().isPresent()) {
+      var empty = new Command.Import(List.of(), Timestamp.ZERO);
+      send(empty, recorded, now, out);
+    }
+  }
+
+  private void send(Command.Import piece, Cessions planned, Now now, Effects out) {
+    Cessions.Plan plan = planned.plan().orElseThrow();
+    call.ask(
+        new ParticipantMessage.CopyKeys(
+            plan.heir(), plan.from(), random.nextLong(), planned.count(), piece),
+        now,
+        out);
   }
 
   /// An heir that has answered may lose the cession in a rebuild before it reports it (rule N11).
@@ -184,11 +206,7 @@ final class Ceding {
     if (!running.isDone() || (isClosed && isAnswerOld)) {
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
-      call.ask(
-          new ParticipantMessage.CopyKeys(
-              plan.heir(), plan.from(), random.nextLong(), map.cessions().count(), piece),
-          now,
-          out);
+      send(piece, map.cessions(), now, out);
     } else if (isClosed) {
       end(map.ceded(voter.tail().beginMax()), out);
     }

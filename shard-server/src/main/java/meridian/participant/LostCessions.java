@@ -105,6 +105,18 @@ final class LostCessions {
     return !isVerified;
   }
 
+  /// Whether an operator has cancelled the planned split since the rebuild, which voids any earlier
+  /// request.
+  boolean isSplitCancelled() {
+    return isMapCurrent()
+        && group
+            .recordedMap()
+            .cessions()
+            .plan()
+            .filter(plan -> !plan.isMerge() && plan.withdrawal() == Cessions.Withdrawal.REQUESTED)
+            .isPresent();
+  }
+
   /// A map that shows the rebuild also shows every cession that was recorded before it. The members
   /// do not tell: an old map may have the same ones.
   private boolean isMapCurrent() {

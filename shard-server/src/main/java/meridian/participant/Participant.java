@@ -169,8 +169,7 @@ public final class Participant {
         keptInputs.closed(m.from(), m.closed());
       }
       case ParticipantMessage.MapRequest m ->
-          ledger
-              .map()
+          confirmedMap()
               .ifPresent(
                   map -> out.send(from, new CoordinatorMessage.MapReply(shard, m.id(), map)));
     }
@@ -179,6 +178,16 @@ public final class Participant {
   /// Whether this replica leads a rebuilt shard that may have ceded some of its keys (rule N11).
   public boolean isInDoubt() {
     return resharding.isPresent() && resharding.get().isInDoubt();
+  }
+
+  /// The applied shard map, if nodes and the directory may act on it (rule N22).
+  public Optional<ShardMap> confirmedMap() {
+    return ledger
+        .map()
+        .filter(
+            map ->
+                !UnconfirmedWithdrawal.ends(map, shard, group.configuration(), group.map())
+                    || resharding.filter(Resharding::mayReportWithdrawal).isPresent());
   }
 
   // ---- voting

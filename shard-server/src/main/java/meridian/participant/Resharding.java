@@ -47,6 +47,11 @@ final class Resharding {
     return lost.isInDoubt(ceding.isCopyAccepted());
   }
 
+  /// Whether the heir has shown that it lacks the keys, or an operator has given it up (rule N22).
+  boolean mayReportWithdrawal() {
+    return !isInDoubt() || lost.isSplitCancelled();
+  }
+
   /// Logs what a request asks of an heir, and returns whether it could.
   boolean take(ParticipantMessage.ToHeir m, NodeId from, Effects out) {
     boolean mayLackCession = lost.awaitsMap() || lost.missing().isPresent();

@@ -21,7 +21,7 @@ public final class LoggedMaps {
         return Optional.of(map);
       }
     }
-    return replica.ledger().ownership().map();
+    return replica.participant().confirmedMap();
   }
 
   /// A shard's own end of a plan counts only once it is chosen. Any other map was final before it

@@ -145,6 +145,12 @@ public final class ShardReplica implements StateMachine {
     this.mover = new LeaderMover(owned.id(), tuning, replica, layout);
     this.replica.wholeFrom(flushedTables.wholeFromSlot());
     this.participant.dropSuperfluous(out);
+    shareMap();
+  }
+
+  /// Tells the node of the cessions that this replica has applied.
+  private void shareMap() {
+    participant.confirmedMap().ifPresent(layout::learn);
   }
 
   private List<NodeId> others() {
@@ -159,7 +165,6 @@ public final class ShardReplica implements StateMachine {
 
   private Participant newParticipant(Tables tables) {
     Ledger ledger = new Ledger(owned.id(), versions, tables);
-    ledger.map().ifPresent(layout::learn);
     return new Participant(owned.id(), tuning.settings(), group, ledger, tentatives, random);
   }
 
@@ -477,6 +482,7 @@ public final class ShardReplica implements StateMachine {
     }
     versions = new VersionStore(owned.id(), state);
     participant = newParticipant(tables);
+    shareMap();
     replica.wholeFrom(tables.wholeFromSlot());
     replica.restored(tables.slot(), tables.origin(), out);
     participant.dropSuperfluous(out);
@@ -529,8 +535,8 @@ public final class ShardReplica implements StateMachine {
   public boolean apply(LogEntry entry, Now now, Effects out) {
     try {
       participant.apply(entry, now, out);
-      if (entry.command() instanceof Command.Remap(ShardMap map)) {
-        layout.learn(map);
+      if (entry.command() instanceof Command.Remap) {
+        shareMap();
       }
       return true;
     } catch (CorruptRecord damaged) {

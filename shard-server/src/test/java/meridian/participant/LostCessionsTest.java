@@ -450,10 +450,78 @@ class LostCessionsTest {
   private void cancelInDoubt() {
     logPlan();
     rebuild();
-    Cessions cancelled = PLANNED.cessions().with(Cessions.Withdrawal.REQUESTED);
-    record(ShardMap.of(1, PLANNED.all(), cancelled), 5);
+    record(cancelled(), 5);
     bench.pass(3_000_000);
     assertTrue(bench.ledger().map().orElseThrow().isDissolved(HEIR));
+  }
+
+  private void logWithdrawal() {
+    logPlan();
+    bench.learn(cancelled());
+    bench.pass(STEP);
+  }
+
+  private static ShardMap cancelled() {
+    return ShardMap.of(4, PLANNED.all(), PLANNED.cessions().with(Cessions.Withdrawal.REQUESTED));
+  }
+
+  /// Only this deposed leader has logged the withdrawal. The other members may have ceded the keys.
+  private void rebuildWithUnchosenWithdrawal() {
+    logWithdrawal();
+    rebuild();
+    assertTrue(bench.ledger().map().orElseThrow().isDissolved(HEIR));
+  }
+
+  private boolean reportsWithdrawal() {
+    return bench
+        .replica()
+        .participant()
+        .confirmedMap()
+        .filter(m -> m.isDissolved(HEIR))
+        .isPresent();
+  }
+
+  @Test
+  void anUnchosenWithdrawalErasesNoHeir() {
+    rebuildWithUnchosenWithdrawal();
+    assertFalse(reportsWithdrawal());
+    record(PLANNED, 5);
+    bench.pass(3_000_000);
+    assertFalse(reportsWithdrawal());
+    assertFalse(bench.replica().group().map().isDissolved(HEIR));
+
+    record(PLANNED.ceded(bench.clock()), 6);
+    bench.pass(3_000_000);
+    assertFalse(accepts("h"));
+    assertTrue(accepts("a"));
+  }
+
+  @Test
+  void anUnchosenWithdrawalCountsOnceTheHeirAcceptsAPiece() {
+    rebuildWithUnchosenWithdrawal();
+    bench.sent.clear();
+    record(PLANNED, 5);
+    bench.pass(2 * STEP);
+    assertEquals(List.of(), acceptPiece(PEER).piece().rows());
+    assertTrue(reportsWithdrawal());
+    assertTrue(accepts("h"));
+  }
+
+  @Test
+  void anUnchosenWithdrawalCountsOnceTheSplitIsCancelledAgain() {
+    rebuildWithUnchosenWithdrawal();
+    record(cancelled(), 5);
+    assertTrue(reportsWithdrawal());
+  }
+
+  /// The heir may be erased already, and could never answer.
+  @Test
+  void aWithdrawalFromBeforeTheRebuildNeedsNoAnswer() {
+    logWithdrawal();
+    bench.chooseAll();
+    rebuild();
+    record(PLANNED, 5);
+    assertTrue(reportsWithdrawal());
   }
 
   /// The request came too late, and the directory has recorded the cession since.
