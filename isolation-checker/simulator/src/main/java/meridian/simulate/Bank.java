@@ -19,8 +19,24 @@ final class Bank implements Workload {
   private static final long TOTAL = ACCOUNTS * BALANCE;
   private static final long AMOUNT_MAX = 20;
 
+  /// How many transactions in a hundred are programs on two accounts with close keys.
+  private final int closeProgramsPercent;
+
   private long audits;
   private Optional<String> complaint = Optional.empty();
+
+  Bank() {
+    this(0);
+  }
+
+  private Bank(int closeProgramsPercent) {
+    this.closeProgramsPercent = closeProgramsPercent;
+  }
+
+  /// Mostly programs that have one shard until a split separates their accounts (rule Q6).
+  static Bank ofPrograms() {
+    return new Bank(90);
+  }
 
   @Override
   public String name() {
@@ -44,6 +60,10 @@ final class Bank implements Workload {
 
   @Override
   public Script next(Chance chance) {
+    if (closeProgramsPercent > 0 && chance.percent(closeProgramsPercent)) {
+      int first = (int) chance.between(0, ACCOUNTS - 2);
+      return program(first, first + 1, chance.between(1, AMOUNT_MAX));
+    }
     if (chance.percent(25)) {
       return audit();
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -85,6 +86,9 @@ final class Cluster {
   /// The client process that runs on a machine, or ran there last.
   private final SortedMap<NodeId, SimClient> clients = new TreeMap<>();
 
+  /// The router of the coordinator that runs on a machine, or ran there last.
+  private final SortedMap<NodeId, Router> routers = new TreeMap<>();
+
   /// No record is damaged on two disks: they might hold its only copies.
   private final Set<ByteBuffer> rotten = new HashSet<>();
 
@@ -163,6 +167,11 @@ final class Cluster {
     disks.rot(world.chance("rot " + world.nowMicros()), rotten);
   }
 
+  /// The map by which a coordinator routes.
+  ShardMap mapAt(NodeId coordinator) {
+    return Objects.requireNonNull(routers.get(coordinator)).map();
+  }
+
   boolean clientsIdle() {
     return clients.values().stream().allMatch(SimClient::isIdle);
   }
@@ -189,11 +198,13 @@ final class Cluster {
   private Coordinator coordinator(Machine.Boot boot, Hlc hlc) {
     // Every other one finds out by itself how far servers are.
     boolean isTold = plan.coordinators().indexOf(boot.id()) % 2 == 0;
+    Router router = new Router(plan.layout(), isTold ? distances(boot.id()) : Map.of());
+    routers.put(boot.id(), router);
     return new Coordinator(
         boot.id(),
         new RegionId("region-" + plan.region(boot.id())),
         hlc,
-        new Router(plan.layout(), isTold ? distances(boot.id()) : Map.of()),
+        router,
         Patience.DEFAULT,
         plan.clocks());
   }

@@ -35,6 +35,8 @@ enum Ingredient {
   BUSY_LINKS(25),
   /// A client's stream breaks after a commit has left, so that two coordinators get it.
   BROKEN_STREAMS(50),
+  /// A client resends a program through a coordinator that has missed a split.
+  FAILOVERS(35),
   /// Clients have short timeouts, stop waiting, and ask for outcomes by token.
   IMPATIENT_CLIENTS(35);
 
@@ -60,6 +62,9 @@ enum Ingredient {
     }
     if (mix.contains(LOST_SERVER)) {
       mix.remove(DISK_DAMAGE);
+    }
+    if (!mix.containsAll(List.of(SPLITS, STALE_MAPS))) {
+      mix.remove(FAILOVERS);
     }
     return mix;
   }

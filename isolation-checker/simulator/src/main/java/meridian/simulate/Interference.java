@@ -69,6 +69,10 @@ final class Interference implements SimNetwork.Tampering {
     isActive = false;
   }
 
+  boolean isActive() {
+    return isActive;
+  }
+
   /// Whether a message that was held back or copied has yet to arrive.
   boolean hasLateMessages() {
     return world.nowMicros() < lastArrivalMicros;
@@ -91,10 +95,7 @@ final class Interference implements SimNetwork.Tampering {
       occupyLinks(chance.pick(plan.servers()), 100 * MILLIS + chance.skewed(5 * SECONDS));
     }
     if (plan.has(Ingredient.STALE_MAPS) && chance.percent(60)) {
-      NodeId node = chance.pick(plan.coordinators());
-      // An episode may have withheld them for longer.
-      long left = staleUntilMicros.getOrDefault(node, 0L) - world.nowMicros();
-      withholdMaps(node, Math.max(left, chance.between(0, 5 * SECONDS)));
+      withholdMapsAtLeast(chance.pick(plan.coordinators()), chance.between(0, 5 * SECONDS));
     }
     if (plan.has(Ingredient.LOST_ORDERS) && chance.percent(15)) {
       ordersLostUntilMicros = world.nowMicros() + chance.between(0, 15 * SECONDS);
@@ -130,6 +131,12 @@ final class Interference implements SimNetwork.Tampering {
   void withholdMaps(NodeId node, long micros) {
     world.tally().count("fault: stale map");
     staleUntilMicros.put(node, world.nowMicros() + micros);
+  }
+
+  /// The same, unless they are already withheld for longer.
+  void withholdMapsAtLeast(NodeId node, long micros) {
+    long left = staleUntilMicros.getOrDefault(node, 0L) - world.nowMicros();
+    withholdMaps(node, Math.max(left, micros));
   }
 
   /// Whether new maps are kept from a node.
@@ -205,7 +212,8 @@ final class Interference implements SimNetwork.Tampering {
     return micros;
   }
 
-  private void breakStream(NodeId client, NodeId coordinator) {
+  /// Tells a client soon that its stream to a coordinator is lost.
+  void breakStream(NodeId client, NodeId coordinator) {
     world.tally().count("fault: broken stream");
     Input lost = new Input.Deliver(coordinator, Timestamp.ZERO, new SimClient.StreamLost());
     world.after(chance.skewed(100 * MILLIS), () -> world.machine(client).arrive(lost));

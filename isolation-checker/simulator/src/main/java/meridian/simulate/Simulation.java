@@ -157,7 +157,7 @@ public final class Simulation {
     Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
     this.plan = isSql() ? drawn.forTables(Tables.cuts()) : drawn;
     List<Workload> all = workloads(options.workload(), plan);
-    this.workloads = plan.isSwarm() ? List.of(chance.split("workload").pick(all)) : all;
+    this.workloads = plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
     this.stage = new Stage(workloads);
     this.world = new World(options.seed(), new Cluster.ProductionWire(), plan.delays(), trace);
     this.cluster = new Cluster(world, plan, workloads, stage);
@@ -167,10 +167,19 @@ public final class Simulation {
     this.changes = new Changes(world, plan, oracles.chosenLog(), troubles::withholdsMapsFrom);
   }
 
+  /// The other workloads rarely send a program across a split that a coordinator has missed.
+  private Workload oneOf(List<Workload> all, Chance chance) {
+    return plan.has(Ingredient.FAILOVERS) && options.workload().equals(Options.ALL)
+        ? Bank.ofPrograms()
+        : chance.pick(all);
+  }
+
   private static Set<Ingredient> mix(Options options, Chance chance) {
     Set<Ingredient> mix = Ingredient.draw(chance.split("mix"));
     if (!options.isSwarm()) {
       mix.add(Ingredient.RANDOM_FAULTS);
+      // Failovers need a workload of their own.
+      mix.remove(Ingredient.FAILOVERS);
     }
     if (options.reshards()) {
       mix.addAll(List.of(Ingredient.SPLITS, Ingredient.MERGES));

@@ -45,6 +45,9 @@ final class Troubles {
     this.ambush = new Ambush(world, plan, nemesis, interference);
     world.network().tamper(interference);
     world.observe(new Marks(world, ambush::reached));
+    if (plan.has(Ingredient.FAILOVERS)) {
+      world.observe(new Failovers(world, plan, interference, cluster::mapAt));
+    }
     if (!plan.isSwarm()) {
       nemesis.unleash(faults.ofTime(world.chance("time of all servers")));
       nemesis.unleash(faults.ofRoom(world.chance("room on disks")));

@@ -18,9 +18,13 @@ class SwarmTest {
   @Test
   void aFewSeedsKeepEveryPromiseAndReachMostMarks() {
     var coverage = new Coverage();
+    long failovers = 0;
     for (long seed = 1; seed <= 40; seed++) {
-      coverage.add(run(seed).counts());
+      Map<String, Long> counts = run(seed).counts();
+      coverage.add(counts);
+      failovers += counts.getOrDefault("fault: failover to a stale map", 0L);
     }
+    assertTrue(failovers > 0, "no client has resent a program through a stale coordinator");
     assertTrue(coverage.missedMarks().size() <= 4, coverage::report);
   }
 

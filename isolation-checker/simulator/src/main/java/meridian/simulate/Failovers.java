@@ -1,0 +1,98 @@
+package meridian.simulate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import meridian.commit.ParticipantMessage;
+import meridian.model.BatchedProgram;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.sim.Chance;
+import meridian.sim.Observer;
+import meridian.sim.World;
+import meridian.txn.ClientMessage;
+
+/// Makes a client fail over to a coordinator that has missed a split, while the client's program is
+/// in an undecided batch (rule Q6).
+///
+/// It only breaks streams and delays messages. The client must resend the program itself, because
+/// it trusts a refusal of a request that it has sent only once (rule C6).
+final class Failovers implements Observer {
+  private static final long SECONDS = 1_000_000;
+  private static final int FAILOVER_PERCENT = 50;
+
+  private final World world;
+  private final Plan plan;
+  private final Interference interference;
+  private final Function<NodeId, ShardMap> mapAt;
+  private final Chance chance;
+
+  /// The client of each program that has not failed over yet.
+  private final SortedMap<TxnId, NodeId> clients = new TreeMap<>();
+
+  private int cessionsSeen;
+
+  /// @param mapAt the map by which a coordinator routes now
+  Failovers(World world, Plan plan, Interference interference, Function<NodeId, ShardMap> mapAt) {
+    this.world = world;
+    this.plan = plan;
+    this.interference = interference;
+    this.mapAt = mapAt;
+    this.chance = world.chance("failovers");
+  }
+
+  @Override
+  public void sent(NodeId from, NodeId to, Timestamp stamp, Message message) {
+    if (!interference.isActive()) {
+      return;
+    }
+    switch (message) {
+      case ClientMessage.Execute m -> clients.put(m.txn(), from);
+      case ParticipantMessage.CopyKeys m -> hideCession(m.cessions());
+      case ParticipantMessage.PrepareTxn m -> m.part().programs().forEach(p -> aimAt(p, from));
+      default -> {}
+    }
+  }
+
+  /// Has a coordinator miss the end of a split or merge that has just begun.
+  private void hideCession(int cessionsBefore) {
+    if (cessionsBefore >= cessionsSeen) {
+      cessionsSeen = cessionsBefore + 1;
+      interference.withholdMapsAtLeast(
+          chance.pick(plan.coordinators()), chance.between(0, 8 * SECONDS));
+    }
+  }
+
+  private void aimAt(BatchedProgram program, NodeId sender) {
+    Optional<NodeId> client = Optional.ofNullable(clients.remove(program.txn()));
+    List<NodeId> stale =
+        plan.coordinators().stream().filter(node -> lacksShard(node, program)).toList();
+    if (client.isPresent() && !stale.isEmpty() && chance.percent(FAILOVER_PERCENT)) {
+      failOver(client.get(), chance.pick(stale), sender);
+    }
+  }
+
+  private boolean lacksShard(NodeId coordinator, BatchedProgram program) {
+    List<ShardId> owners =
+        mapAt.apply(coordinator).shards().stream().map(ShardMap.Shard::id).toList();
+    return !owners.containsAll(program.participants());
+  }
+
+  private void failOver(NodeId client, NodeId target, NodeId sender) {
+    world.tally().count("fault: failover to a stale map");
+    long micros = chance.between(0, 2 * SECONDS);
+    List<NodeId> others =
+        plan.coordinators().stream().filter(node -> !node.equals(target)).toList();
+    others.forEach(other -> interference.breakStream(client, other));
+    interference.hold(others, List.of(client), micros);
+    interference.withholdMapsAtLeast(target, micros);
+    // Without its votes, the batch stays undecided.
+    interference.hold(plan.servers(), List.of(sender), micros);
+  }
+}
