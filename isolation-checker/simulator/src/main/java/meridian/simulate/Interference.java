@@ -1,7 +1,9 @@
 package meridian.simulate;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
@@ -28,6 +30,8 @@ final class Interference implements SimNetwork.Tampering {
   /// What some machines send to others arrives no earlier than at a time.
   private record Hold(List<NodeId> from, List<NodeId> to, long untilMicros) {}
 
+  private record RequestId(NodeId client, long number) {}
+
   private final World world;
   private final Topology plan;
   private final Chance chance;
@@ -40,7 +44,11 @@ final class Interference implements SimNetwork.Tampering {
   private final SortedMap<NodeId, Long> staleUntilMicros = new TreeMap<>();
 
   /// The last request for each program that a coordinator has received and not answered.
-  private final SortedMap<NodeId, SortedMap<TxnId, Input>> unanswered = new TreeMap<>();
+  private final SortedMap<NodeId, SortedMap<TxnId, ClientMessage.Execute>> unanswered =
+      new TreeMap<>();
+
+  /// Requests that a coordinator has received again without their client's knowledge.
+  private final Set<RequestId> repeated = new HashSet<>();
 
   private boolean isActive;
   private boolean isStriking;
@@ -146,6 +154,12 @@ final class Interference implements SimNetwork.Tampering {
 
   @Override
   public List<Long> delays(NodeId from, NodeId to, Message message) {
+    // A client trusts the refusal of a request that it has sent only once (rule C6). The refusal of
+    // a copy says nothing about the original, so it must not arrive.
+    if (message instanceof ClientMessage.Refused m
+        && repeated.contains(new RequestId(to, m.id()))) {
+      return List.of();
+    }
     List<Long> delays = isActive ? drawDelays(from, to, message) : ON_TIME;
     for (long micros : delays) {
       lastArrivalMicros = Math.max(lastArrivalMicros, world.nowMicros() + micros);
@@ -183,20 +197,21 @@ final class Interference implements SimNetwork.Tampering {
   /// batch may still be under way.
   private void repeatExpiredProgram(NodeId from, NodeId to, Message message) {
     switch (message) {
-      case ClientMessage.Execute m ->
-          unanswered(to).put(m.txn(), new Input.Deliver(from, Timestamp.ZERO, m));
+      case ClientMessage.Execute m -> unanswered(to).put(m.txn(), m);
       case ClientMessage.Ended m -> {
-        Input request = unanswered(from).remove(m.txn());
+        ClientMessage.Execute request = unanswered(from).remove(m.txn());
         if (request != null && m.outcome() instanceof Outcome.Unknown) {
           world.tally().count("fault: late copy");
-          world.after(chance.skewed(20 * MILLIS), () -> world.machine(from).arrive(request));
+          repeated.add(new RequestId(to, request.id()));
+          Input copy = new Input.Deliver(to, Timestamp.ZERO, request);
+          world.after(chance.skewed(20 * MILLIS), () -> world.machine(from).arrive(copy));
         }
       }
       default -> {}
     }
   }
 
-  private SortedMap<TxnId, Input> unanswered(NodeId coordinator) {
+  private SortedMap<TxnId, ClientMessage.Execute> unanswered(NodeId coordinator) {
     return unanswered.computeIfAbsent(coordinator, any -> new TreeMap<>());
   }
 
