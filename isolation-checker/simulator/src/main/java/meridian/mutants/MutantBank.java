@@ -23,6 +23,7 @@ public final class MutantBank {
       List.of(
           "coordinator/src/main/java",
           "shard-server/src/main/java",
+          "txn-client/backup/src/main/java",
           "txn-client/client/src/main/java");
 
   private static final String MUTANT = "=== ";
