@@ -100,6 +100,7 @@ final class H2Statement implements AutoCloseable {
       case COUNT -> h2.executeLargeUpdate();
       case EITHER -> h2.execute();
     }
+    session.didExecute();
     ResultSet rows = h2.getResultSet();
     if (rows != null) {
       return Outcome.of(rows);

@@ -156,6 +156,11 @@ public final class SqlSession implements AutoCloseable {
     return current;
   }
 
+  /// Fails if the result of the last execution must not be used.
+  public void didExecute() throws SQLException {
+    engine.didExecute();
+  }
+
   /// How many rows the last execution has inserted.
   public long rowsAdded() {
     return engine.rowsAdded();

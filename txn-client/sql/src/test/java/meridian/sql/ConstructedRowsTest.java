@@ -33,4 +33,16 @@ class ConstructedRowsTest extends Cases {
     gives("7", "select max(m) from unnest(array[3, 7]) u(m)");
     gives("10", "select max(m) from unnest(array[?, ?]) u(m)", 10, 2);
   }
+
+  @Test
+  void aStatementWithoutTablesIsRefusedToo() throws SQLException {
+    String computed = "unnest(array[1 + 1, 10]) u(m)";
+    gives("2;10", "select m from " + computed);
+    fails("0A000", "cast it", "select max(m) from " + computed);
+    fails("0A000", "cast it", "select 2 in (select m from %s)".formatted(computed));
+    fails("0A000", "cast it", "select max(m) from unnest(array[? + 1, 10]) u(m)", 1);
+    fails("0A000", "cast it", "create table t as select count(m) n from " + computed);
+    run("create table t(n int)");
+    gives("10", "select max(m) from unnest(array[1 + 1, 10]::int[]) u(m)");
+  }
 }

@@ -294,6 +294,16 @@ public final class Engine implements AutoCloseable {
     }
   }
 
+  /// Fails if the plan of this execution could not be corrected. A table reports that before it is
+  /// read or written, but a statement need not use one.
+  public void didExecute() throws SQLException {
+    try {
+      corrections.check();
+    } catch (RuntimeException failed) {
+      throw DbException.toSQLException(failed);
+    }
+  }
+
   /// How many rows this execution has inserted. H2 does not count those of CREATE TABLE AS.
   public long rowsAdded() {
     return rowsAdded;
