@@ -119,10 +119,15 @@ final class Corrections implements DatabaseEventListener {
     if (statements.contains(statement)) {
       return;
     }
+    boolean hasParameters =
+        statement.getParameters() != null && !statement.getParameters().isEmpty();
     var recursive = new HashSet<String>();
     var sources = new HashSet<Query>();
     var searches = new ArrayList<ConditionInQuery>();
     for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
+      if (part instanceof Expression expression) {
+        ArrayElements.widen(expression, hasParameters);
+      }
       switch (part) {
         case TableFilter table when underlying(table) instanceof QueryExpressionIndex index -> {
           // A streamed query has one position, which two references would share.

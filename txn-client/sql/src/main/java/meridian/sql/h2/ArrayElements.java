@@ -1,0 +1,75 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.util.LinkedHashMap;
+import org.h2.expression.ArrayConstructorByQuery;
+import org.h2.expression.ConcatenationOperation;
+import org.h2.expression.Expression;
+import org.h2.expression.ExpressionList;
+import org.h2.expression.OperationN;
+import org.h2.expression.aggregate.AbstractAggregate;
+import org.h2.expression.function.ArrayFunction;
+import org.h2.value.ExtTypeInfoRow;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
+import org.h2.value.ValueTime;
+
+/// H2 cuts the elements of a new array to the length that it has inferred for them. That length can
+/// be too small: it ignores parameters, so `array['a', ?]` would keep one character of the value.
+/// Likewise it ignores the fraction of a second that an interval adds to a timestamp.
+final class ArrayElements {
+  private static final Field LIST = H2Release.field(ExpressionList.class, "type");
+  private static final Field OPERATION = H2Release.field(OperationN.class, "type");
+  private static final Field AGGREGATE = H2Release.field(AbstractAggregate.class, "type");
+  private static final Field ELEMENT =
+      H2Release.field(ArrayConstructorByQuery.class, "componentType");
+
+  private ArrayElements() {}
+
+  /// Removes the limits on the length of texts and on fractional seconds, if the expression builds
+  /// an array.
+  ///
+  /// @param hasParameters whether its statement has; otherwise a CHAR keeps its padding
+  static void widen(Expression expression, boolean hasParameters) {
+    switch (expression) {
+      case ExpressionList list when list.isArray() -> widen(LIST, list, hasParameters);
+      case ArrayConstructorByQuery _ -> widen(ELEMENT, expression, hasParameters);
+      case ConcatenationOperation _, ArrayFunction _ when isArray(expression) ->
+          widen(OPERATION, expression, hasParameters);
+      case AbstractAggregate _ when isArray(expression) ->
+          widen(AGGREGATE, expression, hasParameters);
+      default -> {}
+    }
+  }
+
+  private static boolean isArray(Expression expression) {
+    return expression.getType() instanceof TypeInfo type && type.getValueType() == Value.ARRAY;
+  }
+
+  private static void widen(Field field, Expression owner, boolean hasParameters) {
+    H2Release.<TypeInfo>read(field, owner)
+        .ifPresent(type -> H2Release.write(field, owner, widened(type, hasParameters)));
+  }
+
+  private static TypeInfo widened(TypeInfo type, boolean hasParameters) {
+    return switch (type.getValueType()) {
+      case Value.VARCHAR -> TypeInfo.TYPE_VARCHAR;
+      case Value.CHAR -> hasParameters ? TypeInfo.TYPE_VARCHAR : type;
+      case Value.TIME, Value.TIMESTAMP, Value.TIMESTAMP_TZ ->
+          TypeInfo.getTypeInfo(type.getValueType(), -1, ValueTime.MAXIMUM_SCALE, null);
+      case Value.ARRAY ->
+          type.getExtTypeInfo() instanceof TypeInfo element
+              ? TypeInfo.getTypeInfo(
+                  Value.ARRAY, type.getDeclaredPrecision(), 0, widened(element, hasParameters))
+              : type;
+      case Value.ROW -> {
+        var fields = new LinkedHashMap<String, TypeInfo>();
+        for (var field : ((ExtTypeInfoRow) type.getExtTypeInfo()).getFields()) {
+          fields.put(field.getKey(), widened(field.getValue(), hasParameters));
+        }
+        yield TypeInfo.getTypeInfo(Value.ROW, 0, 0, new ExtTypeInfoRow(fields));
+      }
+      default -> type;
+    };
+  }
+}

@@ -1,0 +1,49 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Arrays keep values that exceed the type that H2 infers for their elements.
+class ArrayElementsTest extends Cases {
+  @BeforeEach
+  void fill() throws SQLException {
+    run(
+        "create table t(id int primary key, s text, c char(2))",
+        "insert into t values (1, 'longer', 'x'), (2, 'l', 'x')");
+  }
+
+  @Test
+  void aParameterBesideAShorterTextSelectsItsOwnRow() throws SQLException {
+    gives("1", "select id from t where s = any(array['a', ?])", "longer");
+    gives("1", "select id from t where s = any(array[c, ?]::text[])", "longer");
+    gives("1 changed", "delete from t where s = any(array['a', ?])", "longer");
+    gives("2", "select id from t");
+  }
+
+  @Test
+  void everyWayToBuildAnArrayKeepsTheText() throws SQLException {
+    for (String array :
+        new String[] {
+          "array[?, 'a']",
+          "array[coalesce(?, 'z')] || array['a']",
+          "array_append(array[coalesce(?, 'z')], 'a')",
+          "array(select coalesce(?, 'z'))",
+          "array_agg(coalesce(?, 'z'))"
+        }) {
+      gives("longer", "select (%s)[1] from t where id = 1".formatted(array), "longer");
+    }
+    gives("a;longer", "select x from unnest(array['a', ?]::text[]) u(x)", "longer");
+  }
+
+  @Test
+  void aTimestampKeepsItsFraction() throws SQLException {
+    run("create table w(at timestamp(0))", "insert into w values ('2024-01-01')");
+    gives("2024-01-01 00:00:00.5", "select (array[at + interval '0.5 second'])[1] from w");
+  }
+
+  @Test
+  void aCastStillShortens() throws SQLException {
+    gives("lo", "select (array['a', ?]::varchar(2)[])[2]", "longer");
+  }
+}
