@@ -43,7 +43,7 @@ final class ArrayElements {
   }
 
   private static boolean isArray(Expression expression) {
-    return expression.getType() instanceof TypeInfo type && type.getValueType() == Value.ARRAY;
+    return expression.getType() != null && expression.getType().getValueType() == Value.ARRAY;
   }
 
   private static void widen(Field field, Expression owner, boolean hasParameters) {
