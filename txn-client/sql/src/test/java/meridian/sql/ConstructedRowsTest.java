@@ -45,4 +45,13 @@ class ConstructedRowsTest extends Cases {
     run("create table t(n int)");
     gives("10", "select max(m) from unnest(array[1 + 1, 10]::int[]) u(m)");
   }
+
+  @Test
+  void anUntypedArrayIsRefusedInSubqueriesAfterFrom() throws SQLException {
+    String rows = "(select m from unnest(array[1 + 1, 10]) u(m))";
+    fails("0A000", "cast it", "select max(m) from %s s".formatted(rows));
+    fails("0A000", "cast it", "select max(m) from (select * from %s s) z".formatted(rows));
+    fails("0A000", "cast it", "with w as %s select max(m) from w".formatted(rows));
+    gives("10", "select max(m) from %s s".formatted(rows.replace("10]", "10]::int[]")));
+  }
 }

@@ -28,11 +28,15 @@ import org.h2.value.Value;
 ///
 /// The mark is the column's comment, which dumps keep and earlier drivers accept. It names the
 /// type, so it has no effect after a change of the type.
+///
+/// A computed time or timestamp gets microseconds, as in PostgreSQL.
 final class ComputedScales {
   private static final Field DATA = H2Release.field(CreateTable.class, "data");
 
   /// PostgreSQL rounds a quotient too, to at least this many digits.
   private static final int QUOTIENT_SCALE = 16;
+
+  private static final int MICROSECONDS = 6;
 
   /// The digits of a float that PostgreSQL converts to NUMERIC.
   private static final MathContext FLOAT_DIGITS = new MathContext(15);
@@ -50,20 +54,31 @@ final class ComputedScales {
     boolean isUnnamed = columns.isEmpty();
     for (int i = 0; i < isDeclared.size(); i++) {
       Expression value = query.getExpressions().get(i);
+      TypeInfo type = isDeclared.get(i) ? value.getType() : withMicroseconds(value.getType());
       if (isUnnamed) {
-        columns.add(new Column(value.getColumnNameForView(session, i, false), value.getType()));
+        columns.add(new Column(value.getColumnNameForView(session, i, false), type));
       } else if (i < columns.size() && columns.get(i).getType().getValueType() == Value.UNKNOWN) {
-        columns.set(i, new Column(columns.get(i).getName(), value.getType()));
+        columns.set(i, new Column(columns.get(i).getName(), type));
       } else {
         continue;
       }
-      TypeInfo type = value.getType();
       if (!isDeclared.get(i)
           && type.getValueType() == Value.NUMERIC
           && type.getScale() < QUOTIENT_SCALE) {
         columns.get(i).setComment(mark(type));
       }
     }
+  }
+
+  /// H2 gives the sum of a timestamp and an interval the timestamp's scale, which would round it.
+  private static TypeInfo withMicroseconds(TypeInfo type) {
+    return isTime(type) && type.getScale() < MICROSECONDS
+        ? TypeInfo.getTypeInfo(type.getValueType(), -1, MICROSECONDS, null)
+        : type;
+  }
+
+  private static boolean isTime(TypeInfo type) {
+    return DataType.isDateTimeType(type.getValueType()) && type.getValueType() != Value.DATE;
   }
 
   /// Refuses a value that a marked column would round.
@@ -114,7 +129,7 @@ final class ComputedScales {
 
   private static boolean isDeclared(Column column) {
     return column.getTable() instanceof QueryExpressionTable source
-        ? column.getType().getValueType() == Value.NUMERIC
+        ? (column.getType().getValueType() == Value.NUMERIC || isTime(column.getType()))
             && source.getQuery() != null
             && isDeclared(source.getQuery(), column.getColumnId())
         : !isMarked(column);

@@ -8,6 +8,7 @@ import org.h2.command.query.Select;
 import org.h2.expression.ExpressionColumn;
 import org.h2.message.DbException;
 import org.h2.table.FunctionTable;
+import org.h2.table.QueryExpressionTable;
 import org.h2.table.TableFilter;
 import org.h2.table.TableValueConstructorTable;
 import org.h2.value.Value;
@@ -26,6 +27,22 @@ final class ConstructedRows {
       case TableValueConstructorTable table -> List.of(H2Release.read(ROWS, table).orElseThrow());
       default -> List.of();
     };
+  }
+
+  /// Refuses an untyped `unnest` anywhere in a statement. This reads subqueries as they were
+  /// parsed: their plans come from a second text, but their columns keep the types from the first.
+  static void refuseUntyped(Prepared statement) {
+    for (Object part : PlanTree.parts(statement, ConstructedRows::parsedParts)) {
+      if (part instanceof TableFilter filter) {
+        refuseUntyped(filter, statement);
+      }
+    }
+  }
+
+  private static List<?> parsedParts(TableFilter filter) {
+    return filter.getTable() instanceof QueryExpressionTable table && table.getQuery() != null
+        ? List.of(table.getQuery())
+        : parts(filter);
   }
 
   /// H2 gives a column of `unnest` the type NULL if its parser cannot tell the type of the array.

@@ -119,6 +119,7 @@ final class Corrections implements DatabaseEventListener {
     if (statements.contains(statement)) {
       return;
     }
+    ConstructedRows.refuseUntyped(statement);
     boolean hasParameters =
         statement.getParameters() != null && !statement.getParameters().isEmpty();
     var recursive = new HashSet<String>();
