@@ -52,6 +52,9 @@ class ConstructedRowsTest extends Cases {
     fails("0A000", "cast it", "select max(m) from %s s".formatted(rows));
     fails("0A000", "cast it", "select max(m) from (select * from %s s) z".formatted(rows));
     fails("0A000", "cast it", "with w as %s select max(m) from w".formatted(rows));
+    fails("0A000", "cast it", "create view v as select m || '' x from %s s".formatted(rows));
+    run("create table t(n int)");
+    fails("0A000", "cast it", "insert into t select max(m) from %s s returning n".formatted(rows));
     gives("10", "select max(m) from %s s".formatted(rows.replace("10]", "10]::int[]")));
   }
 }

@@ -7,6 +7,7 @@ import org.h2.command.Prepared;
 import org.h2.command.query.Select;
 import org.h2.expression.ExpressionColumn;
 import org.h2.message.DbException;
+import org.h2.table.DataChangeDeltaTable;
 import org.h2.table.FunctionTable;
 import org.h2.table.QueryExpressionTable;
 import org.h2.table.TableFilter;
@@ -40,9 +41,11 @@ final class ConstructedRows {
   }
 
   private static List<?> parsedParts(TableFilter filter) {
-    return filter.getTable() instanceof QueryExpressionTable table && table.getQuery() != null
-        ? List.of(table.getQuery())
-        : parts(filter);
+    return switch (filter.getTable()) {
+      case QueryExpressionTable table when table.getQuery() != null -> List.of(table.getQuery());
+      case DataChangeDeltaTable table -> List.of(Corrections.change(table));
+      default -> parts(filter);
+    };
   }
 
   /// H2 gives a column of `unnest` the type NULL if its parser cannot tell the type of the array.

@@ -154,7 +154,7 @@ final class Corrections implements DatabaseEventListener {
   /// @param recursive the texts of the recursive queries so far
   private List<?> source(TableFilter table, Set<String> recursive) {
     if (table.getTable() instanceof DataChangeDeltaTable changed) {
-      return List.of(prepared(H2Release.read(CHANGE, changed).orElseThrow()));
+      return List.of(prepared(change(changed)));
     }
     if (table.getTable() instanceof RangeTable series) {
       SeriesIndex.install(table, series);
@@ -194,9 +194,14 @@ final class Corrections implements DatabaseEventListener {
     return table.getIndex() instanceof RepeatedScan repeated ? repeated.scan() : table.getIndex();
   }
 
-  private static Prepared prepared(Object statement) {
-    ((Prepared) statement).prepare();
-    return (Prepared) statement;
+  /// The statement whose RETURNING supplies the rows.
+  static Prepared change(DataChangeDeltaTable table) {
+    return H2Release.<Prepared>read(CHANGE, table).orElseThrow();
+  }
+
+  private static Prepared prepared(Prepared statement) {
+    statement.prepare();
+    return statement;
   }
 
   private void correct(Query query) {

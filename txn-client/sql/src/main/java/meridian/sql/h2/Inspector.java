@@ -102,6 +102,10 @@ final class Inspector {
               "RESTART IDENTITY: say ALTER TABLE t ALTER COLUMN id RESTART WITH 1 afterwards",
               "0A000");
         }
+        if (type == CommandInterface.CREATE_VIEW) {
+          // The stored text would hold the casts that H2 has derived from the wrong type.
+          ConstructedRows.refuseUntyped(session.prepare(sql));
+        }
         boolean isQuery = type == CommandInterface.SELECT;
         boolean isChange = isQuery && CHANGED_ROWS.matcher(sql).find();
         if (type == CommandInterface.SET && LAZY.matcher(sql).find()) {
