@@ -35,6 +35,15 @@ class ConstructedRowsTest extends Cases {
   }
 
   @Test
+  void aVolatileFunctionIsNotEvaluatedForEachRowOfAJoin() throws SQLException {
+    String draw = "unnest(array[random()]::float8[]) u(m)";
+    String join = "select count(distinct m) from generate_series(1, 3) s(n) left join %s on true";
+    gives("1", "select count(distinct m) from " + draw);
+    fails("0A000", "volatile", join.formatted(draw));
+    fails("0A000", "volatile", join.formatted("generate_series(1, (random() * 9)::int) u(m)"));
+  }
+
+  @Test
   void aStatementWithoutTablesIsRefusedToo() throws SQLException {
     String computed = "unnest(array[1 + 1, 10]) u(m)";
     gives("2;10", "select m from " + computed);

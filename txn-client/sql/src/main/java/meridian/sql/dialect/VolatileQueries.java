@@ -12,6 +12,7 @@ final class VolatileQueries {
       Set.of("RANDOM", "RAND", "SECURE_RAND", "GEN_RANDOM_UUID", "RANDOM_UUID", "UUID", "NEXTVAL");
 
   private static final Set<String> QUERIES = Set.of("SELECT", "WITH", "VALUES");
+  private static final Set<String> TABLES = Set.of("UNNEST", "GENERATE_SERIES");
   private static final Set<String> CONDITIONS = Set.of("WHERE", "HAVING", "QUALIFY");
   private static final Set<String> BEFORE_QUERY =
       Set.of("", "UNION", "EXCEPT", "INTERSECT", "ALL", "DISTINCT");
@@ -63,6 +64,9 @@ final class VolatileQueries {
             && clause == Place.REPEATED
             && Node.at(node.children(), 0).isAny(QUERIES)) {
           throw refusal("a subquery", "in a join or a condition");
+        }
+        if (isInnerVolatile && clause == Place.REPEATED && Node.at(level, i - 1).isAny(TABLES)) {
+          throw refusal("a table function", "in a join or a condition");
         }
         isVolatile |= isInnerVolatile;
       } else if (node.isName() && defined.contains(node.key()) && !isDefinition(level, i)) {
