@@ -448,8 +448,7 @@ public final class Admin {
   private ClusterMap rebuilt(ShardId id, ClusterMap map, Map<NodeId, Holding> census)
       throws Refused {
     checkAllHaveReported(id, map);
-    return Cutter.withoutCancellation(map, id)
-        .with(id, configuration(planRebuild(id, map, census).shard()));
+    return Rebuilds.withMembers(map, id, configuration(planRebuild(id, map, census).shard()));
   }
 
   private static Configuration configuration(ClusterMap.Shard rebuilt) {

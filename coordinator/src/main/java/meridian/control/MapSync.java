@@ -162,7 +162,8 @@ public final class MapSync {
     Configuration settled = replica.configuration();
     ClusterMap known = local.map();
     if (!known.with(replica.shard(), settled).equals(known)) {
-      local.change(before -> OpenOrders.pruned(before.with(replica.shard(), settled)));
+      local.change(
+          before -> OpenOrders.pruned(Rebuilds.withMembers(before, replica.shard(), settled)));
       local.note(replica.shard() + " has its replicas on " + MapText.names(settled.members()));
     }
   }

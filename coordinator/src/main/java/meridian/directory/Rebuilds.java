@@ -222,6 +222,17 @@ public final class Rebuilds {
     return map.with(new Wishes(map.automation(), map.wishes().policies(), settings));
   }
 
+  /// The map after the directory has learned of a shard's configuration. A rebuild of the shard
+  /// voids a cancellation of its plan. That holds again if the directory has lost the rebuild and
+  /// kept the cancellation (rule N11).
+  public static ClusterMap withMembers(ClusterMap map, ShardId id, Configuration members) {
+    boolean isRebuilt =
+        map.shard(id)
+            .filter(known -> generation(members.number()) > generation(known.configuration()))
+            .isPresent();
+    return (isRebuilt ? Cutter.withoutCancellation(map, id) : map).with(id, members);
+  }
+
   /// A map with the facts from an earlier generation that must never go back: which servers exist
   /// and which are retired, cessions, configurations, and the clock rule. Lost drains, policies and
   /// settings stay lost, since an operator may have changed them again.
@@ -278,8 +289,10 @@ public final class Rebuilds {
     for (Map.Entry<ShardId, Shard> each : earlier.shards().entrySet()) {
       Shard shard = each.getValue();
       all =
-          all.with(
-              each.getKey(), new Configuration(shard.configuration(), shard.members(), List.of()));
+          withMembers(
+              all,
+              each.getKey(),
+              new Configuration(shard.configuration(), shard.members(), List.of()));
     }
     for (ShardId id : map.shards().keySet()) {
       all = known.isDissolved(id) ? all.dissolved(id) : all;

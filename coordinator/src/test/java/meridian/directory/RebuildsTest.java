@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
+import meridian.model.Cessions.Withdrawal;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.RegionId;
@@ -54,6 +55,23 @@ class RebuildsTest {
     assertEquals(List.of("n4"), Rebuilds.awaited(heard));
     assertTrue(Rebuilds.awaited(in(State.RETIRED, 4, heard)).isEmpty());
     assertEquals(SETTLED, Rebuilds.heard(heard, n(4)).wishes().settings());
+  }
+
+  /// The directory's survivor has the cancellation, and lacks the rebuild of the ceding shard.
+  @Test
+  void aVoidCancellationDoesNotComeBack() throws Refused {
+    ClusterMap cancelled = Cutter.cancelled(Cutter.withdrawable(planned(Maps.ofServers(4))));
+    ClusterMap survivor = Rebuilds.begun(cancelled, configuration(1_000, 3), n(3)::equals);
+    assertEquals(
+        Withdrawal.IF_STALLED,
+        terms(Rebuilds.merged(survivor, cancelled.with(S2, configuration(1_000, 3)))));
+    assertEquals(
+        Withdrawal.REQUESTED,
+        terms(Rebuilds.merged(survivor, cancelled.with(S2, configuration(1, 3)))));
+  }
+
+  private static Withdrawal terms(ClusterMap map) {
+    return map.cuts().cessions().plan().orElseThrow().withdrawal();
   }
 
   @Test

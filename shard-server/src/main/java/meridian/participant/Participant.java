@@ -186,7 +186,8 @@ public final class Participant {
         .map()
         .filter(
             map ->
-                !UnconfirmedWithdrawal.ends(map, shard, group.configuration(), group.map())
+                !UnconfirmedWithdrawal.isPossible(group.configuration(), ledger.barrier())
+                    || !UnconfirmedWithdrawal.ends(map, shard, group.map())
                     || resharding.filter(Resharding::mayReportWithdrawal).isPresent());
   }
 

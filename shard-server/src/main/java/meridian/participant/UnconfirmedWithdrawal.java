@@ -1,5 +1,6 @@
 package meridian.participant;
 
+import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.ShardId;
@@ -10,12 +11,21 @@ import meridian.model.ShardMap;
 final class UnconfirmedWithdrawal {
   private UnconfirmedWithdrawal() {}
 
-  /// Whether the applied map of a shard that was just rebuilt ends with its own withdrawal, and its
-  /// node knows that from no other source.
-  static boolean ends(ShardMap applied, ShardId shard, Configuration present, ShardMap known) {
-    Cessions logged = applied.cessions();
+  /// Whether a replica's state may be from a time when its shard was just rebuilt. After a restart
+  /// or a state transfer, the state may be older than the configuration, and lack the entry that
+  /// overrules a withdrawal.
+  ///
+  /// @param applied the last barrier in the state
+  static boolean isPossible(Configuration present, Ballot applied) {
     return present.isRebuilt()
-        && logged.plan().isEmpty()
+        || (present.isAfterRebuild() && applied.configuration() < present.number());
+  }
+
+  /// Whether the applied map of a shard ends with its own withdrawal, and its node knows that from
+  /// no other source.
+  static boolean ends(ShardMap applied, ShardId shard, ShardMap known) {
+    Cessions logged = applied.cessions();
+    return logged.plan().isEmpty()
         && logged
             .last()
             .filter(made -> made.isWithdrawal() && made.from().equals(shard))

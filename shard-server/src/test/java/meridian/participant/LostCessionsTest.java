@@ -496,6 +496,22 @@ class LostCessionsTest {
     assertTrue(accepts("a"));
   }
 
+  /// The server ticks before it has read its stored map, and erases the heirs that it takes for
+  /// dissolved.
+  @Test
+  void anOverruledWithdrawalErasesNoHeirAfterARestart() {
+    rebuildWithUnchosenWithdrawal();
+    bench.skip(100_000_000);
+    bench.tick(); // Flushes the withdrawal.
+    record(PLANNED.ceded(Timestamp.ZERO), 6);
+    bench.pass(STEP);
+    assertEquals(Configuration.REBUILD_STEP + 1, reconfigure());
+
+    bench.restart();
+    assertTrue(bench.ledger().map().orElseThrow().isDissolved(HEIR));
+    assertFalse(bench.replica().group().map().isDissolved(HEIR));
+  }
+
   @Test
   void anUnchosenWithdrawalCountsOnceTheHeirAcceptsAPiece() {
     rebuildWithUnchosenWithdrawal();
