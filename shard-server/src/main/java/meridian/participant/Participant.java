@@ -201,7 +201,7 @@ public final class Participant {
     if (vote.isPresent()) {
       elector.drop(vote.get().txn(), out);
       NodeId to = Votes.coordinator(entry);
-      if (!to.equals(NodeId.NONE)) {
+      if (!to.equals(NodeId.NONE) && !Votes.isLeftToLeader(entry, ballot, group)) {
         unreported.add(to, ballot, elector.electorate(), leadership.full(vote.get()));
       }
     }

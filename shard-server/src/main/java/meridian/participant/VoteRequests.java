@@ -250,6 +250,7 @@ final class VoteRequests {
     }
     Optional<LogEntry> entry = records.unapplied(part.txn());
     entry
+        .filter(held -> !Votes.isLeftToLeader(held, group.logBallot(), group))
         .flatMap(Votes::of)
         .ifPresent(
             voted ->

@@ -193,6 +193,29 @@ class LostCessionsTest {
     assertForgotten(part);
   }
 
+  /// Two restarted followers hold the entry unapplied, and their votes would be a majority.
+  @Test
+  void aFollowerReportsNoVoteFromBeforeTheRebuild() {
+    TxnPart part = bench.part(bench.txn(), List.of(SHARD), List.of(), put("h", "1"));
+    bench.prepare(part);
+    bench.depose();
+    var grown =
+        new Configuration(
+            Configuration.REBUILD_STEP + 1, List.of(PEER, SELF, OTHER_PEER), List.of(PEER, SELF));
+    bench.from(PEER, new PaxosMessage.Members(SHARD, KEYS, 3, grown, PaxosMessage.Wish.KNOW));
+    var ballot = new Ballot(Ballot.before(grown.number()).round() + 1, PEER);
+    long slot = bench.log().slotLast() + 1;
+    var barrier = new Command.Barrier(ballot, Electorate.EMPTY, Optional.empty());
+    bench.sent.clear();
+    bench.accept(ballot, slot, List.of(new LogEntry(slot, ballot, barrier)));
+    assertEquals(ballot, bench.replica().group().logBallot());
+    assertEquals(List.of(), bench.votes());
+
+    bench.restart();
+    bench.prepare(part);
+    assertEquals(List.of(), bench.votes());
+  }
+
   private void assertForgotten(TxnPart part) {
     bench.prepare(part);
     assertEquals(
