@@ -53,6 +53,7 @@ import meridian.rights.Gate;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.server.LostServer;
 import meridian.server.NodeView;
+import meridian.sim.Chance;
 import meridian.sim.Machine;
 import meridian.storage.Feature;
 import meridian.storage.cells.CellStateStore;
@@ -69,6 +70,8 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   /// A retired server answers the command that has retired it before it exits.
   private static final long LAST_ANSWER_MICROS = 1_000_000;
+
+  private static final int LATE_START_PERCENT = 30;
 
   private static final Options DIRECTORY = Options.defaults().withTimeout(Duration.ofSeconds(5));
 
@@ -117,12 +120,27 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     this.admin = new Admin(this, local);
     cluster.peers().add(peer, site.id().isServer());
     peer.follow(firstMap());
+    Chance start = boot.chance().split("start of the control plane");
+    if (start.percent(LATE_START_PERCENT)) {
+      // As in production, the node may tick before it is given its stored map.
+      Duration delay = Duration.ofMillis(start.between(1, 50));
+      spawn(
+          () -> {
+            sleep(delay);
+            startControlPlane();
+          });
+    } else {
+      startControlPlane();
+    }
+  }
+
+  private void startControlPlane() {
     spawn(local::begin);
     Chore sync = new MapSync(this, local).chore();
     spawn(() -> repeat(sync, () -> cluster.interference().withholdsMapsFrom(site.id())));
-    if (boot.id().isServer()) {
+    if (site.id().isServer()) {
       var stored =
-          ((CellStateStore) cluster.world().machine(boot.id()).disk().state()).storedBytes();
+          ((CellStateStore) cluster.world().machine(site.id()).disk().state()).storedBytes();
       new Stewardship(this, local, stored, traffic)
           .chores()
           .forEach(chore -> spawn(() -> repeat(chore, () -> false)));
