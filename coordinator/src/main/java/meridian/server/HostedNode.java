@@ -162,6 +162,7 @@ public final class HostedNode {
             hlc,
             bound,
             log.recovered(),
+            log.archive(),
             state,
             new SplittableRandom(CHANCE.nextLong()),
             // The node's monotonic clock starts with its driver.

@@ -292,7 +292,8 @@ public final class Acceptor {
   }
 
   /// Drops the front of the log, whose effect the state holds durably.
-  void cut(long slotThrough, Effects out) {
+  void cut(LogWrite.Cut cut, Effects out) {
+    long slotThrough = cut.slotThrough();
     Invariant.check(
         slotThrough <= chosenThrough,
         "%s: cutting through %s, chosen %s",
@@ -301,7 +302,7 @@ public final class Acceptor {
         chosenThrough);
     if (slotThrough >= log.slotFirst() && slotThrough <= log.slotLast()) {
       log.cut(slotThrough, log.originOf(slotThrough));
-      out.write(new LogWrite.Cut(shard, slotThrough));
+      out.write(cut);
     }
   }
 

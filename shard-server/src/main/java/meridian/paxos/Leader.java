@@ -17,6 +17,8 @@ import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.node.Room;
+import meridian.storage.LogArchive;
+import meridian.storage.LogWrite;
 
 /// Phase 2 of one ballot, at its leader: sends every follower the log from where it is, counts who
 /// holds what, and knows what is chosen. A slot is chosen when a majority holds the log of this
@@ -31,6 +33,9 @@ public final class Leader {
   private static final long ACCEPT_MICROS_MAX = 500_000;
 
   private static final int ENTRIES_IN_FLIGHT_MAX = 8_192;
+
+  /// To read more from the disk in one step would hold up the node's clients.
+  private static final int PACED_ACCEPTS_PER_STEP_MAX = 2;
 
   /// What the leader knows of one follower.
   private static final class Progress {
@@ -56,6 +61,7 @@ public final class Leader {
     long excusedMicros = Long.MIN_VALUE;
 
     final Lag lag = new Lag();
+    final Pacing pacing = new Pacing();
 
     /// Whether it last asked for entries that are cut. It then gets the state, perhaps from another
     /// replica, and will want the log from the slot of that state on.
@@ -90,6 +96,12 @@ public final class Leader {
       this.isMember = isMember;
     }
 
+    /// The first slot that it is going to ask for, of a log that can be sent from `slotFirst` on.
+    /// The leader does not know the slot of the state that it receives.
+    long slotNeeded(long slotFirst) {
+      return needsSnapshot ? slotFirst : wanted >= slotFirst ? wanted : Long.MAX_VALUE;
+    }
+
     boolean isDamaged(Now now) {
       return now.monotonicMicros() < damagedUntilMicros;
     }
@@ -105,6 +117,7 @@ public final class Leader {
   private final Ballot ballot;
   private final long barrierSlot;
   private final Acceptor acceptor;
+  private final Archive archive;
   private final Spread spread;
   private final Map<NodeId, Progress> followers = new TreeMap<>();
 
@@ -132,6 +145,7 @@ public final class Leader {
       Ballot ballot,
       long barrierSlot,
       Acceptor acceptor,
+      LogArchive disk,
       Spread spread,
       Map<NodeId, PaxosMessage.Promise> promises,
       Now now) {
@@ -141,6 +155,7 @@ public final class Leader {
     this.ballot = ballot;
     this.barrierSlot = barrierSlot;
     this.acceptor = acceptor;
+    this.archive = new Archive(shard, acceptor.log(), disk);
     this.spread = spread;
     List<NodeId> others = new ArrayList<>(configuration.members());
     // Members before keep what they have until this configuration is settled (rule N6).
@@ -265,12 +280,33 @@ public final class Leader {
   /// The last slot that may be cut without leaving behind a follower who is up and needs the log.
   public long cutThroughMax(Now now) {
     long since = now.monotonicMicros() - timing.suspectMicros();
-    long first = acceptor.log().slotFirst();
+    return slotNeededBy(f -> f.heardMicros >= since) - 1;
+  }
+
+  /// The log is about to be cut through a slot: keeps on the disk what followers need of it. One
+  /// that is catching up may be silent for longer, since it would lose all its work (rule M13).
+  LogWrite.Cut archive(long slotThrough, Now now) {
+    long since = now.monotonicMicros() - timing.suspectMicros();
+    long longSince = now.monotonicMicros() - timing.transferMicrosMax();
+    return archive.cut(
+        slotThrough, slotNeededBy(f -> f.heardMicros >= (isCatchingUp(f) ? longSince : since)));
+  }
+
+  private boolean isCatchingUp(Progress follower) {
+    return follower.needsSnapshot || follower.wanted < acceptor.log().slotFirst();
+  }
+
+  private long slotNeededBy(Predicate<Progress> isUp) {
     return followers.values().stream()
-        .filter(f -> f.heardMicros >= since && (f.needsSnapshot || f.wanted >= first))
-        .mapToLong(f -> (f.needsSnapshot ? first : f.wanted) - 1)
+        .filter(isUp)
+        .mapToLong(f -> f.slotNeeded(slotFirst()))
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /// The first slot that this leader can send, from its log or from its archive.
+  long slotFirst() {
+    return archive.slotFirst();
   }
 
   /// Whether leadership is being handed over: then nothing new is to be proposed.
@@ -335,7 +371,7 @@ public final class Leader {
     long wanted = Math.min(slotWanted, acceptor.log().slotLast() + 1);
     // It has dropped all entries that came during its transfer, so none is under way (rule M12).
     boolean wasInTransfer = follower.needsSnapshot;
-    follower.needsSnapshot = wanted < acceptor.log().slotFirst();
+    follower.needsSnapshot = wanted < slotFirst();
     if (follower.needsSnapshot) {
       boolean due = now.monotonicMicros() - follower.resentMicros > timing.resendMicros();
       if (due) {
@@ -358,7 +394,7 @@ public final class Leader {
   }
 
   private void sendAgain(Progress follower) {
-    follower.next = Math.max(acceptor.log().slotFirst(), follower.wanted);
+    follower.next = Math.max(slotFirst(), follower.wanted);
     follower.wholeThrough = acceptor.log().slotLast();
   }
 
@@ -473,6 +509,7 @@ public final class Leader {
 
   /// Time has passed: heartbeats, and what has been under way for too long.
   void tick(Now now) {
+    archive.tick();
     for (Progress follower : followers.values()) {
       long lateMicros =
           now.monotonicMicros()
@@ -506,7 +543,8 @@ public final class Leader {
   /// before that would only add to it.
   private long underWayMicros(Progress follower) {
     Log log = acceptor.log();
-    long bytes = 0;
+    long bytes =
+        follower.pacing.bytesBetween(follower.wanted, Math.min(follower.next, log.slotFirst()));
     for (long slot = Math.max(follower.wanted, log.slotFirst());
         slot < follower.next && slot <= log.slotLast();
         slot++) {
@@ -535,8 +573,14 @@ public final class Leader {
 
   private void sendTo(NodeId to, Progress follower, Now now, boolean quietly, Effects out) {
     Log log = acceptor.log();
-    boolean spoke = false;
-    while (follower.next >= log.slotFirst()
+    if (follower.needsSnapshot) {
+      follower.pacing.stop();
+    } else if (follower.next < log.slotFirst()) {
+      follower.pacing.start();
+    }
+    boolean spoke = follower.pacing.isOn() && sendPaced(to, follower, now, out);
+    while (!follower.pacing.isOn()
+        && follower.next >= log.slotFirst()
         && follower.next <= log.slotLast()
         && follower.next - follower.wanted <= ENTRIES_IN_FLIGHT_MAX) {
       List<LogEntry> entries =
@@ -557,6 +601,30 @@ public final class Leader {
     }
   }
 
+  /// @return whether any entries were sent
+  private boolean sendPaced(NodeId to, Progress follower, Now now, Effects out) {
+    int sent = 0;
+    while (sent < PACED_ACCEPTS_PER_STEP_MAX
+        && follower.next >= slotFirst()
+        && follower.next <= acceptor.log().slotLast()
+        && follower.next - follower.wanted <= ENTRIES_IN_FLIGHT_MAX
+        && follower.pacing.hasRoom(follower.wanted, follower.next)) {
+      List<LogEntry> entries =
+          archive.from(follower.next, ENTRIES_PER_ACCEPT_MAX, BYTES_PER_ACCEPT_MAX);
+      if (entries.isEmpty()) {
+        break;
+      }
+      sendAccept(to, follower, entries, now, out);
+      follower.pacing.sent(entries);
+      follower.next += entries.size();
+      sent++;
+    }
+    if (follower.next > acceptor.log().slotLast()) {
+      follower.pacing.stop();
+    }
+    return sent > 0;
+  }
+
   /// Up to which slot followers can be told that what they hold is chosen. Where two votes decide,
   /// this leader's own is all that they need to know (rule P6).
   private long tellable() {
@@ -572,7 +640,7 @@ public final class Leader {
     // A follower that asks for cut entries may hold them without knowing that they are chosen. It
     // learns that from a heartbeat that joins on where the log begins (rule M5).
     boolean probesCut = entries.isEmpty() && follower.needsSnapshot;
-    long prev = (probesCut ? log.slotFirst() : Math.max(follower.next, log.slotFirst())) - 1;
+    long prev = (probesCut ? slotFirst() : Math.max(follower.next, slotFirst())) - 1;
     List<Long> bare = prev < follower.wholeThrough ? List.of() : spread.bare(entries, to);
     follower.told = tellable();
     follower.sentMicros = now.monotonicMicros();
@@ -583,7 +651,7 @@ public final class Leader {
             ballot,
             barrierSlot,
             prev,
-            log.originOf(prev),
+            archive.originOf(prev),
             Spread.strip(entries, bare),
             bare,
             log.slotLast(),

@@ -182,8 +182,18 @@ public final class Replica {
   }
 
   /// Drops the front of the log, whose effect the state holds durably.
-  public void cut(long slotThrough, Effects out) {
-    acceptor.cut(slotThrough, out);
+  public void cut(long slotThrough, Now now, Effects out) {
+    acceptor.cut(
+        leader
+            .filter(_ -> acceptor.log().holds(slotThrough))
+            .map(leading -> leading.archive(slotThrough, now))
+            .orElseGet(() -> new LogWrite.Cut(shard, slotThrough)),
+        out);
+  }
+
+  /// The first slot of the log that this replica can send, if only from its archive.
+  public long slotFirstToSend() {
+    return leader.map(Leader::slotFirst).orElse(acceptor.log().slotFirst());
   }
 
   /// Appends a command to the log. Only while this replica leads.

@@ -12,6 +12,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.storage.LogArchive;
 
 /// What a group's log drives. The replica calls it; all calls come from within a step.
 public interface StateMachine {
@@ -77,6 +78,11 @@ public interface StateMachine {
 
   /// Somebody has to know who the members are now, or whether he is still wanted (rule N7).
   default void tellMembers(NodeId to, Effects out) {}
+
+  /// Where a leader reads the entries that it has cut and keeps for followers (rule M13).
+  default LogArchive archive() {
+    return LogArchive.NONE;
+  }
 
   /// A follower wants entries that are cut: it needs a snapshot.
   void offerSnapshot(NodeId follower, Ballot ballot, Effects out);

@@ -123,6 +123,7 @@ final class Succession {
             running.ballot,
             barrierSlot,
             acceptor,
+            machine.archive(),
             new Spread(electorate, fastPath.bareBytes()),
             running.promises(),
             now);

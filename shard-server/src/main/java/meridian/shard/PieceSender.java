@@ -15,7 +15,6 @@ import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.participant.Settings;
-import meridian.paxos.Log;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StatePiece;
 import meridian.storage.StateReader;
@@ -106,14 +105,15 @@ final class PieceSender {
 
   /// Sends a piece, if what comes after it is still in the log.
   ///
+  /// @param slotFirst of the log, with its archive
   /// @throws meridian.storage.CorruptRecord if a version in it is stored damaged
-  void onFetch(StateMessage.SnapshotFetch m, NodeId from, Log log, Now now, Effects out) {
+  void onFetch(StateMessage.SnapshotFetch m, NodeId from, long slotFirst, Now now, Effects out) {
     Optional<Tables> tables = state.tables(shard);
     if (tables.filter(Tables::isWhole).isEmpty()) {
       // The receiver would take what is not stored here yet for deleted. It asks another replica.
       return;
     }
-    if (m.slot() > tables.get().slot() || log.slotFirst() > m.slot() + 1) {
+    if (m.slot() > tables.get().slot() || slotFirst > m.slot() + 1) {
       // That snapshot is not to be had here any more.
       out.send(from, refusal(m, m.after()));
       return;

@@ -29,6 +29,7 @@ import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.paxos.PaxosMessage;
 import meridian.storage.Feature;
+import meridian.storage.LogArchive;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
 import meridian.storage.StateFlush;
@@ -48,6 +49,7 @@ public final class ShardNode implements Node {
   private final ClusterClock clusterClock;
   private final LiveLayout layout;
   private final Tuning tuning;
+  private final LogArchive archive;
   private final StateReader state;
   private final RandomGenerator random;
   private final NavigableMap<ShardId, ShardReplica> replicas = new TreeMap<>();
@@ -80,6 +82,20 @@ public final class ShardNode implements Node {
     GOES_ON
   }
 
+  /// A node whose log store has no archive.
+  public ShardNode(
+      NodeId self,
+      Layout layout,
+      Tuning tuning,
+      Hlc hlc,
+      Timestamp clockBound,
+      SortedMap<ShardId, RecoveredLog> recovered,
+      StateReader state,
+      RandomGenerator random,
+      Now now) {
+    this(self, layout, tuning, hlc, clockBound, recovered, LogArchive.NONE, state, random, now);
+  }
+
   /// @param hlc this node's clock, started from `clockBound`
   /// @param layout that the cluster began with
   /// @param recovered what the log store found; a shard that is not there was never held by this
@@ -91,10 +107,12 @@ public final class ShardNode implements Node {
       Hlc hlc,
       Timestamp clockBound,
       SortedMap<ShardId, RecoveredLog> recovered,
+      LogArchive archive,
       StateReader state,
       RandomGenerator random,
       Now now) {
     this.self = self;
+    this.archive = archive;
     this.layout = new LiveLayout(layout, tuning.settings());
     this.tuning = tuning;
 
@@ -133,7 +151,8 @@ public final class ShardNode implements Node {
 
   private ShardReplica open(ShardMap.Shard shard, RecoveredLog log, Now now, Effects out) {
     ShardReplica replica =
-        new ShardReplica(shard, self, layout, tuning, buffer, log, state, random, now, out);
+        new ShardReplica(
+            shard, self, layout, tuning, buffer, log, archive, state, random, now, out);
     replicas.put(shard.id(), replica);
     return attention.stepped(replica);
   }

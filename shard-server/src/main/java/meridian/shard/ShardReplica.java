@@ -35,6 +35,7 @@ import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
 import meridian.paxos.StateMachine;
 import meridian.storage.CorruptRecord;
+import meridian.storage.LogArchive;
 import meridian.storage.RecoveredLog;
 import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
@@ -47,7 +48,7 @@ public final class ShardReplica implements StateMachine {
   private static final long IDLE_FLUSHES = 10;
 
   /// So many times more of the log is kept while another replica is being brought up to date. The
-  /// log is in memory, and nobody may fill that by being slow.
+  /// log is in memory, and nobody may fill that by being slow. A leader archives the rest.
   private static final long WANTED_TIMES = 4;
 
   /// However many replicas a node has, together they retain about as much as this many would.
@@ -72,6 +73,7 @@ public final class ShardReplica implements StateMachine {
   private final LiveLayout layout;
   private final Tuning tuning;
   private final WriteBuffer buffer;
+  private final LogArchive archive;
   private final StateReader state;
   private final RandomGenerator random;
   private final Replica replica;
@@ -106,6 +108,7 @@ public final class ShardReplica implements StateMachine {
       Tuning tuning,
       WriteBuffer buffer,
       RecoveredLog recovered,
+      LogArchive archive,
       StateReader state,
       RandomGenerator random,
       Now now,
@@ -114,6 +117,7 @@ public final class ShardReplica implements StateMachine {
     this.layout = layout;
     this.tuning = tuning;
     this.buffer = buffer;
+    this.archive = archive;
     this.state = state;
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer);
@@ -252,7 +256,8 @@ public final class ShardReplica implements StateMachine {
         transfer.onOffer(m, from, replica.applied(), now, out);
       }
       case StateMessage.SnapshotFetch m ->
-          orRepair(() -> sender.onFetch(m, from, group.log(), now, out), now, out);
+          orRepair(() -> sender.onFetch(m, from, replica.slotFirstToSend(), now, out), now, out);
+      case StateMessage.SnapshotChunk m when transfer.isLateRefusal(m, from) -> {}
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
       case StateMessage.RepairFetch m ->
           orRepair(() -> damage.onRepairFetch(m, from, out), now, out);
@@ -454,7 +459,7 @@ public final class ShardReplica implements StateMachine {
         Math.min(
             log.cutThroughToKeep(tuning.retainedEntries() / sharers, bytes / sharers),
             Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, WANTED_TIMES * bytes)));
-    replica.cut(Math.min(flushedTables.slot(), through), out);
+    replica.cut(Math.min(flushedTables.slot(), through), now, out);
   }
 
   private void onChunk(StateMessage.SnapshotChunk m, Now now, Effects out) {
@@ -598,6 +603,11 @@ public final class ShardReplica implements StateMachine {
   @Override
   public void confirmed(long probe, Now now, Effects out) {
     participant.confirmed(probe);
+  }
+
+  @Override
+  public LogArchive archive() {
+    return archive;
   }
 
   @Override

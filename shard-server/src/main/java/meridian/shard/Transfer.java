@@ -141,6 +141,13 @@ final class Transfer {
         .ifPresent(running -> running.retryMicros = now.monotonicMicros() + RETRY_MICROS);
   }
 
+  /// Whether a replica refuses that is not the source any more. A near replica keeps less of the
+  /// log than the leader, and its refusal must not count as the leader's (rule M13).
+  boolean isLateRefusal(StateMessage.SnapshotChunk m, NodeId from) {
+    return m.sentAtSlot() == NOT_TO_BE_HAD
+        && incoming.filter(running -> !from.equals(running.source)).isPresent();
+  }
+
   /// A piece has arrived. The caller brings what is returned to disk, and calls `stored` when it
   /// is.
   ///

@@ -22,6 +22,11 @@ public interface LogStore extends AutoCloseable {
   ///   durable is no longer known
   void commit(List<LogWrite> batch);
 
+  /// The entries that were cut and are kept for followers.
+  default LogArchive archive() {
+    return LogArchive.NONE;
+  }
+
   @Override
   void close();
 

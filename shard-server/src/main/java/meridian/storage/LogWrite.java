@@ -18,7 +18,16 @@ public sealed interface LogWrite {
 
   /// Drops every entry at or before a slot, which the state store holds the effect of. If the log
   /// ended before the slot, it goes on just after it.
-  record Cut(ShardId shard, long slotThrough) implements LogWrite {}
+  ///
+  /// @param archiveFrom cut entries from this slot on are to stay in the [LogArchive]; it is not
+  ///   stored, so a start finds them cut like all others
+  /// @param bytes about the size of the entries that this write adds to the archive
+  record Cut(ShardId shard, long slotThrough, long archiveFrom, long bytes) implements LogWrite {
+    /// Leaves nothing in the shard's archive.
+    public Cut(ShardId shard, long slotThrough) {
+      this(shard, slotThrough, Long.MAX_VALUE, 0);
+    }
+  }
 
   /// What was promised, and whose log this is.
   record Ballots(ShardId shard, Ballot promised, Ballot logBallot) implements LogWrite {}

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import meridian.node.Effects;
+import meridian.node.Now;
 import org.junit.jupiter.api.Test;
 
 /// A leader that has cut its log meets followers that do not know how far the log is chosen.
@@ -33,7 +34,7 @@ class CutLogTest {
   private void electALeaderThatHasCutFiveSlots() {
     group.chooseFive(B, A);
     group.get(B).restart();
-    group.get(A).replica().cut(5, new Effects());
+    group.get(A).replica().cut(5, new Now(0, 0), new Effects());
     group.electUnheard(A, B);
     group.lose(letter -> true);
   }

@@ -128,7 +128,7 @@ class FollowerTest {
 
     void cut() {
       Effects out = new Effects();
-      replica.cut(applied, out);
+      replica.cut(applied, new Now(0, 0), out);
       out.writes().forEach(disk::apply);
     }
 

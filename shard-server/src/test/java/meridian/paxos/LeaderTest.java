@@ -25,6 +25,8 @@ import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.sim.Exhaustive;
+import meridian.storage.LogArchive;
+import meridian.storage.LogWrite;
 import org.junit.jupiter.api.Test;
 
 /// Counting, at the leader of one ballot.
@@ -55,6 +57,7 @@ class LeaderTest {
               BALLOT,
               BARRIER_SLOT,
               acceptor,
+              LogArchive.NONE,
               new Spread(Electorate.EMPTY, 0),
               new TreeMap<>(),
               NOW);
@@ -83,7 +86,7 @@ class LeaderTest {
     var of = new Fixture(FIVE.subList(0, 3));
     of.leader.selfAccepted(5);
     of.leader.accepted(Entries.C, 5, 0, NOW);
-    of.acceptor.cut(3, new Effects());
+    of.acceptor.cut(new LogWrite.Cut(Entries.SHARD, 3), new Effects());
     assertEquals(5, of.leader.cutThroughMax(NOW));
     assertTrue(of.leader.behind(Entries.B, 1, 0, new Now(1_000_000, 1_000_000)));
     assertEquals(3, of.leader.cutThroughMax(NOW));

@@ -3,12 +3,211 @@ package meridian.shard;
 import static meridian.shard.TransferBench.A;
 import static meridian.shard.TransferBench.B;
 import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.commit.CoordinatorMessage;
+import meridian.ledger.StateMessage;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.participant.Settings;
+import meridian.paxos.FastPath;
+import meridian.paxos.Log;
+import meridian.paxos.Timing;
+import meridian.storage.LogArchive;
 import org.junit.jupiter.api.Test;
 
-/// Rule M12: a state transfer while clients write.
+/// Rules M12 and M13: a state transfer while clients write.
 class BusyTransferTest {
+  private static final int PIECE_BYTES = 4_096;
+  private static final long STEP_MICROS = 50_000;
+
+  private final TransferBench bench =
+      new TransferBench(
+          new Tuning(Timing.WIDE_AREA, Settings.DEFAULT, PIECE_BYTES, 1, 1, 0, 500, FastPath.OFF));
+
+  private int keys;
+
+  /// The state has 60 pieces, and the log in memory as much as 8. C stores four in each step.
+  BusyTransferTest() {
+    bench.run(STEP_MICROS, A, B, C);
+    bench.run(1_000_000, A, B);
+    for (int i = 0; i < 60; i++) {
+      bench.write(A, "state" + i, PIECE_BYTES, A, B);
+    }
+    bench.run(1_000_000, A, B);
+    bench.machines.get(C).isSlow = true;
+  }
+
+  @Test
+  void oneTransferIsEnoughUnderASteadyLoad() {
+    catchUpUnderLoad();
+
+    assertEquals(1, attempts());
+    assertEquals(0, refusals());
+    load(2);
+    assertEquals(0, archived(), "the archive outlasts its use");
+  }
+
+  /// B keeps no archive, and soon refuses. Its refusal comes again after C has turned to A.
+  @Test
+  void theLeaderContinuesWhatANearReplicaHasBegun() {
+    bench.step(C, new Input.Measured(A, 100_000));
+    bench.step(C, new Input.Measured(B, 500));
+    for (int i = 0; fromB().noneMatch(m -> m.sentAtSlot() == PieceSender.NOT_TO_BE_HAD); i++) {
+      assertTrue(i < 100, "B does not refuse");
+      load(1);
+    }
+    load(2);
+    // C asks for the next piece, which does not come yet.
+    for (int i = 0; i < 4; i++) {
+      bench.endFlush(C);
+    }
+    var asked = (StateMessage.SnapshotFetch) bench.letters.getLast().message();
+    var late =
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            asked.ballot(),
+            asked.slot(),
+            asked.after(),
+            PieceSender.NOT_TO_BE_HAD,
+            List.of(),
+            List.of(),
+            Optional.empty());
+    bench.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
+
+    catchUpUnderLoad();
+
+    assertEquals(1, attempts());
+  }
+
+  @Test
+  void aPauseOfTheReceiverDoesNotEndItsTransfer() {
+    loadUntilArchived();
+    for (int i = 0; i < 60; i++) {
+      step(A, B);
+    }
+
+    catchUpUnderLoad();
+
+    assertEquals(1, attempts());
+  }
+
+  @Test
+  void aReceiverThatIsDownLosesTheArchive() {
+    loadUntilArchived();
+    bench.run(12_000_000, A, B);
+    step(A, B);
+
+    assertEquals(0, archived());
+  }
+
+  /// C stores one piece in a second, in which clients write twenty.
+  @Test
+  void aSlowReceiverHoldsBackNoWriteAndFillsNeitherHeapNorDisk() {
+    bench.machines.get(A).disk.limitArchive(40 * PIECE_BYTES);
+    loadUntilArchived();
+    bench.machines.get(C).isStuck = true;
+    for (int second = 0; second < 8; second++) {
+      bench.endFlush(C);
+      load(20);
+      Log log = bench.machines.get(A).replica().group().log();
+      assertTrue(log.slotLast() - log.slotFirst() < 30, "the log in memory grows");
+      assertTrue(archived() < 120, archived() + " entries are archived");
+    }
+
+    assertEquals(0, refusals());
+    assertTrue(attempts() > 1, "the leader does not notice what its disk has dropped");
+  }
+
+  @Test
+  void aSecondTransferIsLikeTheFirst() {
+    catchUpUnderLoad();
+    bench.run(1_000_000, A, B);
+    for (int i = 0; i < 30; i++) {
+      step(A, B);
+    }
+    bench.delivered.clear();
+
+    catchUpUnderLoad();
+
+    assertEquals(1, attempts());
+    assertEquals(0, refusals());
+  }
+
+  @Test
+  void aRestartOfTheLeaderCostsOneMoreTransfer() {
+    loadUntilArchived();
+    bench.machines.get(C).isStuck = true;
+    bench.restart(A);
+    Log log = bench.machines.get(A).replica().group().log();
+    assertTrue(log.slotLast() - log.slotFirst() < 30, "the start has loaded the archive");
+    bench.run(3_000_000, A, B);
+    bench.machines.get(C).isStuck = false;
+
+    catchUpUnderLoad();
+
+    assertEquals(2, attempts());
+  }
+
+  private void loadUntilArchived() {
+    for (int i = 0; archived() < 5; i++) {
+      assertTrue(i < 100, "nothing is archived");
+      load(1);
+    }
+  }
+
+  private void catchUpUnderLoad() {
+    for (int i = 0; bench.slot(C) < bench.slot(A) - 2; i++) {
+      assertTrue(i < 200, "the transfer does not end");
+      load(1);
+    }
+    bench.catchUp(leader());
+  }
+
+  private void load(int steps) {
+    for (int i = 0; i < steps; i++) {
+      step(A, B, C);
+    }
+  }
+
+  private void step(NodeId... up) {
+    bench.write(leader(), "load" + keys++, PIECE_BYTES, up);
+    bench.run(STEP_MICROS, up);
+  }
+
+  private NodeId leader() {
+    return bench.leads(A) ? A : B;
+  }
+
+  private long archived() {
+    LogArchive archive = bench.machines.get(A).log.archive();
+    return archive.cutThrough(SHARD) - archive.droppedThrough(SHARD);
+  }
+
+  private long attempts() {
+    return bench.fetches().stream().map(StateMessage.SnapshotFetch::slot).distinct().count();
+  }
+
+  private Stream<StateMessage.SnapshotChunk> fromB() {
+    return bench.delivered.stream()
+        .filter(letter -> letter.from().equals(B))
+        .map(TransferBench.Letter::message)
+        .filter(StateMessage.SnapshotChunk.class::isInstance)
+        .map(StateMessage.SnapshotChunk.class::cast);
+  }
+
+  private long refusals() {
+    return bench.delivered.stream()
+        .filter(letter -> letter.message() instanceof CoordinatorMessage.Busy)
+        .count();
+  }
+
   /// The leader sends these entries during the transfer too, and C drops them.
   @Test
   void theLogFollowsATransferAtOnceHoweverMuchWasWrittenMeanwhile() {

@@ -99,6 +99,7 @@ final class TransferBench {
           new Hlc(Timestamp.ZERO, 500),
           log.recoveredClockBound(),
           log.recovered(),
+          log.archive(),
           state,
           new Random(id.number()),
           now);
@@ -152,7 +153,15 @@ final class TransferBench {
   private void endFlushes(NodeId id) {
     Machine machine = machines.get(id);
     while (!machine.isStuck && !machine.flushes.isEmpty()) {
-      StateFlush flush = machine.flushes.remove();
+      endFlush(id);
+    }
+  }
+
+  /// Ends the oldest flush that is under way, even on a stuck machine.
+  void endFlush(NodeId id) {
+    Machine machine = machines.get(id);
+    StateFlush flush = machine.flushes.poll();
+    if (flush != null) {
       machine.state.flush(flush);
       step(id, new Input.Flushed(flush.shard(), flush.tables().slot()));
     }

@@ -114,7 +114,7 @@ class TransferTest {
         new StateMessage.SnapshotFetch(
             SHARD, replica.replica().ballot(), slot, new StateMessage.Cursor.Keys(Key.EMPTY));
     Effects out = new Effects();
-    sending.onFetch(first, C, replica.group().log(), bench.now(), out);
+    sending.onFetch(first, C, replica.group().log().slotFirst(), bench.now(), out);
     assertEquals(1, out.sendsAhead().size() + out.sends().size());
   }
 
@@ -299,7 +299,7 @@ class TransferTest {
     receiving.onOffer(offer, A, 0, bench.now(), asked);
     var fetch = (StateMessage.SnapshotFetch) asked.sendsAhead().getFirst().message();
     Effects sent = new Effects();
-    sending.onFetch(fetch, C, source.replica().group().log(), bench.now(), sent);
+    sending.onFetch(fetch, C, source.replica().group().log().slotFirst(), bench.now(), sent);
     var chunk = (StateMessage.SnapshotChunk) sent.sendsAhead().getFirst().message();
     assertTrue(
         receiving
@@ -488,7 +488,7 @@ class TransferTest {
     Effects sent = new Effects();
     Log log = bench.machines.get(A).replica().group().log();
     var alone = new StateMessage.SnapshotFetch(SHARD, fetch.ballot(), fetch.slot(), fetch.after());
-    sending.onFetch(alone, C, log, bench.now(), sent);
+    sending.onFetch(alone, C, log.slotFirst(), bench.now(), sent);
     var chunk = (StateMessage.SnapshotChunk) sent.sendsAhead().getFirst().message();
     Ledger ledger = bench.machines.get(C).replica().ledger();
     return receiving
@@ -555,7 +555,7 @@ class TransferTest {
     sending.onFetch(
         new StateMessage.SnapshotFetch(SHARD, new Ballot(1, A), slot, start),
         follower,
-        source.replica().group().log(),
+        source.replica().group().log().slotFirst(),
         bench.now(),
         new Effects());
     return slot;

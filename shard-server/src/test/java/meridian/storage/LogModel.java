@@ -62,7 +62,7 @@ public final class LogModel {
       case 0 -> new LogWrite.ClockBound(new Timestamp(random.nextLong(1, 1_000)));
       case 1 -> new LogWrite.Ballots(shard, Samples.ballot(random), Samples.ballot(random));
       case 2 -> new LogWrite.Truncate(shard, random.nextLong(first, last + 2));
-      case 3 -> new LogWrite.Cut(shard, random.nextLong(first - 1, last + 1));
+      case 3 -> cut(shard, random.nextLong(first - 1, last + 1));
       case 4 -> new LogWrite.Cut(shard, random.nextLong(first, last + 5)); // a snapshot came
       case 5 -> random.nextBoolean() ? new LogWrite.Repaired(shard) : new LogWrite.Lost(shard);
       case 25 -> new LogWrite.Configured(shard, Samples.configuration(random));
@@ -81,6 +81,13 @@ public final class LogModel {
     };
   }
 
+  /// Every other cut archives, which must not show in what a start finds.
+  private static LogWrite cut(ShardId shard, long slot) {
+    return slot % 2 == 0
+        ? new LogWrite.Cut(shard, slot)
+        : new LogWrite.Cut(shard, slot, slot / 2, 1);
+  }
+
   private void take(LogWrite write) {
     switch (write) {
       case LogWrite.Append(ShardId shard, LogEntry entry) -> {
@@ -95,7 +102,7 @@ public final class LogModel {
           putEntries(shard, log.cutThrough(), slots(log, 0, slotFrom - 1));
         }
       }
-      case LogWrite.Cut(ShardId shard, long slotThrough) -> {
+      case LogWrite.Cut(ShardId shard, long slotThrough, long _, long _) -> {
         RecoveredLog log = log(shard);
         if (slotThrough > log.cutThrough()) {
           putEntries(shard, slotThrough, slots(log, slotThrough + 1, Long.MAX_VALUE));

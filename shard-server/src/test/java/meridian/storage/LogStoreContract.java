@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -102,6 +103,51 @@ public abstract class LogStoreContract {
       reopen().commit(List.of(append(slots + i)));
     }
     assertEquals(42, slotsOf(SHARD).size());
+  }
+
+  /// Rule M13. Some of the entries are cut in the commit that appends them.
+  @Test
+  void archivedEntriesCanBeReadUntilTheyAreDropped() {
+    LogStore store = reopen();
+    List<LogEntry> entries =
+        LongStream.rangeClosed(1, 6).mapToObj(slot -> Samples.entry(slot, random)).toList();
+    List<LogWrite> batch = new ArrayList<>();
+    entries.forEach(entry -> batch.add(new LogWrite.Append(SHARD, entry)));
+    batch.add(new LogWrite.Cut(SHARD, 2, 1, 100));
+    store.commit(batch);
+    store.commit(List.of(new LogWrite.Cut(SHARD, 4, 2, 100)));
+    assertEquals(entries.subList(0, 2), store.archive().read(SHARD, 1, 9, Long.MAX_VALUE));
+    assertEquals(entries.subList(2, 3), store.archive().read(SHARD, 3, 9, 1));
+
+    store.commit(List.of(new LogWrite.Cut(SHARD, 5, 3, 100)));
+    assertEquals(2, store.archive().droppedThrough(SHARD));
+    assertEquals(List.of(), store.archive().read(SHARD, 2, 9, Long.MAX_VALUE));
+    assertEquals(entries.subList(3, 4), store.archive().read(SHARD, 4, 9, Long.MAX_VALUE));
+    assertEquals(List.of(6L), slotsOf(SHARD));
+  }
+
+  @Test
+  void aFailedCommitLeavesTheArchiveAsItWas() {
+    LogStore store = reopen();
+    store.commit(List.of(append(1), append(2), append(3), new LogWrite.Cut(SHARD, 1, 1, 100)));
+
+    assertThrows(
+        Invariant.Broken.class, () -> store.commit(List.of(new LogWrite.Cut(SHARD, 2), append(9))));
+
+    store.commit(List.of(append(4)));
+    assertEquals(1, store.archive().read(SHARD, 1, 9, Long.MAX_VALUE).size());
+  }
+
+  /// It may come back, and fill the same slots again.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaThatLeavesTakesItsArchiveAlong(boolean restarts) {
+    LogStore store = reopen();
+    store.commit(List.of(append(1), append(2), new LogWrite.Cut(SHARD, 2, 1, 100)));
+
+    (restarts ? reopen() : store).commit(List.of(new LogWrite.Left(SHARD, Ballot.ZERO)));
+
+    assertEquals(RecoveredLog.EMPTY, Samples.recovered(reopen(), SHARD));
   }
 
   @Test

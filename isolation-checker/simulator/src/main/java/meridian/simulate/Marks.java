@@ -39,6 +39,9 @@ final class Marks implements Observer {
 
   private final SortedMap<TxnId, List<ShardId>> divisions = new TreeMap<>();
 
+  /// The last durable cut of each replica's log.
+  private final SortedMap<NodeId, SortedMap<ShardId, LogWrite.Cut>> cuts = new TreeMap<>();
+
   /// @param listener told of each mark, and of the machine that has reached it
   Marks(World world, BiConsumer<Mark, NodeId> listener) {
     this.world = world;
@@ -56,10 +59,25 @@ final class Marks implements Observer {
       case ClientMessage.Commit m -> requested(m.txn(), to);
       case ClientMessage.Execute m -> requested(m.txn(), to);
       case ParticipantMessage.PrepareTxn m -> voteRequested(m.part(), from);
-      case PaxosMessage.Accept m ->
-          m.entries().forEach(entry -> of(entry).ifPresent(mark -> reached(mark, from)));
+      case PaxosMessage.Accept m -> entriesSent(m, from);
       default -> of(message).ifPresent(mark -> reached(mark, from));
     }
+  }
+
+  private void entriesSent(PaxosMessage.Accept m, NodeId leader) {
+    m.entries().forEach(entry -> of(entry).ifPresent(mark -> reached(mark, leader)));
+    LogWrite.Cut cut = cutsOf(leader).get(m.shard());
+    long slot = m.slotPrev() + 1;
+    if (cut != null
+        && !m.entries().isEmpty()
+        && cut.archiveFrom() <= slot
+        && slot <= cut.slotThrough()) {
+      reached(Mark.ARCHIVED_ENTRIES_SENT, leader);
+    }
+  }
+
+  private SortedMap<ShardId, LogWrite.Cut> cutsOf(NodeId machine) {
+    return cuts.computeIfAbsent(machine, _ -> new TreeMap<>());
   }
 
   private void requested(TxnId txn, NodeId coordinator) {
@@ -126,6 +144,7 @@ final class Marks implements Observer {
     for (LogWrite write : batch) {
       switch (write) {
         case LogWrite.Truncate _ -> reached(Mark.LOG_TRUNCATED, machine);
+        case LogWrite.Cut cut -> cutsOf(machine).put(cut.shard(), cut);
         case LogWrite.Left _ -> reached(Mark.REPLICA_LEFT, machine);
         case LogWrite.Repaired _ -> reached(Mark.LOG_REPAIRED, machine);
         case LogWrite.Configured w when w.configuration().equals(Configuration.DISSOLVED) ->

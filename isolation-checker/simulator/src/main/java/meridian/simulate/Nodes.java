@@ -28,6 +28,7 @@ final class Nodes {
             hlc,
             boot.log().recoveredClockBound(),
             boot.log().recovered(),
+            boot.log().archive(),
             boot.state(),
             boot.chance(),
             boot.now());

@@ -152,6 +152,7 @@ final class ThreeRegions {
             hlc,
             boot.log().recoveredClockBound(),
             boot.log().recovered(),
+            boot.log().archive(),
             boot.state(),
             boot.chance(),
             boot.now());

@@ -3,9 +3,11 @@ package meridian.storage.cells;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.LongSupplier;
 import meridian.model.Invariant;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.storage.LogArchive;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
@@ -17,6 +19,8 @@ public final class CellLogStore implements LogStore {
   private final Cells cells;
   private final RecordFormat format;
   private final LogIndex index;
+  private final CellLogArchive archive;
+  private final LongSupplier archiveBytesMax;
   private final Timestamp recoveredClockBound;
   private final List<String> damage;
 
@@ -25,10 +29,13 @@ public final class CellLogStore implements LogStore {
 
   /// Reads the log back.
   ///
+  /// @param archiveBytesMax how much the archives of all shards may hold now; asked when one grows
   /// @throws meridian.storage.StoreUnusable if something is damaged that peers have no copy of
-  public CellLogStore(Cells cells, RecordFormat format) {
+  public CellLogStore(Cells cells, RecordFormat format, LongSupplier archiveBytesMax) {
     this.cells = cells;
     this.format = format;
+    this.archive = new CellLogArchive(cells, format);
+    this.archiveBytesMax = archiveBytesMax;
     LogRecovery recovery =
         cells.read(
             reader -> {
@@ -63,7 +70,7 @@ public final class CellLogStore implements LogStore {
     if (batch.isEmpty()) {
       return;
     }
-    LogBatch changes = new LogBatch(index, format);
+    LogBatch changes = new LogBatch(index, format, archiveBytesMax);
     try {
       changes.markDamage();
       batch.forEach(changes::take);
@@ -74,6 +81,12 @@ public final class CellLogStore implements LogStore {
       throw notDone;
     }
     recovered = Optional.empty();
+    archive.committed(index.archive);
+  }
+
+  @Override
+  public LogArchive archive() {
+    return archive;
   }
 
   @Override

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import meridian.log.Ballot;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
@@ -27,6 +29,9 @@ final class LogBatch {
   /// whatever the commits are like, and little enough that none of them is felt.
   private static final int CLEARED_MIN = 64;
 
+  /// The same while more waits behind the garbage. A replica that leaves deletes the rest at once.
+  private static final int CLEARED_OF_ARCHIVE_MIN = 512;
+
   /// Votes lie among the entries, so that a commit touches one end of the cells, and stand in no
   /// slot.
   static final long SLOT_OF_VOTES = 0;
@@ -35,15 +40,18 @@ final class LogBatch {
 
   private final LogIndex index;
   private final RecordFormat format;
+  private final LongSupplier archiveBytesMax;
 
   private final SortedMap<Long, byte[]> appended = new TreeMap<>();
   private final TreeSet<Long> deleted = new TreeSet<>();
+  private final List<ArchiveIndex.Run> deletedRuns = new ArrayList<>();
   private final TreeSet<ShardId> groupsChanged = new TreeSet<>();
   private Optional<Timestamp> clockBound = Optional.empty();
   private final Deque<Runnable> undo = new ArrayDeque<>();
 
-  LogBatch(LogIndex index, RecordFormat format) {
+  LogBatch(LogIndex index, RecordFormat format, LongSupplier archiveBytesMax) {
     this.index = index;
+    this.archiveBytesMax = archiveBytesMax;
     this.format = format;
   }
 
@@ -66,7 +74,7 @@ final class LogBatch {
     switch (write) {
       case LogWrite.Append append -> append(append.shard(), append.entry());
       case LogWrite.Truncate truncate -> truncate(truncate.shard(), truncate.slotFrom());
-      case LogWrite.Cut cut -> cut(cut.shard(), cut.slotThrough());
+      case LogWrite.Cut cut -> cut(cut);
       case LogWrite.Ballots(ShardId shard, var promised, var logBallot) ->
           change(shard, index.shard(shard).group.withBallots(promised, logBallot));
       case LogWrite.Configured(ShardId shard, var newest) ->
@@ -83,7 +91,16 @@ final class LogBatch {
 
   /// Clears some garbage, the more the larger the commit is anyway.
   void clearGarbage() {
-    int most = Math.min(CLEARED_MIN + 2 * appended.size(), index.garbage.size());
+    List<ArchiveIndex.Run> dropped = index.archive.dropped();
+    int least = dropped.isEmpty() ? CLEARED_MIN : CLEARED_OF_ARCHIVE_MIN;
+    int taken = 0;
+    while (taken < dropped.size() && index.garbage.size() < least + 2 * appended.size()) {
+      discard(dropped.get(taken++).cells());
+    }
+    if (taken > 0) {
+      change(index.archive.withDropped(dropped.subList(taken, dropped.size())));
+    }
+    int most = Math.min(least + 2 * appended.size(), index.garbage.size());
     List<Long> cleared = new ArrayList<>(most);
     for (int i = 0; i < most; i++) {
       cleared.add(index.garbage.removeFirst());
@@ -94,6 +111,8 @@ final class LogBatch {
 
   void writeTo(Cells.Writer cells) {
     LogDeletion.delete(cells, deleted);
+    deletedRuns.forEach(
+        run -> LogDeletion.delete(cells, LongStream.of(run.cells()).boxed().toList()));
     clockBound.ifPresent(bound -> put(cells, LogNames.CLOCK, encode(bound)));
     for (ShardId shard : groupsToWrite(cells)) {
       put(cells, LogNames.group(shard), index.shard(shard).group.encode());
@@ -183,23 +202,42 @@ final class LogBatch {
     }
   }
 
-  private void cut(ShardId shard, long slotThrough) {
+  private void cut(LogWrite.Cut cut) {
+    ShardId shard = cut.shard();
+    long slotThrough = cut.slotThrough();
     ShardLog log = index.shard(shard);
     long before = log.group.cutThrough();
     if (slotThrough > before) {
       int count = (int) Math.min(log.cells.size(), slotThrough - before);
       long[] removed = log.cells.removeFirst(count);
       undo.push(() -> log.cells.addFirst(removed));
-      List<Long> cut = new ArrayList<>(count);
-      for (long sequence : removed) {
-        if (appended.remove(sequence) == null) {
-          cut.add(sequence);
-        }
+      if (cut.archiveFrom() <= slotThrough && before + count == slotThrough) {
+        change(
+            index
+                .archive
+                .with(before, new ArchiveIndex.Run(shard, removed, cut.bytes()))
+                .withoutBefore(shard, cut.archiveFrom())
+                .within(archiveBytesMax.getAsLong(), ArchiveIndex.ENTRIES_MAX));
+      } else {
+        discard(removed);
+        change(index.archive.withoutAll(shard, slotThrough));
       }
-      index.garbage.addAll(cut);
-      undo.push(() -> cut.forEach(index.garbage::remove));
       change(shard, log.group.withCutThrough(slotThrough));
     }
+  }
+
+  /// Makes garbage of cut entries.
+  private void discard(long[] cut) {
+    long[] written = unwrite(cut);
+    LongStream.of(written).forEach(index.garbage::add);
+    undo.push(() -> LongStream.of(written).forEach(index.garbage::remove));
+  }
+
+  /// Takes back those of the cells that this batch appends.
+  ///
+  /// @return the others, which earlier commits have written
+  private long[] unwrite(long[] cells) {
+    return LongStream.of(cells).filter(cell -> appended.remove(cell) == null).toArray();
   }
 
   /// Deletes all entries and votes of a shard. What was cut before goes at once, too: the replica
@@ -212,7 +250,23 @@ final class LogBatch {
     deleted.addAll(garbage);
     index.garbage.clear();
     undo.push(() -> index.garbage.addAll(garbage));
+    ArchiveIndex emptied = index.archive.withoutAll(shard, 0);
+    List<ArchiveIndex.Run> others = new ArrayList<>();
+    for (ArchiveIndex.Run run : emptied.dropped()) {
+      if (run.shard().equals(shard)) {
+        deletedRuns.add(new ArchiveIndex.Run(shard, unwrite(run.cells()), run.bytes()));
+      } else {
+        others.add(run);
+      }
+    }
+    change(emptied.withDropped(others));
     change(shard, log.group.left(promised));
+  }
+
+  private void change(ArchiveIndex archive) {
+    ArchiveIndex before = index.archive;
+    index.archive = archive;
+    undo.push(() -> index.archive = before);
   }
 
   private void change(ShardId shard, Group group) {

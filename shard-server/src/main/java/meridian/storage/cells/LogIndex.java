@@ -35,6 +35,10 @@ final class LogIndex {
   /// alone; these are cleared away little by little, oldest first, since neighbours share a page.
   final TreeSet<Long> garbage = new TreeSet<>();
 
+  /// Cut entries that are kept for followers, and those that wait to become garbage. They may be
+  /// millions, which would take too much memory as a set.
+  ArchiveIndex archive = ArchiveIndex.EMPTY;
+
   /// Cells that damage has made useless, to go in the commit that marks their shards as damaged.
   final List<Long> wreckage = new ArrayList<>();
 

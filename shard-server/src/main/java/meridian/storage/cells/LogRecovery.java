@@ -25,6 +25,9 @@ import meridian.storage.StoreUnusable;
 /// been is reported. Ballots have no copy with peers: without them a node must start with nothing
 /// (rule M4).
 final class LogRecovery {
+  /// So many cut entries become garbage at a time.
+  private static final int RUN_CELLS = 16_384;
+
   final LogIndex index = new LogIndex();
   final SortedMap<ShardId, RecoveredLog> logs = new TreeMap<>();
   Timestamp clockBound = Timestamp.ZERO;
@@ -36,7 +39,13 @@ final class LogRecovery {
   private final RecordFormat format;
   private final String place;
 
-  /// Entries by shard, in the order in which they were written.
+  /// The cells of entries that were cut. An archive may have left millions (rule M13).
+  private final SortedMap<ShardId, Sequences> cut = new TreeMap<>();
+
+  /// The cell of each shard's last entry, cut or not.
+  private final SortedMap<ShardId, Long> cellLast = new TreeMap<>();
+
+  /// The other entries by shard, in the order in which they were written.
   private final SortedMap<ShardId, List<Found>> found = new TreeMap<>();
 
   /// Votes by shard, and the shards of which some cannot be read.
@@ -47,7 +56,7 @@ final class LogRecovery {
   /// The last cell of which not even the shard is known, or 0.
   private long cellUnknown;
 
-  /// @param entry nothing where it cannot be read, or has been cut
+  /// @param entry nothing where it cannot be read
   private record Found(long cell, long slot, Optional<LogEntry> entry) {}
 
   LogRecovery(Cells.Reader cells, RecordFormat format, String place) {
@@ -59,6 +68,15 @@ final class LogRecovery {
   void run() {
     readCells();
     index.shards.forEach((shard, log) -> logs.put(shard, recover(shard, log)));
+    List<ArchiveIndex.Run> runs = new ArrayList<>();
+    cut.forEach(
+        (shard, all) -> {
+          while (all.size() > 0) {
+            runs.add(
+                new ArchiveIndex.Run(shard, all.removeFirst(Math.min(all.size(), RUN_CELLS)), 0));
+          }
+        });
+    index.archive = index.archive.withDropped(runs);
   }
 
   private void readCells() {
@@ -116,10 +134,13 @@ final class LogRecovery {
     }
     ShardId shard = new ShardId(head.get().getInt());
     long slot = head.get().getLong();
-    boolean cut = slot <= index.shard(shard).group.cutThrough();
-    Optional<LogEntry> entry =
-        cut ? Optional.empty() : Seal.body(name, content, LogBatch.HEAD_BYTES).map(format::entry);
-    if (entry.isEmpty() && !cut) {
+    cellLast.put(shard, cell);
+    if (slot <= index.shard(shard).group.cutThrough()) {
+      cut.computeIfAbsent(shard, _ -> new Sequences()).addLast(cell);
+      return;
+    }
+    Optional<LogEntry> entry = Seal.body(name, content, LogBatch.HEAD_BYTES).map(format::entry);
+    if (entry.isEmpty()) {
       findings.add(
           "record "
               + LogNames.sequenceOf(cell)
@@ -160,14 +181,9 @@ final class LogRecovery {
   private RecoveredLog recover(ShardId shard, LogIndex.ShardLog log) {
     List<Found> all = found.getOrDefault(shard, List.of());
     List<LogEntry> entries = new ArrayList<>();
-    boolean broken = all.isEmpty() || all.getLast().cell() < cellUnknown;
-    broken &= cellUnknown > 0;
+    boolean broken = cellLast.getOrDefault(shard, 0L) < cellUnknown;
     boolean joined = true;
     for (Found one : all) {
-      if (one.slot() <= log.group.cutThrough()) {
-        index.garbage.add(one.cell());
-        continue;
-      }
       joined &= one.slot() == log.slotLast() + 1 && one.entry().isPresent();
       if (joined) {
         log.cells.addLast(one.cell());

@@ -170,6 +170,11 @@ final class LmdbFile {
     return meta.getLong(at) + meta.getLong(at + Long.BYTES) + meta.getLong(at + 2 * Long.BYTES);
   }
 
+  /// The length of the file, which is no less than what it holds.
+  long length() throws IOException {
+    return Files.size(path);
+  }
+
   /// Makes the file at least so long, without taking room for it.
   void extend(long bytes) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {

@@ -1,5 +1,6 @@
 package meridian.storage.lmdb;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -13,6 +14,8 @@ import meridian.storage.cells.CellStateStore;
 /// Opens the stores of a data directory.
 public final class LmdbStores {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
+
+  private static final long ARCHIVE_BYTES_OF_SMALL_STATE = 1L << 30;
 
   private LmdbStores() {}
 
@@ -66,7 +69,25 @@ public final class LmdbStores {
   /// @throws StoreUnusable if it is gone, or damaged where peers have no copy
   public static CellLogStore openLog(DataDirectory directory, MapLimits limits) {
     LmdbCells cells = LmdbCells.open(directory.log(), limits);
-    return reading(directory.log(), cells, () -> new CellLogStore(cells, new StoredRecords()));
+    return reading(
+        directory.log(),
+        cells,
+        () -> new CellLogStore(cells, new StoredRecords(), () -> archiveBytesMax(directory)));
+  }
+
+  private static long archiveBytesMax(DataDirectory directory) {
+    try {
+      return archiveBytesMax(
+          new LmdbFile(directory.state()).length(), DataDirectory.freeBytes(directory.log()));
+    } catch (IOException unknown) {
+      return 0;
+    }
+  }
+
+  /// While the state is copied faster than clients write, they write less than its size. The log's
+  /// file never shrinks, so a follower that is stuck must not fill the disk with it (rule M13).
+  static long archiveBytesMax(long stateBytes, long freeBytes) {
+    return Math.min(Math.max(ARCHIVE_BYTES_OF_SMALL_STATE, 2 * stateBytes), freeBytes / 4);
   }
 
   /// The state; one thread flushes, another may read meanwhile.

@@ -30,6 +30,8 @@ public final class MemoryDisk {
   /// The names of the cells of the state that must not be damaged again.
   private Optional<Set<ByteBuffer>> spared = Optional.empty();
 
+  private long archiveBytesMax = Long.MAX_VALUE;
+
   /// An empty disk.
   public MemoryDisk(RecordFormat format) {
     this(format, new MemoryCells(), new MemoryCells());
@@ -48,7 +50,7 @@ public final class MemoryDisk {
     logHandle.ifPresent(MemoryCells.Handle::close);
     MemoryCells.Handle handle = log.new Handle(false);
     logHandle = Optional.of(handle);
-    return new MemoryLogStore(handle, format);
+    return new MemoryLogStore(handle, format, () -> archiveBytesMax);
   }
 
   /// Opens the state; whatever was opened before is of no use any more. A flush is durable when it
@@ -77,6 +79,11 @@ public final class MemoryDisk {
   public void setFull(boolean full) {
     log.setFull(full);
     state.setFull(full);
+  }
+
+  /// Limits the log's archive, as the free space of a real disk does.
+  public void limitArchive(long bytesMax) {
+    archiveBytesMax = bytesMax;
   }
 
   /// Everything is lost: the disk comes back empty.

@@ -2,8 +2,10 @@ package meridian.storage.memory;
 
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.LongSupplier;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.storage.LogArchive;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
@@ -16,9 +18,9 @@ public final class MemoryLogStore implements LogStore {
   private final MemoryCells.Handle handle;
   private final CellLogStore log;
 
-  MemoryLogStore(MemoryCells.Handle handle, RecordFormat format) {
+  MemoryLogStore(MemoryCells.Handle handle, RecordFormat format, LongSupplier archiveBytesMax) {
     this.handle = handle;
-    this.log = new CellLogStore(handle, format);
+    this.log = new CellLogStore(handle, format, archiveBytesMax);
   }
 
   /// Writes a batch, not durably yet.
@@ -47,6 +49,11 @@ public final class MemoryLogStore implements LogStore {
   @Override
   public Timestamp recoveredClockBound() {
     return log.recoveredClockBound();
+  }
+
+  @Override
+  public LogArchive archive() {
+    return log.archive();
   }
 
   /// What was found damaged at the start, in words.

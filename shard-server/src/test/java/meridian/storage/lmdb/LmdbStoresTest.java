@@ -1,5 +1,7 @@
 package meridian.storage.lmdb;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.nio.file.Path;
 import meridian.model.NodeId;
 import meridian.storage.LogStore;
@@ -9,12 +11,21 @@ import meridian.storage.StateStoreContract;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The contracts, on real files, with maps so small that they must grow.
 class LmdbStoresTest {
   static final DataDirectory.Identity NODE = new DataDirectory.Identity("test", new NodeId(1));
   private static final MapLimits SMALL = new MapLimits(64 * 1024, 1L << 30);
+
+  @Test
+  void theArchiveGrowsWithTheStateAndLeavesMostOfTheFreeSpace() {
+    long gib = 1L << 30;
+    assertEquals(gib, LmdbStores.archiveBytesMax(1_000, 100 * gib));
+    assertEquals(6 * gib, LmdbStores.archiveBytesMax(3 * gib, 100 * gib));
+    assertEquals(2 * gib, LmdbStores.archiveBytesMax(3 * gib, 8 * gib));
+  }
 
   @Nested
   class Log extends LogStoreContract {

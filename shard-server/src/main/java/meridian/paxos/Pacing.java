@@ -1,0 +1,49 @@
+package meridian.paxos;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import meridian.log.LogEntry;
+
+/// Limits the bytes in flight to a follower, from its first archived entry until it has been sent
+/// the whole log (rule M13). The archive may be larger than the heap.
+final class Pacing {
+  /// Twice what a state transfer has in flight, so that the log is not the slower part.
+  private static final long BYTES_IN_FLIGHT_MAX = 8L << 20;
+
+  /// The size of each run that was sent, by its last slot.
+  private final NavigableMap<Long, Long> runs = new TreeMap<>();
+
+  private boolean isOn;
+
+  boolean isOn() {
+    return isOn;
+  }
+
+  void start() {
+    isOn = true;
+  }
+
+  void stop() {
+    isOn = false;
+    runs.clear();
+  }
+
+  /// Whether more may be sent to a follower that holds all before `wanted`, from `next` on.
+  boolean hasRoom(long wanted, long next) {
+    runs.headMap(wanted).clear();
+    runs.tailMap(next).clear();
+    return bytesBetween(wanted, next) < BYTES_IN_FLIGHT_MAX;
+  }
+
+  void sent(List<LogEntry> run) {
+    runs.put(run.getLast().slot(), run.stream().mapToLong(LogEntry::sizeBytes).sum());
+  }
+
+  /// The size of the runs that end at or after one slot, and before another.
+  long bytesBetween(long slotFrom, long slotEnd) {
+    return runs.subMap(slotFrom, Math.max(slotFrom, slotEnd)).values().stream()
+        .mapToLong(Long::longValue)
+        .sum();
+  }
+}

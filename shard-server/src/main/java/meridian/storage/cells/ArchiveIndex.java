@@ -1,0 +1,122 @@
+package meridian.storage.cells;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.model.ShardId;
+
+/// Where the archived entries of all shards lie (rule M13). It is immutable, so the node reads it
+/// while the log thread commits, and a failed commit just goes back to the one before.
+///
+/// @param shelves of the shards whose log this process has cut
+/// @param dropped runs that have left the archive and whose cells are not deleted yet
+record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
+  static final ArchiveIndex EMPTY = new ArchiveIndex(Map.of(), List.of());
+
+  /// An entry takes 8 bytes of heap here, so this is 32 MiB for a node.
+  static final long ENTRIES_MAX = 1 << 22;
+
+  /// The cells of the entries of one cut, in the order of their slots.
+  @SuppressWarnings("ArrayRecordComponent") // Never compared or changed.
+  record Run(ShardId shard, long[] cells, long bytes) {}
+
+  /// One shard's archive: the runs hold the slots after `droppedThrough`, without holes.
+  record Shelf(long droppedThrough, List<Run> runs) {
+    static final Shelf EMPTY = new Shelf(0, List.of());
+
+    long entries() {
+      return runs.stream().mapToLong(run -> run.cells().length).sum();
+    }
+
+    long bytes() {
+      return runs.stream().mapToLong(Run::bytes).sum();
+    }
+
+    /// The cells of the slots from one on, at most so many and all of one run.
+    List<Long> cellsFrom(long slot, int most) {
+      long skipped = slot - droppedThrough - 1;
+      for (Run run : runs) {
+        if (skipped >= 0 && skipped < run.cells().length) {
+          return Arrays.stream(run.cells(), (int) skipped, run.cells().length)
+              .limit(most)
+              .boxed()
+              .toList();
+        }
+        skipped -= run.cells().length;
+      }
+      return List.of();
+    }
+  }
+
+  Shelf of(ShardId shard) {
+    return shelves.getOrDefault(shard, Shelf.EMPTY);
+  }
+
+  /// Adds the entries that follow a slot. That slot is the last of the shard's archive, if there is
+  /// one.
+  ArchiveIndex with(long slotBefore, Run run) {
+    Shelf shelf = of(run.shard());
+    long droppedThrough = shelf.runs().isEmpty() ? slotBefore : shelf.droppedThrough();
+    return with(
+        run.shard(), new Shelf(droppedThrough, join(shelf.runs(), List.of(run))), List.of());
+  }
+
+  /// Drops a shard's whole archive; its log is cut through a slot.
+  ArchiveIndex withoutAll(ShardId shard, long cutThrough) {
+    return with(shard, new Shelf(cutThrough, List.of()), of(shard).runs());
+  }
+
+  /// Drops the runs that end before a slot.
+  ArchiveIndex withoutBefore(ShardId shard, long slot) {
+    Shelf shelf = of(shard);
+    List<Run> runs = shelf.runs();
+    long through = shelf.droppedThrough();
+    int count = 0;
+    while (count < runs.size() && through + runs.get(count).cells().length < slot) {
+      through += runs.get(count++).cells().length;
+    }
+    Shelf rest = new Shelf(through, List.copyOf(runs.subList(count, runs.size())));
+    return with(shard, rest, runs.subList(0, count));
+  }
+
+  /// Drops the oldest runs of the largest archives, until all are within the limits together.
+  ArchiveIndex within(long bytesMax, long entriesMax) {
+    ArchiveIndex index = this;
+    while (true) {
+      Optional<ShardId> largest = index.largestBeyond(bytesMax, entriesMax);
+      if (largest.isEmpty()) {
+        return index;
+      }
+      Shelf shelf = index.of(largest.get());
+      long slotSecondRun = shelf.droppedThrough() + shelf.runs().getFirst().cells().length + 1;
+      index = index.withoutBefore(largest.get(), slotSecondRun);
+    }
+  }
+
+  private Optional<ShardId> largestBeyond(long bytesMax, long entriesMax) {
+    if (shelves.values().stream().mapToLong(Shelf::bytes).sum() > bytesMax) {
+      return shelves.keySet().stream().max(Comparator.comparingLong(shard -> of(shard).bytes()));
+    }
+    return shelves.values().stream().mapToLong(Shelf::entries).sum() > entriesMax
+        ? shelves.keySet().stream().max(Comparator.comparingLong(shard -> of(shard).entries()))
+        : Optional.empty();
+  }
+
+  ArchiveIndex withDropped(List<Run> runs) {
+    return new ArchiveIndex(shelves, List.copyOf(runs));
+  }
+
+  private ArchiveIndex with(ShardId shard, Shelf shelf, List<Run> more) {
+    Map<ShardId, Shelf> changed = new TreeMap<>(shelves);
+    changed.put(shard, shelf);
+    return new ArchiveIndex(changed, more.isEmpty() ? dropped : join(dropped, more));
+  }
+
+  private static List<Run> join(List<Run> first, List<Run> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}

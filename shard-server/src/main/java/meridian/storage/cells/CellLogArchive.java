@@ -1,0 +1,66 @@
+package meridian.storage.cells;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.log.LogEntry;
+import meridian.model.ShardId;
+import meridian.storage.LogArchive;
+
+/// Reads archived entries from the log's cells, while another thread commits.
+final class CellLogArchive implements LogArchive {
+  private final Cells cells;
+  private final RecordFormat format;
+
+  /// As of the last commit.
+  private volatile ArchiveIndex index = ArchiveIndex.EMPTY;
+
+  CellLogArchive(Cells cells, RecordFormat format) {
+    this.cells = cells;
+    this.format = format;
+  }
+
+  void committed(ArchiveIndex newest) {
+    index = newest;
+  }
+
+  @Override
+  public long cutThrough(ShardId shard) {
+    ArchiveIndex.Shelf shelf = index.of(shard);
+    return shelf.droppedThrough() + shelf.entries();
+  }
+
+  @Override
+  public long droppedThrough(ShardId shard) {
+    return index.of(shard).droppedThrough();
+  }
+
+  @Override
+  public List<LogEntry> read(ShardId shard, long slot, int entriesMax, long bytesMax) {
+    List<Long> wanted = index.of(shard).cellsFrom(slot, entriesMax);
+    return cells.read(
+        reader -> {
+          List<LogEntry> entries = new ArrayList<>();
+          long bytes = 0;
+          while (entries.size() < wanted.size() && bytes < bytesMax) {
+            Optional<LogEntry> entry = entry(reader, wanted.get(entries.size()));
+            if (entry.isEmpty()) {
+              break;
+            }
+            entries.add(entry.get());
+            bytes += entry.get().sizeBytes();
+          }
+          return entries;
+        });
+  }
+
+  /// The checksum covers the name, and a process gives no name to two records. So an intact record
+  /// is the right one.
+  private Optional<LogEntry> entry(Cells.Reader reader, long cell) {
+    byte[] name = LogNames.name(cell);
+    return reader
+        .get(name)
+        .flatMap(content -> Seal.body(name, content, LogBatch.HEAD_BYTES))
+        .map(format::entry);
+  }
+}
