@@ -81,8 +81,7 @@ public final class Swarm {
             ? new Timing(timing.heartbeatMicros(), timing.suspectMicros(), timing.resendMicros(), 0)
             : timing,
         settings,
-        // A tiny log does not outlast a state transfer while entries keep coming.
-        isBusy ? 1L << 20 : chance.pick(List.of(1L << 11, 1L << 20)),
+        chance.pick(List.of(1L << 11, 1L << 20)),
         chance.pick(List.of(5L, 20L, 200L)),
         chance.pick(List.of(100 * MILLIS, 500 * MILLIS, 3 * SECONDS)),
         chance.pick(List.of(0L, 0L, 10L, 500L)),
