@@ -437,6 +437,7 @@ public final class ShardReplica implements StateMachine {
         if (transfer.stored()) {
           restore(durable, out);
         }
+        transfer.yieldToLog(replica.applied());
         transfer.takeAhead().ifPresent(m -> orRepair(() -> onChunk(m, now, out), now, out));
       }
       case REPAIR -> {

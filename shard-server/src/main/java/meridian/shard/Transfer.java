@@ -49,6 +49,9 @@ final class Transfer {
   private static final class Incoming {
     final Tables tables;
 
+    /// The last slot that this replica had applied when the transfer began.
+    final long applied;
+
     /// The leader, as a rule.
     NodeId offeredBy;
 
@@ -74,7 +77,8 @@ final class Transfer {
     /// When the piece is asked for again.
     long retryMicros;
 
-    Incoming(Tables tables, NodeId source, Ballot ballot) {
+    Incoming(Tables tables, long applied, NodeId source, Ballot ballot) {
+      this.applied = applied;
       this.tables = tables;
       this.offeredBy = source;
       this.source = source;
@@ -114,7 +118,7 @@ final class Transfer {
       }
     }
     if (incoming.isEmpty() && m.tables().slot() > applied) {
-      incoming = Optional.of(new Incoming(m.tables(), from, m.ballot()));
+      incoming = Optional.of(new Incoming(m.tables(), applied, from, m.ballot()));
       ask(incoming.get(), incoming.get().cursor, now, out);
     }
   }
@@ -224,14 +228,22 @@ final class Transfer {
     incoming = incoming.filter(running -> running.storing);
   }
 
+  /// Gives the transfer up if the log reaches this replica after all, as when an offer arrives just
+  /// after the transfer before. A transfer holds up flushes, so the leader's whole archive would
+  /// gather in memory (rule M13).
+  void yieldToLog(long applied) {
+    if (incoming.filter(running -> applied > running.applied).isPresent()) {
+      abandon();
+    }
+  }
+
   /// Asks again for a piece that does not come; gives a transfer up that has been overtaken.
   void tick(long applied, Now now, Effects out) {
+    yieldToLog(applied);
     if (incoming.isEmpty() || incoming.get().storing) {
       return;
     }
-    if (incoming.get().tables.slot() <= applied) {
-      incoming = Optional.empty();
-    } else if (now.monotonicMicros() > incoming.get().retryMicros) {
+    if (now.monotonicMicros() > incoming.get().retryMicros) {
       incoming.get().source = incoming.get().offeredBy;
       ask(incoming.get(), incoming.get().cursor, now, out);
     }

@@ -20,6 +20,7 @@ import meridian.paxos.FastPath;
 import meridian.paxos.Log;
 import meridian.paxos.Timing;
 import meridian.storage.LogArchive;
+import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
 
 /// Rules M12 and M13: a state transfer while clients write.
@@ -64,11 +65,16 @@ class BusyTransferTest {
       load(1);
     }
     load(2);
-    // C asks for the next piece, which does not come yet.
-    for (int i = 0; i < 4; i++) {
-      bench.endFlush(C);
-    }
-    var asked = (StateMessage.SnapshotFetch) bench.letters.getLast().message();
+    // C stores all that it has, and the next piece is not there yet.
+    bench.machines.get(C).isSlow = false;
+    bench.step(C, new Input.Tick());
+    var asked =
+        bench.letters.stream()
+            .map(TransferBench.Letter::message)
+            .filter(StateMessage.SnapshotFetch.class::isInstance)
+            .map(StateMessage.SnapshotFetch.class::cast)
+            .toList()
+            .getLast();
     var late =
         new StateMessage.SnapshotChunk(
             SHARD,
@@ -80,10 +86,31 @@ class BusyTransferTest {
             List.of(),
             Optional.empty());
     bench.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
+    bench.machines.get(C).isSlow = true;
 
     catchUpUnderLoad();
 
     assertEquals(1, attempts());
+  }
+
+  /// The leader repeats its offer until it hears that the transfer has ended.
+  @Test
+  void aLateOfferDoesNotKeepTheArchiveInTheMemoryOfTheReceiver() {
+    loadUntilArchived();
+    TransferBench.Machine c = bench.machines.get(C);
+    long before = bench.slot(C);
+    for (int i = 0; bench.slot(C) == before; i++) {
+      assertTrue(i < 200, "the transfer does not end");
+      bench.deliver(TransferBench.among(A, B, C));
+      bench.endFlush(C);
+    }
+    Tables newer = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    var offer = new StateMessage.SnapshotOffer(SHARD, c.replica().replica().ballot(), newer);
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+    load(5);
+
+    assertEquals(2, attempts());
+    assertTrue(c.state.tables(SHARD).orElseThrow().slot() >= newer.slot(), "C does not flush");
   }
 
   @Test
