@@ -5,6 +5,7 @@ import static meridian.shard.TransferBench.B;
 import static meridian.shard.TransferBench.C;
 import static meridian.shard.TransferBench.SHARD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -111,6 +112,17 @@ class BusyTransferTest {
 
     assertEquals(2, attempts());
     assertTrue(c.state.tables(SHARD).orElseThrow().slot() >= newer.slot(), "C does not flush");
+  }
+
+  /// It casts no vote before it has the whole log, so no vote tells the leader to send more.
+  @Test
+  void aReplicaOnAnEmptyDiskIsRepairedUnderLoad() {
+    bench.loseDisk(C);
+
+    catchUpUnderLoad();
+
+    assertEquals(1, attempts());
+    assertFalse(bench.machines.get(C).replica().replica().isDamaged());
   }
 
   @Test
