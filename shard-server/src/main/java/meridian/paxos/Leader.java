@@ -256,8 +256,14 @@ public final class Leader {
         && progress.match > 0
         && !progress.isDamaged(now)
         && progress.heardMicros >= now.monotonicMicros() - timing.suspectMicros()
-        && (acceptor.log().slotLast() - progress.match <= timing.lagEntriesMax()
-            || progress.lag.isWithin(timing.suspectMicros(), now));
+        && (lacksFewEntries(progress) || progress.lag.isWithin(timing.suspectMicros(), now));
+  }
+
+  /// A few large entries may reach into the archive, which the next ballot lacks (rule M13).
+  private boolean lacksFewEntries(Progress progress) {
+    return acceptor.log().slotLast() - progress.match <= timing.lagEntriesMax()
+        && !isCatchingUp(progress)
+        && !progress.pacing.isOn();
   }
 
   /// A follower tells how much room its disk has (rule F1).

@@ -84,6 +84,22 @@ class ArchiveTest {
     assertTrue(entries.subList(1, SLOTS).equals(received));
   }
 
+  /// It would need another transfer if the ballot ended now, as it does with a member change.
+  @Test
+  void aFollowerIsNotReadyBeforeItWasSentTheWholeLog() {
+    store.commit(cut.writes());
+    long held = 1;
+    while (held < SLOTS - 8) {
+      leader.accepted(C, held, 0, now);
+      assertFalse(leader.isReady(C, now), "ready with slot " + held);
+      held = sendAll().getLast().entries().getLast().slot();
+    }
+    leader.accepted(C, held, 0, now);
+    sendAll();
+
+    assertTrue(leader.isReady(C, now));
+  }
+
   @Test
   void oneStepReadsLittle() {
     store.commit(cut.writes());
