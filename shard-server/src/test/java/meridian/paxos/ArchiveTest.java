@@ -135,7 +135,7 @@ class ArchiveTest {
     while (store.archive().read(SHARD, 2, 5, Long.MAX_VALUE).size() == 5) {
       disk.corruptLogEntry(random);
     }
-    long damaged = 2 + store.archive().read(SHARD, 2, 5, Long.MAX_VALUE).size();
+    long damaged = 2L + store.archive().read(SHARD, 2, 5, Long.MAX_VALUE).size();
 
     assertEquals(damaged - 2, sendAll().size());
     now = new Now(2_000_000, 2_000_000);
