@@ -1,5 +1,6 @@
 package meridian.sql;
 
+import java.math.BigDecimal;
 import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,5 +46,29 @@ class ArrayElementsTest extends Cases {
   @Test
   void aCastStillShortens() throws SQLException {
     gives("lo", "select (array['a', ?]::varchar(2)[])[2]", "longer");
+  }
+
+  @Test
+  void aParameterKeepsItsFractionInAConcatenation() throws SQLException {
+    var fraction = new BigDecimal("2.55");
+    gives("2.55", "select (array[1] || ?)[2]", fraction);
+    gives("2.55", "select (array[1.5] || ?)[2]", (Object) new BigDecimal[] {fraction});
+  }
+
+  @Test
+  void aTextIsReadAsAnArray() throws SQLException {
+    gives("1;2", "select id from t where s = any(?::text[])", "{l,longer}");
+    gives("1;2", "select id from t where s = any(?)", "{l,longer}");
+    gives("2", "select id from t where s <> all(?::text[])", "{x,longer}");
+    gives("2", "select id from t where id = any(?::int[])", "{2,3}");
+  }
+
+  @Test
+  void aCastReadsTheElementsAsItsType() throws SQLException {
+    String json = "select j->>'a' from unnest(%s::jsonb[]) u(j)";
+    gives("1", json.formatted("?"), (Object) new String[] {"{\"a\": 1}"});
+    gives("1", json.formatted("array['{\"a\": 1}']"));
+    gives("1", "select length((?::bytea[])[1])", (Object) new String[] {"\\x61"});
+    gives("10:00:00.4", "select ('{10:00:00.4}'::time[])[1]");
   }
 }

@@ -1,5 +1,6 @@
 package meridian.sql;
 
+import java.math.BigDecimal;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
@@ -65,5 +66,23 @@ class ConstructedRowsTest extends Cases {
     run("create table t(n int)");
     fails("0A000", "cast it", "insert into t select max(m) from %s s returning n".formatted(rows));
     gives("10", "select max(m) from %s s".formatted(rows.replace("10]", "10]::int[]")));
+  }
+
+  @Test
+  void anArrayParameterHasTheTypeOfItsValues() throws SQLException {
+    run("create table t(id int primary key, s text)");
+    String insert = "insert into t select * from unnest(?, ?)";
+    gives("2 changed", insert, new Integer[] {10, 9}, new String[] {"a", null});
+    gives("0 changed", insert, new Integer[0], new String[0]);
+    Object keys = new Integer[] {10, 9, 8};
+    gives("8;9;10", "select k from unnest(?) u(k) order by k", keys);
+    gives("9;10", "select id from t join unnest(?) u(k) on id = k order by id", keys);
+  }
+
+  @Test
+  void aRemainderKeepsTheFractionOfAParameterAmongIntegers() throws SQLException {
+    var fraction = new BigDecimal("2.5");
+    gives("0.5", "select n % 2 from (values (1), (?)) v(n) where n > 2", fraction);
+    gives("0.5", "select mod(max(n), 2) from (select 1 n union all select ?) v", fraction);
   }
 }

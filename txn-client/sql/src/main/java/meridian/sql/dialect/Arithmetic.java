@@ -61,11 +61,40 @@ abstract sealed class Arithmetic permits Operators {
     if (first.isPoint() && types.size() == 2 && types.getLast().isPoint()) {
       return SqlType.INTERVAL;
     }
+    boolean subtractsTimestamp =
+        terms.size() == 3
+            && terms.get(1).is("-")
+            && Set.of(SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ).contains(types.getLast());
+    if (subtractsTimestamp || isInterval(terms)) {
+      return SqlType.INTERVAL;
+    }
     boolean isShifted = Set.of(SqlType.INTERVAL, SqlType.INTEGER).containsAll(rest);
     if (first == SqlType.INTEGER && isShifted) {
       return SqlType.INTERVAL;
     }
     return (isShifted && first != SqlType.DATE) ? first : SqlType.UNKNOWN;
+  }
+
+  /// Whether each summand is a multiple of an interval, whatever the types of the other factors.
+  private static boolean isInterval(List<Term> terms) {
+    boolean hasInterval = false;
+    for (int i = 0; i < terms.size(); i++) {
+      Term term = terms.get(i);
+      Term before = Term.at(terms, i - 1);
+      if (term.isAny(SUMS) && i > 0 && !before.isAny(ARITHMETIC)) {
+        if (!hasInterval) {
+          return false;
+        }
+        hasInterval = false;
+      } else if (!term.isAny(ARITHMETIC)) {
+        if ((i > 0 && !before.isAny(ARITHMETIC))
+            || (term.type() == SqlType.INTERVAL && before.is("/"))) {
+          return false;
+        }
+        hasInterval |= term.type() == SqlType.INTERVAL;
+      }
+    }
+    return hasInterval;
   }
 
   Term last(int back) {
@@ -112,6 +141,7 @@ abstract sealed class Arithmetic permits Operators {
     if (dividesMonths(operator)) {
       return;
     }
+    addSeconds(operandSoFar(PRODUCTS));
     int start = at;
     int operand = next(0).isAny(SUMS) ? 1 : 0;
     Term divisor = next(operand);
@@ -199,6 +229,13 @@ abstract sealed class Arithmetic permits Operators {
     Optional<List<Node>> left = Intervals.wholeUnits(last(1));
     Optional<List<Node>> right = Intervals.wholeUnits(next(0));
     int signs = next(0).isAny(SUMS) ? 1 : 0;
+    if (mayBeFraction(next(signs))) {
+      addSeconds(operandSoFar(PRODUCTS));
+    }
+    if (next(signs).type() == SqlType.INTERVAL
+        && operandSoFar(PRODUCTS).stream().anyMatch(Arithmetic::mayBeFraction)) {
+      addSeconds(in.subList(at + signs, at + signs + 1));
+    }
     if (left.isPresent() && mayHaveFraction(next(signs))) {
       int start = at;
       at += signs + 1;
@@ -238,6 +275,22 @@ abstract sealed class Arithmetic permits Operators {
     return true;
   }
 
+  /// H2 cuts a product or a quotient to the last field of its interval: `interval '1' hour / 4`
+  /// would be 0.
+  private static void addSeconds(List<Term> factors) throws SQLException {
+    for (int i = 0; i < factors.size(); i++) {
+      if (factors.get(i).type() == SqlType.INTERVAL) {
+        List<Node> nodes = Node.everywhere(factors.get(i).nodes(), Intervals::withSeconds);
+        factors.set(i, Term.of(nodes, SqlType.INTERVAL));
+      }
+    }
+  }
+
+  /// Unlike [#mayHaveFraction], this counts every factor that is not known to be an integer.
+  private static boolean mayBeFraction(Term factor) {
+    return !factor.isAny(PRODUCTS) && factor.type() != SqlType.INTEGER;
+  }
+
   private boolean mayHaveFraction(Term factor) {
     return factor.type() == SqlType.NUMERIC
         || (!factor.first().is("MERIDIAN_FACTOR") && Calls.hasFloat(factor, columns));
@@ -258,13 +311,18 @@ abstract sealed class Arithmetic permits Operators {
         && !out.isEmpty()
         && !next(1).isAny(PRODUCTS)
         && next(0).type() == SqlType.DATE
-        && operandSoFar(ARITHMETIC).stream().anyMatch(Intervals::givesTimestamp)) {
+        && operandSoFar(ARITHMETIC).stream().anyMatch(Intervals::mayHaveTime)) {
       in.set(at, Term.of(Node.sql("CAST(# AS TIMESTAMP)", next(0).nodes()), SqlType.TIMESTAMP));
     }
     Term right = next(0);
     boolean isScaled = next(1).isAny(PRODUCTS);
     if ((Intervals.givesTimestamp(right) || (next(1).is("*") && Intervals.givesTimestamp(next(2))))
         && isOperand(last(1))) {
+      widenDate();
+    } else if (isOperand(last(1))
+        && !out.isEmpty()
+        && addsTime()
+        && typeOf(operandSoFar(ARITHMETIC)) == SqlType.DATE) {
       widenDate();
     }
     if (Intervals.isMixed(right) && !isScaled && last(1).type() != SqlType.INTERVAL) {
@@ -276,6 +334,25 @@ abstract sealed class Arithmetic permits Operators {
     } else {
       out.add(operator);
     }
+  }
+
+  /// Whether the next product is an interval that may have a time of day.
+  private boolean addsTime() {
+    int start = at + (next(0).isAny(SUMS) ? 1 : 0);
+    int end = start + 1;
+    while (Term.at(in, end).isAny(PRODUCTS)) {
+      end += Term.at(in, end + 1).isAny(SUMS) ? 3 : 2;
+    }
+    List<Term> product = in.subList(Math.min(start, in.size()), Math.min(end, in.size()));
+    return product.stream().anyMatch(Intervals::mayHaveTime)
+        || (product.stream().anyMatch(one -> one.type() == SqlType.INTERVAL)
+            && product.stream()
+                .anyMatch(
+                    one ->
+                        one.is("/")
+                            || (one.type() != SqlType.INTERVAL
+                                && !one.isAny(SUMS)
+                                && mayBeFraction(one))));
   }
 
   /// Makes a timestamp of the sum so far if that is a date: H2 would drop the time of day.

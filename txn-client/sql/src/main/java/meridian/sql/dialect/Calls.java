@@ -306,7 +306,9 @@ final class Calls {
     boolean isDone =
         Node.at(divisor.nodes(), 0).is("COALESCE")
             && Node.any(divisor.nodes(), node -> node.is("NULLIF"));
-    if (isDone || dividend.type() == SqlType.INTEGER) {
+    if (isDone
+        || (dividend.type() == SqlType.INTEGER
+            && !Node.any(dividend.nodes(), node -> node.source().has(Source.Trait.PARAMETER)))) {
       return divisor.nodes();
     }
     if (Node.written(dividend.nodes()).length() > DIVIDEND_CHARS_MAX) {

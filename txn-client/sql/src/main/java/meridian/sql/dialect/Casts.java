@@ -186,6 +186,24 @@ final class Casts {
     return Node.sql("ARRAY[#]", elements);
   }
 
+  /// A cast to an array. H2 folds a constant one before the plan can be corrected, so this reads
+  /// its literals of JSON and bytes.
+  static Term toArray(Term value, List<Node> typeName) throws SQLException {
+    List<Node> array = array(value);
+    SqlType type = SqlType.named(Node.written(typeName).toUpperCase(Locale.ROOT));
+    if (type.isEncoded() && array.size() == 2 && array.getFirst().is("ARRAY")) {
+      var elements = new ArrayList<Term>();
+      for (List<Node> element : Node.split(array.getLast().children(), ",")) {
+        Term term = Term.of(element, SqlType.UNKNOWN);
+        elements.add(term.is(Node.Kind.STRING) ? cast(term, typeName, element) : term);
+      }
+      array = elements.isEmpty() ? array : Node.sql("ARRAY[#]", Term.joined(elements));
+    }
+    boolean isTime = typeName.getFirst().is("TIME") && Clauses.lacksPrecision(typeName, 0);
+    List<Node> element = isTime ? Node.sql("TIME(6) #", Node.from(typeName, 1)) : typeName;
+    return Term.of(Node.sql("#::# ARRAY", array, element), SqlType.UNKNOWN);
+  }
+
   private static Term bytes(Term literal) throws SQLException {
     String hex = HexFormat.of().formatHex(Literals.bytea(literal.first().value()));
     return Term.of(Node.sql("X'" + hex + "'"), SqlType.BINARY);

@@ -60,6 +60,10 @@ final class ExpressionTypes {
             ? SqlType.BINARY
             : SqlType.UNKNOWN;
       }
+      case "SUM", "AVG" ->
+          Terms.whole(arguments, columns).type() == SqlType.INTERVAL
+              ? SqlType.INTERVAL
+              : SqlType.UNKNOWN;
       case Casts.LOCAL_TIME -> SqlType.TIMESTAMP;
       case "DATE", "MAKE_DATE", "TO_DATE" -> SqlType.DATE;
       case Casts.BYTEA, Operators.JSON_GET, JsonKeys.KEY -> SqlType.BINARY;

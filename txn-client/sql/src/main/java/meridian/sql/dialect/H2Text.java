@@ -16,7 +16,11 @@ import java.util.Set;
 /// @param parameters for each of H2's parameters, the user's number of it
 /// @param inferred the parameters, by H2's numbers, that are part of an expression whose type H2
 ///   infers
-public record H2Text(String sql, List<Integer> parameters, List<Integer> inferred) {
+/// @param quantified those that are the array of ANY or ALL
+public record H2Text(
+    String sql, List<Integer> parameters, List<Integer> inferred, List<Integer> quantified) {
+  private static final Set<String> QUANTIFIERS = Set.of("ANY", "SOME", "ALL");
+  private static final Set<String> ARRAYS = Set.of("ARRAY", "ARRAY_AGG");
   private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/", "%");
   private static final Set<String> SEPARATORS = Set.of(",", "");
   private static final Set<String> BRANCHES = Set.of("THEN", "ELSE", "SELECT");
@@ -28,7 +32,7 @@ public record H2Text(String sql, List<Integer> parameters, List<Integer> inferre
 
   /// A statement without parameters.
   public static H2Text plain(String sql) {
-    return new H2Text(sql, List.of(), List.of());
+    return new H2Text(sql, List.of(), List.of(), List.of());
   }
 
   static H2Text of(List<Node> statement) {
@@ -37,18 +41,36 @@ public record H2Text(String sql, List<Integer> parameters, List<Integer> inferre
         Node.written(
             statement, user -> "?" + numbers.computeIfAbsent(user, any -> numbers.size() + 1));
     var inferred = new ArrayList<Integer>();
+    var quantified = new ArrayList<Integer>();
     if (!numbers.isEmpty()) {
       findInferred(statement, false, inferred);
+      findQuantified(statement, quantified);
     }
     return new H2Text(
         sql,
         List.copyOf(numbers.keySet()),
-        inferred.stream().distinct().map(numbers::get).toList());
+        inferred.stream().distinct().map(numbers::get).toList(),
+        quantified.stream().distinct().map(numbers::get).toList());
+  }
+
+  private static void findQuantified(List<Node> level, List<Integer> quantified) {
+    for (int i = 0; i < level.size(); i++) {
+      List<Node> inner = level.get(i).children();
+      if (Node.at(level, i - 1).isAny(QUANTIFIERS)
+          && !Node.at(level, i - 2).is("SELECT")
+          && inner.size() == 1
+          && inner.getFirst().kind() == Node.Kind.PARAMETER) {
+        quantified.add(inner.getFirst().number());
+      }
+      findQuantified(inner, quantified);
+    }
   }
 
   private static void findInferred(List<Node> level, boolean isCall, List<Integer> inferred) {
     boolean isRow = false;
     boolean isSelectList = false;
+    boolean joinsArrays =
+        Node.find(level, 0, "||") < level.size() && Node.any(level, node -> node.isAny(ARRAYS));
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
       Node before = Node.at(level, i - 1);
@@ -71,6 +93,7 @@ public record H2Text(String sql, List<Integer> parameters, List<Integer> inferre
             node.children(), isRow || (Terms.isFunction(before) && !before.is("ROW")), inferred);
       } else if (isArgument
           || isColumn
+          || (joinsArrays && (before.is("||") || after.is("||")))
           || before.isAny(BRANCHES)
           || before.isAny(ARITHMETIC)
           || after.isAny(ARITHMETIC)) {

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -21,6 +22,12 @@ final class Intervals {
               + "|(\\d{1,12}(?:\\.\\d{1,9})?)\\s*([a-z]*))\\s*");
 
   private static final Pattern MONTHS = Pattern.compile("\\s*[+-]?(\\d{1,17})(?:-(\\d{1,2}))?\\s*");
+
+  private static final Set<String> TIME_FIELDS = Set.of("TO", "HOUR", "MINUTE", "SECOND");
+
+  /// What follows each field in a literal that ends with seconds.
+  private static final Map<String, String> ZEROS =
+      Map.of("DAY", " 00:00:00", "HOUR", ":00:00", "MINUTE", ":00");
 
   private static final long DAY = 86_400;
 
@@ -140,6 +147,35 @@ final class Intervals {
     return term.first().is("INTERVAL")
         && (Node.find(term.nodes(), 0, "TO") < term.nodes().size()
             || !term.nodes().getLast().isAny(Set.of("YEAR", "MONTH", "DAY")));
+  }
+
+  /// The same for any interval. One that is computed from whole standard literals has no time.
+  static boolean mayHaveTime(Term term) {
+    return term.type() == Term.SqlType.INTERVAL
+        && (!Node.any(term.nodes(), node -> node.is("INTERVAL"))
+            || Node.any(term.nodes(), node -> node.isAny(TIME_FIELDS)));
+  }
+
+  /// Extends the standard literals of days, hours and minutes on one level to seconds.
+  static List<Node> withSeconds(List<Node> level) throws SQLException {
+    var result = new ArrayList<Node>();
+    for (int i = 0; i < level.size(); i++) {
+      result.add(level.get(i));
+      Node text = Node.at(level, i + 1);
+      if (level.get(i).is("INTERVAL") && text.kind() == Node.Kind.STRING) {
+        int first = i + 2;
+        int next = Node.at(level, first + 1).is("(") ? first + 2 : first + 1;
+        int last = Node.at(level, next).is("TO") ? next + 1 : first;
+        String zeros = ZEROS.get(Node.at(level, last).word());
+        if (zeros != null) {
+          result.add(Node.string(text.value().strip() + zeros));
+          result.addAll(level.subList(first, next));
+          result.addAll(Node.sql("TO SECOND"));
+          i = Math.max(last, next - 1);
+        }
+      }
+    }
+    return result;
   }
 
   /// Whether a value has a standard literal of years, months or days.

@@ -38,7 +38,7 @@ public final class Literals {
   }
 
   /// The elements of `{a,"b c",NULL}`.
-  static List<Optional<String>> array(String text) throws SQLException {
+  public static List<Optional<String>> array(String text) throws SQLException {
     String all = text.strip();
     var invalid =
         new SQLDataException("invalid array '" + text + "': write it like '{1,2,3}'", "22P02");

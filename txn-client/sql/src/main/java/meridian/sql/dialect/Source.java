@@ -25,7 +25,9 @@ sealed interface Source {
     /// A difference of two dates.
     DAYS,
     /// An integer to H2, but not to PostgreSQL.
-    FRACTION
+    FRACTION,
+    /// Computed from a parameter, which may have a wider type than the values beside it.
+    PARAMETER
   }
 
   SqlType type();
@@ -50,7 +52,7 @@ sealed interface Source {
                 || name.startsWith("FLOAT");
         case UNLIMITED -> name.startsWith("DECFLOAT") && name.matches("\\w+(\\(\\d{3,}\\))?");
         case PERCENTILE -> name.matches("NUMERIC\\(\\d+, ?\\d{5,}\\)");
-        case COMPUTED_FLOAT, DAYS -> false;
+        case COMPUTED_FLOAT, DAYS, PARAMETER -> false;
         case FRACTION -> column.hasFraction();
       };
     }
@@ -107,6 +109,10 @@ sealed interface Source {
                 case COMPUTED_FLOAT -> Numbers.computesFloat(value);
                 case DAYS -> Calendars.countsDays(translated().nodes(), columns);
                 case FRACTION -> Numbers.hasFraction(value, columns);
+                case PARAMETER ->
+                    Node.any(
+                        value,
+                        node -> node.kind() == Node.Kind.PARAMETER || node.source().has(trait));
               });
     }
   }
@@ -123,6 +129,7 @@ sealed interface Source {
               .filter(one -> !(one instanceof Computed value && value.isUntyped()))
               .toList();
       this.operands = typed.isEmpty() ? operands : typed;
+      traits.put(Trait.PARAMETER, operands.stream().anyMatch(one -> one.has(Trait.PARAMETER)));
     }
 
     @Override

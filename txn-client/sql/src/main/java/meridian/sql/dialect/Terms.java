@@ -121,7 +121,7 @@ final class Terms {
         List<Node> type = typeName();
         if (peek(0).is("[") && peek(0).children().isEmpty()) {
           at++;
-          term = Term.of(Node.sql("#::# ARRAY", Casts.array(term), type), SqlType.UNKNOWN);
+          term = Casts.toArray(term, type);
         } else {
           Term value = isTranslated ? term : Casts.operand(term, type, columns);
           term = Casts.cast(value, type, Node.sql("#::#", value.nodes(), type));

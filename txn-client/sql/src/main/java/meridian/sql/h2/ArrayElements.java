@@ -2,13 +2,16 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
+import org.h2.engine.SessionLocal;
 import org.h2.expression.ArrayConstructorByQuery;
 import org.h2.expression.ConcatenationOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionList;
+import org.h2.expression.Operation1_2;
 import org.h2.expression.OperationN;
 import org.h2.expression.aggregate.AbstractAggregate;
 import org.h2.expression.function.ArrayFunction;
+import org.h2.expression.function.CastSpecification;
 import org.h2.value.ExtTypeInfoRow;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
@@ -19,6 +22,7 @@ import org.h2.value.ValueTime;
 /// Likewise it ignores the fraction of a second that an interval adds to a timestamp.
 final class ArrayElements {
   private static final Field LIST = H2Release.field(ExpressionList.class, "type");
+  private static final Field OPERAND = H2Release.field(Operation1_2.class, "left");
   private static final Field OPERATION = H2Release.field(OperationN.class, "type");
   private static final Field AGGREGATE = H2Release.field(AbstractAggregate.class, "type");
   private static final Field ELEMENT =
@@ -39,6 +43,18 @@ final class ArrayElements {
       case AbstractAggregate _ when isArray(expression) ->
           widen(AGGREGATE, expression, hasParameters);
       default -> {}
+    }
+  }
+
+  /// Makes a cast to an array read texts as PostgreSQL does.
+  static void readTexts(CastSpecification cast, SessionLocal session) {
+    Expression operand = cast.getSubexpression(0);
+    if (isArray(cast) && cast.getType().getExtTypeInfo() instanceof TypeInfo element) {
+      H2Release.write(
+          OPERAND,
+          cast,
+          new MappedValue(
+              operand, operand.getType(), value -> TextInput.array(value, element, session)));
     }
   }
 

@@ -23,11 +23,13 @@ import org.h2.command.query.Select;
 import org.h2.command.query.SelectUnion;
 import org.h2.command.query.TableValueConstructor;
 import org.h2.expression.Expression;
+import org.h2.expression.IntervalOperation;
 import org.h2.expression.Parameter;
 import org.h2.expression.analysis.DataAnalysisOperation;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionInQuery;
+import org.h2.expression.function.CastSpecification;
 import org.h2.index.Index;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RecursiveIndex;
@@ -36,6 +38,7 @@ import org.h2.table.CTE;
 import org.h2.table.DataChangeDeltaTable;
 import org.h2.table.RangeTable;
 import org.h2.table.TableFilter;
+import org.h2.table.TableView;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueJson;
@@ -124,6 +127,7 @@ final class Corrections implements DatabaseEventListener {
         statement.getParameters() != null && !statement.getParameters().isEmpty();
     var recursive = new HashSet<String>();
     var sources = new HashSet<Query>();
+    var dateSums = new HashSet<IntervalOperation>();
     var searches = new ArrayList<ConditionInQuery>();
     for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
       if (part instanceof Expression expression) {
@@ -138,6 +142,9 @@ final class Corrections implements DatabaseEventListener {
         }
         case TableFilter table -> ConstructedRows.refuseUntyped(table, statement);
         case Query query when corrected.add(query) -> correct(query);
+        case CastSpecification cast when corrected.add(cast) ->
+            ArrayElements.readTexts(cast, engine.session());
+        case IntervalOperation sum when DateSums.dropsTime(sum) -> dateSums.add(sum);
         case Comparison comparison -> compareJsonValues(comparison);
         case ConditionInQuery search when corrected.add(search) -> searches.add(search);
         case DataAnalysisOperation function when corrected.add(function) ->
@@ -146,6 +153,18 @@ final class Corrections implements DatabaseEventListener {
       }
     }
     searches.forEach(Corrections::searchJsonValues);
+    if (!dateSums.isEmpty()) {
+      // A view of an earlier release must stay readable, and keeps H2's rule.
+      for (Object part :
+          PlanTree.parts(
+              statement,
+              table ->
+                  table.getTable() instanceof TableView ? List.of() : source(table, recursive))) {
+        if (part instanceof IntervalOperation sum && dateSums.contains(sum) && corrected.add(sum)) {
+          DateSums.refuseTime(sum);
+        }
+      }
+    }
     statements.add(statement);
   }
 

@@ -1,7 +1,9 @@
 package meridian.sql.h2;
 
 import java.sql.SQLException;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Guards;
 import meridian.sql.dialect.Literals;
 import meridian.sql.dialect.Zones;
@@ -11,8 +13,11 @@ import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.value.DataType;
+import org.h2.value.TypeInfo;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
 import org.h2.value.ValueJson;
+import org.h2.value.ValueNull;
 import org.h2.value.ValueVarbinary;
 import org.h2.value.ValueVarchar;
 
@@ -98,6 +103,37 @@ final class TextInput {
               .formatted(text, column.getName()));
     }
     return given;
+  }
+
+  /// Reads the operand of a cast to an array. H2 would make one element of `{a,b}`, and would not
+  /// read the elements as JSON or bytes.
+  static Value array(Value value, TypeInfo element, SessionLocal session) {
+    Stream<Value> elements;
+    if (DataType.isCharacterStringType(value.getValueType())) {
+      try {
+        elements =
+            Literals.array(value.getString()).stream()
+                .map(one -> one.map(ValueVarchar::get).orElse(ValueNull.INSTANCE));
+      } catch (SQLException invalid) {
+        throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
+      }
+    } else if (value instanceof ValueArray array
+        && DataType.isCharacterStringType(array.getComponentType().getValueType())) {
+      elements = Stream.of(array.getList());
+    } else {
+      return value;
+    }
+    UnaryOperator<Value> read =
+        switch (element.getValueType()) {
+          case Value.BINARY, Value.VARBINARY -> text -> bytes(text.getString());
+          case Value.JSON -> text -> ValueJson.fromJson(text.getString());
+          default -> text -> text;
+        };
+    return ValueArray.get(
+        elements
+            .map(one -> one.getValueType() == Value.NULL ? one : read.apply(one))
+            .toArray(Value[]::new),
+        session);
   }
 
   private static Value bytes(String text) {

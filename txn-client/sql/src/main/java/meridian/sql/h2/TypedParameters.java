@@ -1,14 +1,17 @@
 package meridian.sql.h2;
 
-import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import meridian.sql.dialect.H2Text;
 import org.h2.message.DbException;
+import org.h2.value.TypeInfo;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
+import org.h2.value.ValueVarchar;
 
 /// Tells H2 the types of the parameters that it would otherwise convert to a neighbor's type.
 public final class TypedParameters {
@@ -22,6 +25,11 @@ public final class TypedParameters {
     for (int number : text.inferred()) {
       type(values.apply(text.parameters().get(number - 1)))
           .ifPresent(type -> types.put(number, type));
+    }
+    for (int number : text.quantified()) {
+      if (values.apply(text.parameters().get(number - 1)) instanceof ValueVarchar) {
+        types.put(number, "VARCHAR ARRAY"); // a text such as {a,b}, which the cast reads
+      }
     }
     try {
       // H2 reuses a result while the parameters of that query are unchanged, and overlooks those of
@@ -39,7 +47,8 @@ public final class TypedParameters {
         switch (value.getValueType()) {
           case Value.TINYINT, Value.SMALLINT, Value.INTEGER -> "INTEGER";
           case Value.BIGINT -> "BIGINT";
-          case Value.NUMERIC -> numeric(value.getBigDecimal());
+          case Value.NUMERIC ->
+              numeric(value.getBigDecimal().precision(), value.getBigDecimal().scale());
           case Value.REAL -> "REAL";
           case Value.DOUBLE -> "DOUBLE PRECISION";
           case Value.DECFLOAT -> "DECFLOAT(" + precision(value.getType().getPrecision()) + ")";
@@ -50,16 +59,29 @@ public final class TypedParameters {
           case Value.DATE -> "DATE";
           case Value.TIMESTAMP -> "TIMESTAMP(9)";
           case Value.TIMESTAMP_TZ -> "TIMESTAMP(9) WITH TIME ZONE";
+          case Value.ARRAY -> element((ValueArray) value).map(one -> one + " ARRAY").orElse(null);
           default -> null;
         });
   }
 
-  private static String numeric(BigDecimal number) {
-    return "NUMERIC("
-        + precision(Math.max(number.precision(), number.scale()))
-        + ", "
-        + number.scale()
-        + ")";
+  /// An array without values counts as one of texts, which H2 converts to most other types.
+  private static Optional<String> element(ValueArray array) {
+    TypeInfo type = array.getComponentType();
+    return switch (type.getValueType()) {
+      case Value.NULL, Value.VARCHAR -> Optional.of("VARCHAR");
+      case Value.NUMERIC -> Optional.of(numeric(type.getPrecision(), type.getScale()));
+      case Value.DECFLOAT -> Optional.of("DECFLOAT(" + precision(type.getPrecision()) + ")");
+      case Value.ARRAY -> Optional.empty();
+      default ->
+          Stream.of(array.getList())
+              .filter(one -> one.getValueType() != Value.NULL)
+              .findFirst()
+              .flatMap(TypedParameters::type);
+    };
+  }
+
+  private static String numeric(long digits, int scale) {
+    return "NUMERIC(" + precision(Math.max(digits, scale)) + ", " + scale + ")";
   }
 
   /// Rounded up, so that similar values share a prepared statement.
