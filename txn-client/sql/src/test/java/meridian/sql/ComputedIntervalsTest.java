@@ -53,4 +53,13 @@ class ComputedIntervalsTest extends Cases {
     gives("2020-01-01 06:30:00", sum.formatted("(interval '1 02' day to hour) * 0.25"));
     gives("2020-01-02 12:00:00", sum.formatted("? * interval '1' day"), new BigDecimal("1.5"));
   }
+
+  @Test
+  void extractCarriesAStandardIntervalIntoHoursAndYears() throws SQLException {
+    gives("1", "select extract(hour from n * interval '15' minute) from t");
+    gives("30", "select extract(minute from interval '90' minute)");
+    gives("1", "select extract(minute from ? * interval '1' second)", 90);
+    gives("1", "select extract(year from n * interval '3' month) from t");
+    gives("6", "select extract(month from n * interval '3' month) from t");
+  }
 }

@@ -2,6 +2,7 @@ package meridian.sql.dialect;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -65,7 +66,7 @@ abstract sealed class Arithmetic permits Operators {
         terms.size() == 3
             && terms.get(1).is("-")
             && Set.of(SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ).contains(types.getLast());
-    if (subtractsTimestamp || isInterval(terms)) {
+    if (subtractsTimestamp || isInterval(terms, types.iterator())) {
       return SqlType.INTERVAL;
     }
     boolean isShifted = Set.of(SqlType.INTERVAL, SqlType.INTEGER).containsAll(rest);
@@ -76,7 +77,9 @@ abstract sealed class Arithmetic permits Operators {
   }
 
   /// Whether each summand is a multiple of an interval, whatever the types of the other factors.
-  private static boolean isInterval(List<Term> terms) {
+  ///
+  /// @param types of the operands; asking each term again would take exponential time
+  private static boolean isInterval(List<Term> terms, Iterator<SqlType> types) {
     boolean hasInterval = false;
     for (int i = 0; i < terms.size(); i++) {
       Term term = terms.get(i);
@@ -87,11 +90,11 @@ abstract sealed class Arithmetic permits Operators {
         }
         hasInterval = false;
       } else if (!term.isAny(ARITHMETIC)) {
-        if ((i > 0 && !before.isAny(ARITHMETIC))
-            || (term.type() == SqlType.INTERVAL && before.is("/"))) {
+        boolean isInterval = types.next() == SqlType.INTERVAL;
+        if ((i > 0 && !before.isAny(ARITHMETIC)) || (isInterval && before.is("/"))) {
           return false;
         }
-        hasInterval |= term.type() == SqlType.INTERVAL;
+        hasInterval |= isInterval;
       }
     }
     return hasInterval;
@@ -141,7 +144,9 @@ abstract sealed class Arithmetic permits Operators {
     if (dividesMonths(operator)) {
       return;
     }
-    addSeconds(operandSoFar(PRODUCTS));
+    if (columns.mentionsInterval()) {
+      addSeconds(operandSoFar(PRODUCTS));
+    }
     int start = at;
     int operand = next(0).isAny(SUMS) ? 1 : 0;
     Term divisor = next(operand);
@@ -229,10 +234,11 @@ abstract sealed class Arithmetic permits Operators {
     Optional<List<Node>> left = Intervals.wholeUnits(last(1));
     Optional<List<Node>> right = Intervals.wholeUnits(next(0));
     int signs = next(0).isAny(SUMS) ? 1 : 0;
-    if (mayBeFraction(next(signs))) {
+    if (columns.mentionsInterval() && mayBeFraction(next(signs))) {
       addSeconds(operandSoFar(PRODUCTS));
     }
-    if (next(signs).type() == SqlType.INTERVAL
+    if (columns.mentionsInterval()
+        && next(signs).type() == SqlType.INTERVAL
         && operandSoFar(PRODUCTS).stream().anyMatch(Arithmetic::mayBeFraction)) {
       addSeconds(in.subList(at + signs, at + signs + 1));
     }

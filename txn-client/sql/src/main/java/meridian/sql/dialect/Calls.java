@@ -157,7 +157,8 @@ final class Calls {
   /// H2 takes the fields of a TIMESTAMPTZ at the offset that it was stored with, and PostgreSQL in
   /// the session's time zone.
   private List<Node> extract(Term written) throws SQLException {
-    Term value = Calendars.asInterval(written, columns);
+    Term interval = Calendars.asInterval(written, columns);
+    Term value = all.getFirst().key().equals("EPOCH") ? interval : Intervals.carried(interval);
     boolean isFromSunday = DAY_OF_WEEK.contains(all.getFirst().key());
     Node field = isFromSunday ? Node.sql("DOW").getFirst() : field();
     if (SECONDS.containsKey(field.key()) && !columns.definesTable()) {

@@ -160,6 +160,9 @@ public final class Dialect {
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     statement = Node.everywhere(statement, ConstantRows::comparedByField);
     statement = Node.everywhere(statement, RecursiveRounding::kept);
+    if (types.definesView()) {
+      statement = Node.everywhere(statement, ConstantSubqueries::kept);
+    }
     return Pushdown.fenced(Node.everywhere(statement, Series::withVisibleBounds));
   }
 

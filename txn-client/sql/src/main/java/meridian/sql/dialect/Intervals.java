@@ -5,6 +5,7 @@ import java.math.RoundingMode;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -176,6 +177,34 @@ final class Intervals {
       }
     }
     return result;
+  }
+
+  /// The operand of `extract`. H2 keeps 90 minutes or 15 months in the first field of a standard
+  /// literal, where PostgreSQL carries them into hours and years. A sum has the fields of both.
+  static Term carried(Term value) throws SQLException {
+    var first = new HashSet<String>();
+    Node.everywhere(
+        value.nodes(),
+        level -> {
+          for (int i = 0; i < level.size(); i++) {
+            if (level.get(i).is("INTERVAL")) {
+              int field = Node.at(level, i + 1).kind() == Node.Kind.STRING ? i + 2 : i + 1;
+              first.add(Node.at(level, field).word());
+            }
+          }
+          return level;
+        });
+    if (first.isEmpty() || value.type() != Term.SqlType.INTERVAL) {
+      return value;
+    }
+    if (Set.of("MINUTE", "SECOND").containsAll(first)) {
+      return Term.of(Node.sql("((#) + INTERVAL '0' HOUR)", value.nodes()), value.type());
+    }
+    // In `t + interval '1' month - u`, the months are not those of the result.
+    boolean isMonths = first.equals(Set.of("MONTH")) && !Node.any(value.nodes(), n -> n.is("-"));
+    return isMonths
+        ? Term.of(Node.sql("((#) + INTERVAL '0' YEAR)", value.nodes()), value.type())
+        : value;
   }
 
   /// Whether a value has a standard literal of years, months or days.

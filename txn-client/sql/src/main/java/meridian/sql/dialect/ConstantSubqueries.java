@@ -1,0 +1,37 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// H2 evaluates a constant scalar subquery while it parses a statement. In CREATE VIEW such a query
+/// has no row yet, so the view would store NULL in the place of `(SELECT 1)`.
+final class ConstantSubqueries {
+  private ConstantSubqueries() {}
+
+  /// Gives those on one level of a new view a table of one row, which H2 does not fold.
+  static List<Node> kept(List<Node> level) throws SQLException {
+    var result = new ArrayList<>(level);
+    for (int i = 0; i < level.size(); i++) {
+      if (level.get(i).is("(") && !Node.at(level, i - 1).is("AS")) {
+        result.set(i, level.get(i).with(withTables(level.get(i).children())));
+      }
+    }
+    return result;
+  }
+
+  private static List<Node> withTables(List<Node> query) throws SQLException {
+    var result = new ArrayList<>(query);
+    for (Select select : Select.allOf(query).reversed()) {
+      if (select.from() == select.end()) {
+        int end = select.start() + 1;
+        while (end < select.end()
+            && (!query.get(end).isAny(Joins.AFTER_FROM) || query.get(end - 1).is("WITHIN"))) {
+          end++;
+        }
+        result.addAll(end, Node.sql("FROM (VALUES (1)) meridian_row(meridian_one)"));
+      }
+    }
+    return result;
+  }
+}
