@@ -47,6 +47,9 @@ public final class ShardReplica implements StateMachine {
   /// So many times rarer a shard is flushed in which nothing is written.
   private static final long IDLE_FLUSHES = 10;
 
+  /// More than an idle shard logs between two flushes. It keeps following on a node that is full.
+  private static final long IDLE_ENTRY_BYTES = 1 << 20;
+
   /// So many times more of the log is kept while another replica is being brought up to date. The
   /// log is in memory, and nobody may fill that by being slow. A leader archives the rest.
   private static final long WANTED_TIMES = 4;
@@ -95,6 +98,12 @@ public final class ShardReplica implements StateMachine {
   private Tables flushedTables;
 
   private long flushBegunMicros;
+
+  /// The size of the entries that were applied since the last flush of the state began, and of
+  /// those that the flush under way covers. The log keeps both in memory (rule M1).
+  private long freshEntryBytes;
+
+  private long flushingEntryBytes;
 
   private final Damage damage;
 
@@ -355,9 +364,12 @@ public final class ShardReplica implements StateMachine {
   }
 
   /// What waits in memory and will leave it soon: a snapshot that is being received holds all
-  /// flushes up.
+  /// flushes up. An entry that reads much or aborts is far larger than what it writes (rule M7).
   long bufferedBytes() {
-    return transfer.isReceiving() ? 0 : versions.bytesInMemory();
+    long entryBytes = freshEntryBytes + flushingEntryBytes - IDLE_ENTRY_BYTES;
+    return transfer.isNeededAt(replica.applied())
+        ? 0
+        : Math.max(versions.bytesInMemory(), entryBytes);
   }
 
   /// Who is to lead by an operator's word, as far as this replica knows.
@@ -398,6 +410,8 @@ public final class ShardReplica implements StateMachine {
 
   void flush(Now now, Effects out) {
     flushBegunMicros = now.monotonicMicros();
+    flushingEntryBytes = freshEntryBytes;
+    freshEntryBytes = 0;
     begin(Cargo.STATE, versions.flush(ledger().tables()), out);
   }
 
@@ -429,6 +443,7 @@ public final class ShardReplica implements StateMachine {
     switch (done.cargo()) {
       case STATE -> {
         versions.flushed();
+        flushingEntryBytes = 0;
         flushedTables = durable;
         cutLog(now, out);
       }
@@ -487,6 +502,7 @@ public final class ShardReplica implements StateMachine {
       return;
     }
     versions = new VersionStore(owned.id(), state);
+    freshEntryBytes = 0;
     participant = newParticipant(tables);
     shareMap();
     replica.wholeFrom(tables.wholeFromSlot());
@@ -541,6 +557,7 @@ public final class ShardReplica implements StateMachine {
   public boolean apply(LogEntry entry, Now now, Effects out) {
     try {
       participant.apply(entry, now, out);
+      freshEntryBytes += entry.sizeBytes();
       if (entry.command() instanceof Command.Remap) {
         shareMap();
       }

@@ -103,6 +103,11 @@ final class Transfer {
     return incoming.isPresent();
   }
 
+  /// Whether a transfer is under way, and the log has not reached this replica since it began.
+  boolean isNeededAt(long applied) {
+    return incoming.filter(running -> applied <= running.applied).isPresent();
+  }
+
   /// A snapshot is to be had: starts on it, or goes on with the one under way from another source.
   void onOffer(StateMessage.SnapshotOffer m, NodeId from, long applied, Now now, Effects out) {
     if (incoming.isPresent() && !incoming.get().storing) {
@@ -232,7 +237,7 @@ final class Transfer {
   /// after the transfer before. A transfer holds up flushes, so the leader's whole archive would
   /// gather in memory (rule M13).
   void yieldToLog(long applied) {
-    if (incoming.filter(running -> applied > running.applied).isPresent()) {
+    if (!isNeededAt(applied)) {
       abandon();
     }
   }

@@ -12,6 +12,8 @@ import java.util.Random;
 import java.util.function.Predicate;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.StateMessage;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
 import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -208,6 +210,20 @@ final class TransferBench {
   }
 
   TxnId write(NodeId leader, Write write, NodeId... alive) {
+    return vote(leader, write, List.of(SHARD), alive);
+  }
+
+  /// Logs a write of a transaction of two shards, and then its abort.
+  void abort(NodeId leader, Write write, NodeId... alive) {
+    TxnId txn = vote(leader, write, List.of(SHARD, new ShardId(2)), alive);
+    var abort =
+        new Decision.Abort(AbortReason.of(AbortReason.Kind.READ_CONFLICT, "at the other shard"));
+    var decided = new ParticipantMessage.Decided(SHARD, txn, abort);
+    step(leader, new Input.Deliver(COORDINATOR, Timestamp.ZERO, decided));
+    deliver(among(alive));
+  }
+
+  private TxnId vote(NodeId leader, Write write, List<ShardId> participants, NodeId... alive) {
     TxnId txn = new TxnId(Timestamp.ofMicros(now().wallMicros()), 1, ++txns, 0);
     Timestamp ts = Timestamp.ofMicros(now().wallMicros());
     TxnPart part =
@@ -217,7 +233,7 @@ final class TransferBench {
             ts,
             ts.plusMillis(10_000),
             COORDINATOR,
-            List.of(SHARD),
+            participants,
             List.of(),
             List.of(write));
     step(leader, new Input.Deliver(COORDINATOR, ts, new ParticipantMessage.PrepareTxn(part)));

@@ -3,14 +3,20 @@ package meridian.shard;
 import static meridian.shard.TransferBench.A;
 import static meridian.shard.TransferBench.B;
 import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import meridian.commit.CoordinatorMessage;
+import meridian.ledger.StateMessage;
 import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.node.Input;
+import meridian.paxos.Log;
+import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
 
 /// What waits for the state store is bounded, however slow that is (rule M7).
@@ -51,6 +57,38 @@ class WriteBufferTest {
 
     bench.machines.get(C).isStuck = false;
     bench.catchUp(A);
+  }
+
+  /// The log is cut only after a flush, and from an archive a follower gets minutes of it at once.
+  @Test
+  void entriesThatWriteNothingAreFlushedEarlyToo() {
+    var usual = new TransferBench(Tuning.DEFAULT);
+    usual.run(1_000_000, A, B, C);
+    Log log = usual.machines.get(C).replica().group().log();
+    for (int i = 0; log.slotFirst() == 1; i++) {
+      assertTrue(i < 36, "the whole log is in memory");
+      usual.abort(A, new Write.Put(Key.utf8("k" + i), LARGE), A, B, C);
+      usual.run(50_000, A, B, C);
+    }
+
+    assertEquals(0, usual.machines.get(C).replica().bufferedBytes() / MIB);
+  }
+
+  /// The transfer cannot be given up before its piece is stored, and the log goes on arriving.
+  @Test
+  void aTransferThatTheLogHasOvertakenHidesNothing() {
+    TransferBench.Machine c = bench.machines.get(C);
+    bench.write(A, "missed", 1, A, B);
+    bench.run(50_000, A, B);
+    c.isStuck = true;
+    Tables newer = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    var offer = new StateMessage.SnapshotOffer(SHARD, c.replica().replica().ballot(), newer);
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+    bench.deliver(TransferBench.among(A, B, C));
+    assertEquals(1, c.flushes.size());
+    write(3);
+
+    assertEquals(3, buffered(C) / MIB);
   }
 
   private void write(int times) {
