@@ -94,9 +94,9 @@ final class Ceding {
     }
   }
 
-  /// Whether the heir has accepted a request of this leader.
+  /// Whether the heir has accepted a piece of this leader. It accepts `KeysCeded` in any case.
   boolean isCopyAccepted() {
-    return acceptedBy.isPresent();
+    return acceptedBy.isPresent() && tellMicros.isEmpty();
   }
 
   /// Goes on; only while each `Remap` in the log is applied.
@@ -119,15 +119,27 @@ final class Ceding {
                   copy(map, plan, clock, now, out);
                 }
               });
-    } else if (isInDoubt) {
+    } else if (isInDoubt && cessions.last().filter(Cessions.Made::isWithdrawal).isPresent()) {
       probeHeir(now, out);
     } else if (isHeirToBeTold(cessions, now)) {
       tellMicros = OptionalLong.of(now.monotonicMicros() + TELL_MICROS);
-      cessions
+      ShardMap told = isInDoubt ? withLaterCutoff(map, clock) : map;
+      told.cessions()
           .last()
           .filter(made -> made.from().equals(ledger.shard()) && !made.isWithdrawnSplit())
-          .ifPresent(made -> tell(map, made, now, out));
+          .ifPresent(made -> tell(told, made, now, out));
     }
+  }
+
+  /// The log has a cession that the directory lacks. Lost members may have copied commits from
+  /// after its cutoff, and the heir would report those as aborted. If the heir takes the later
+  /// cutoff, the directory overrules this log with it (rule N22).
+  private ShardMap withLaterCutoff(ShardMap logged, Timestamp clock) {
+    ShardMap recorded = group.recordedMap();
+    Timestamp cutoff = logged.cessions().last().map(Cessions.Made::cutoff).orElse(clock);
+    return recorded.cessions().stage() + 1 == logged.cessions().stage()
+        ? recorded.ceded(Timestamp.max(cutoff, clock))
+        : logged;
   }
 
   /// The log has a withdrawal that the directory lacks. The heir accepts an empty piece only if it

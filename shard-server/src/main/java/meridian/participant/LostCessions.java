@@ -126,10 +126,11 @@ final class LostCessions {
   private boolean isPlannedToCede() {
     Cessions logged = ledger.ownership().cessions();
     Cessions recorded = group.recordedMap().cessions();
-    // The heir may still report a cession that was lost, and the directory keeps the first end.
+    // The heir may still report another end than the log has, and the directory keeps the first.
+    // A cancellation cannot undo a logged cession, but lets the shard serve its remaining keys.
     boolean isWithdrawn = logged.last().filter(Cessions.Made::isWithdrawal).isPresent();
     return plansToCede(recorded.stage() > logged.stage() ? recorded : logged)
-        || (isWithdrawn && plansToCede(recorded));
+        || (plansToCede(recorded) && (isWithdrawn || !isSplitCancelled()));
   }
 
   private boolean plansToCede(Cessions cessions) {

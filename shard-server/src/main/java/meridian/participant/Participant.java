@@ -186,9 +186,9 @@ public final class Participant {
         .map()
         .filter(
             map ->
-                !UnconfirmedWithdrawal.isPossible(group.configuration(), ledger.barrier())
-                    || !UnconfirmedWithdrawal.ends(map, shard, group.map())
-                    || resharding.filter(Resharding::mayReportWithdrawal).isPresent());
+                !UnconfirmedEnd.isPossible(group.configuration(), ledger.barrier())
+                    || !UnconfirmedEnd.ends(map, shard, group.map())
+                    || resharding.filter(Resharding::mayReportEnd).isPresent());
   }
 
   // ---- voting

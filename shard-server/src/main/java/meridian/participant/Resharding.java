@@ -47,8 +47,8 @@ final class Resharding {
     return lost.isInDoubt(ceding.isCopyAccepted());
   }
 
-  /// Whether the heir has shown that it lacks the keys, or an operator has given it up (rule N22).
-  boolean mayReportWithdrawal() {
+  /// Whether the logged end of a plan stands, or an operator has given the heir up (rule N22).
+  boolean mayReportEnd() {
     return !isInDoubt() || lost.isSplitCancelled();
   }
 

@@ -387,14 +387,45 @@ class LostCessionsTest {
     assertEquals(List.of(), bench.take(KeysCeded.class));
   }
 
-  @Test
-  void theDirectoryOverrulesTheSurvivorsEndOfAPlan() {
+  /// Only this deposed leader has logged the cession. The other members may have copied more.
+  private void rebuildWithUnchosenCession() {
     bench.written("h", "1");
     logPlan();
     acceptPiece(PEER);
     bench.pass(STEP);
     rebuild();
     assertTrue(bench.ledger().ownership().lacks(KEYS));
+  }
+
+  /// The lost members may have committed the transaction, and the heir then has its write.
+  @Test
+  void anUnchosenCessionGetsALaterCutoff() {
+    rebuildWithUnchosenCession();
+    TxnPart resent = bench.part(bench.txn(), List.of(), put("h", "2"));
+    record(PLANNED, 5);
+    bench.pass(2 * STEP);
+    KeysCeded told = bench.takeOne(KeysCeded.class);
+    assertEquals(Optional.of(SHARD), told.map().ownerAt(Key.utf8("h"), resent.txn().begin()));
+    bench.from(PEER, new HeirReply(SHARD, told.id(), true, PEER));
+    assertFalse(accepts("a"));
+    assertEquals(PLANNED.cessions(), bench.replica().group().map().cessions());
+
+    record(told.map(), 6);
+    bench.pass(2_000_000);
+    assertForgotten(resent);
+    assertTrue(accepts("a"));
+  }
+
+  @Test
+  void aCancellationFreesTheKeysThatAnUnchosenCessionLeaves() {
+    rebuildWithUnchosenCession();
+    record(cancelled(), 5);
+    assertTrue(accepts("a"));
+  }
+
+  @Test
+  void theDirectoryOverrulesTheSurvivorsEndOfAPlan() {
+    rebuildWithUnchosenCession();
     record(PLANNED.withdrawn(), 5);
     bench.pass(1_000_000);
     assertTrue(bench.ledger().latest(Key.utf8("h")).orElseThrow().value().isPresent());

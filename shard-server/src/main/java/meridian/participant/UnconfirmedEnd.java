@@ -6,14 +6,14 @@ import meridian.model.Cessions;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 
-/// Recognizes a withdrawal that only a rebuild may have chosen (rule N22). A deposed leader may
-/// have logged it while the other members ceded the keys.
-final class UnconfirmedWithdrawal {
-  private UnconfirmedWithdrawal() {}
+/// Recognizes a cession or withdrawal that only a rebuild may have chosen (rule N22). A deposed
+/// leader may have logged it while the other members went on with the plan.
+final class UnconfirmedEnd {
+  private UnconfirmedEnd() {}
 
   /// Whether a replica's state may be from a time when its shard was just rebuilt. After a restart
   /// or a state transfer, the state may be older than the configuration, and lack the entry that
-  /// overrules a withdrawal.
+  /// overrules the end of a plan.
   ///
   /// @param applied the last barrier in the state
   static boolean isPossible(Configuration present, Ballot applied) {
@@ -21,15 +21,12 @@ final class UnconfirmedWithdrawal {
         || (present.isAfterRebuild() && applied.configuration() < present.number());
   }
 
-  /// Whether the applied map of a shard ends with its own withdrawal, and its node knows that from
-  /// no other source.
+  /// Whether the applied map of a shard shows that it has ended a plan, and its node knows that
+  /// from no other source.
   static boolean ends(ShardMap applied, ShardId shard, ShardMap known) {
     Cessions logged = applied.cessions();
     return logged.plan().isEmpty()
-        && logged
-            .last()
-            .filter(made -> made.isWithdrawal() && made.from().equals(shard))
-            .isPresent()
+        && logged.last().filter(made -> made.from().equals(shard)).isPresent()
         && !logged.equals(known.cessions());
   }
 }
