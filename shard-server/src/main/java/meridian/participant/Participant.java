@@ -201,10 +201,18 @@ public final class Participant {
     if (vote.isPresent()) {
       elector.drop(vote.get().txn(), out);
       NodeId to = Votes.coordinator(entry);
-      if (!to.equals(NodeId.NONE) && !Votes.isLeftToLeader(entry, ballot, group)) {
+      if (!to.equals(NodeId.NONE) && mayReportVote(entry, ballot)) {
         unreported.add(to, ballot, elector.electorate(), leadership.full(vote.get()));
       }
     }
+  }
+
+  /// A rebuild may have chosen an entry after its keys had moved (rule N21). So a rebuilt shard
+  /// reports a vote only when it is cast. Two survivors are no majority without their leader, which
+  /// knows of its doubt.
+  private boolean mayReportVote(LogEntry entry, Ballot ballot) {
+    return !group.configuration().isAfterRebuild()
+        || (entry.origin().equals(ballot) && !isInDoubt());
   }
 
   /// The log is a higher ballot's (rule P3).
@@ -430,19 +438,7 @@ public final class Participant {
       reads.serveWaiting(leading, clock, now, out);
     }
     reads.snapshots().serveWaiting(now, out);
-    if (isInDoubt() || isFormerLeaderOfRebuilt()) {
-      // The keys of these votes may have moved (rule N21). Coordinators ask again.
-      unreported.discard();
-    }
     unreported.report(shard, group, out);
-  }
-
-  /// Whether this replica has the log of its own ballot in a rebuilt shard, and no longer leads, as
-  /// after a restart. Its vote would complete a majority, and only a leader knows of its doubt.
-  private boolean isFormerLeaderOfRebuilt() {
-    return resharding.isEmpty()
-        && group.configuration().isAfterRebuild()
-        && group.logBallot().leader().equals(group.self());
   }
 
   /// Has those look again whose obstacle may have gone.

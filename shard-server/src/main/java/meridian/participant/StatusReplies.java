@@ -36,7 +36,8 @@ final class StatusReplies {
       out.send(
           coordinator,
           new CoordinatorMessage.NotLeader(shard, group.promised(), Optional.of(txn), 0));
-    } else if (!participant.isInDoubt()) {
+    } else if (!participant.isInDoubt() && ledger.barrier().equals(group.logBallot())) {
+      // Before its barrier, a leader's state may be from a time of doubt.
       boolean isTrusted = txn.begin().isAfter(ledger.watermark());
       TxnStatus status = isTrusted ? chosen : new TxnStatus.Forgotten();
       out.send(coordinator, new CoordinatorMessage.Status(shard, txn, status));

@@ -31,10 +31,6 @@ final class Unreported {
     votes.computeIfAbsent(to, n -> new ArrayList<>()).add(vote);
   }
 
-  void discard() {
-    votes.clear();
-  }
-
   /// Sends everything, once what it says is durable. Who copies the log to become a member has no
   /// vote, and who was a member has none any more (rule N4).
   void report(ShardId shard, Group group, Effects out) {

@@ -249,8 +249,9 @@ final class VoteRequests {
       return true; // What its programs read cannot be told yet; a second vote would be worse.
     }
     Optional<LogEntry> entry = records.unapplied(part.txn());
+    // A rebuilt shard repeats no vote. Its leader answers once the entry is applied (rule N21).
     entry
-        .filter(held -> !Votes.isLeftToLeader(held, group.logBallot(), group))
+        .filter(held -> !group.configuration().isAfterRebuild())
         .flatMap(Votes::of)
         .ifPresent(
             voted ->

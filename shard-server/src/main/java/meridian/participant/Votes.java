@@ -2,7 +2,6 @@ package meridian.participant;
 
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
-import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.NodeId;
@@ -61,15 +60,5 @@ final class Votes {
   /// Who counts the vote that an entry is; nobody where it is none.
   static NodeId coordinator(LogEntry entry) {
     return entry.command() instanceof Command.Vote vote ? vote.coordinator() : NodeId.NONE;
-  }
-
-  /// Whether a follower must leave the answer about an entry to its leader. A rebuild may have
-  /// chosen the entry after its keys had moved, and followers alone may be a majority (rule N21).
-  ///
-  /// @param ballot the one in which this replica holds the entry
-  static boolean isLeftToLeader(LogEntry entry, Ballot ballot, Group group) {
-    return group.configuration().isAfterRebuild()
-        && !ballot.leader().equals(group.self())
-        && entry.origin().configuration() < ballot.configuration();
   }
 }

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.CopyKeys;
 import meridian.commit.ParticipantMessage.Decided;
 import meridian.commit.ParticipantMessage.HeirReply;
@@ -56,6 +57,10 @@ class LostCessionsTest {
   /// This replica goes on alone. Its node has not read the directory since.
   private void rebuild() {
     bench.depose();
+    survive();
+  }
+
+  private void survive() {
     var alone = new Configuration(Configuration.REBUILD_STEP, List.of(SELF), List.of());
     bench.from(PEER, new PaxosMessage.Members(SHARD, KEYS, 3, alone, PaxosMessage.Wish.KNOW));
     bench.pass(2_000_000);
@@ -214,6 +219,34 @@ class LostCessionsTest {
     bench.restart();
     bench.prepare(part);
     assertEquals(List.of(), bench.votes());
+  }
+
+  /// The survivor was an elector, and the adopted entry has a ballot of the rebuilt configuration.
+  @Test
+  void aVoteThatASurvivorAdoptsIsNotReported() {
+    bench.follow(PEER, new Electorate(List.of(PEER, SELF)));
+    TxnPart part = bench.part(bench.txn(), List.of(), put("h", "1"));
+    bench.ask(new ParticipantMessage.PrepareTxn(part, true));
+    bench.sent.clear();
+    survive();
+    assertTrue(bench.isPrepared(part.txn()));
+    assertEquals(List.of(), bench.votes());
+  }
+
+  /// The restarted leader applies the decision again before the entry that raises the watermark,
+  /// and its node lacks the map that shows the cession.
+  @Test
+  void aLeaderReportsNoOutcomeBeforeItsBarrier() {
+    TxnPart part = bench.part(bench.txn(), List.of(), put("h", "1"));
+    bench.prepare(part);
+    bench.decide(part.txn(), new Decision.Commit(part.ts()));
+    rebuild();
+    record(PLANNED.ceded(Timestamp.ZERO), 5);
+    bench.pass(STEP);
+    assertEquals(Configuration.REBUILD_STEP + 1, reconfigure());
+    bench.restart();
+    bench.pass(3_000_000);
+    assertForgotten(part);
   }
 
   private void assertForgotten(TxnPart part) {
