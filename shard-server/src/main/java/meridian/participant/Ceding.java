@@ -94,9 +94,9 @@ final class Ceding {
     }
   }
 
-  /// Whether the heir has accepted a piece of this leader. It accepts `KeysCeded` in any case.
+  /// Whether the heir has accepted a request of this leader.
   boolean isCopyAccepted() {
-    return acceptedBy.isPresent() && tellMicros.isEmpty();
+    return acceptedBy.isPresent();
   }
 
   /// Goes on; only while each `Remap` in the log is applied.
@@ -119,8 +119,8 @@ final class Ceding {
                   copy(map, plan, clock, now, out);
                 }
               });
-    } else if (isInDoubt && cessions.last().filter(Cessions.Made::isWithdrawal).isPresent()) {
-      probeHeir(now, out);
+    } else if (isInDoubt && !isCopyAccepted()) {
+      probeHeir(clock, now, out);
     } else if (isHeirToBeTold(cessions, now)) {
       tellMicros = OptionalLong.of(now.monotonicMicros() + TELL_MICROS);
       ShardMap told = isInDoubt ? withLaterCutoff(map, clock) : map;
@@ -142,12 +142,13 @@ final class Ceding {
         : logged;
   }
 
-  /// The log has a withdrawal that the directory lacks. The heir accepts an empty piece only if it
-  /// has not taken the keys (rule N22).
-  private void probeHeir(Now now, Effects out) {
+  /// The log has an end of the plan that the directory lacks. The heir accepts an empty piece only
+  /// if it has not taken the keys (rule N22). Its horizon ends snapshots of lost commits (rule
+  /// N14).
+  private void probeHeir(Timestamp clock, Now now, Effects out) {
     Cessions recorded = group.recordedMap().cessions();
     if (call.isIdle() && recorded.plan().isPresent()) {
-      var empty = new Command.Import(List.of(), Timestamp.ZERO);
+      var empty = new Command.Import(List.of(), clock);
       send(empty, recorded, now, out);
     }
   }

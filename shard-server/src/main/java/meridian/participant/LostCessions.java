@@ -101,7 +101,10 @@ final class LostCessions {
     isVerified =
         isVerified
             || !isJustRebuilt()
-            || (isMapCurrent() && (isCopyAccepted || !isPlannedToCede()));
+            || (isMapCurrent()
+                && (isCessionUnrecorded()
+                    ? isSplitCancelled()
+                    : isCopyAccepted || !isPlannedToCede()));
     return !isVerified;
   }
 
@@ -123,14 +126,23 @@ final class LostCessions {
     return group.recordedConfiguration() == group.configuration().number();
   }
 
+  /// Whether the log has a cession whose plan still stands in the directory, which may record
+  /// another end (rule N22). A cancellation cannot undo it, but frees the remaining keys.
+  private boolean isCessionUnrecorded() {
+    Cessions logged = ledger.ownership().cessions();
+    Cessions recorded = group.recordedMap().cessions();
+    return plansToCede(recorded)
+        && logged.stage() == recorded.stage() + 1
+        && !logged.last().orElseThrow().isWithdrawal();
+  }
+
   private boolean isPlannedToCede() {
     Cessions logged = ledger.ownership().cessions();
     Cessions recorded = group.recordedMap().cessions();
-    // The heir may still report another end than the log has, and the directory keeps the first.
-    // A cancellation cannot undo a logged cession, but lets the shard serve its remaining keys.
+    // The heir may still report a cession that was lost, and the directory keeps the first end.
     boolean isWithdrawn = logged.last().filter(Cessions.Made::isWithdrawal).isPresent();
     return plansToCede(recorded.stage() > logged.stage() ? recorded : logged)
-        || (plansToCede(recorded) && (isWithdrawn || !isSplitCancelled()));
+        || (isWithdrawn && plansToCede(recorded));
   }
 
   private boolean plansToCede(Cessions cessions) {

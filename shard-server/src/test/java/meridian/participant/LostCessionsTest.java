@@ -437,6 +437,8 @@ class LostCessionsTest {
     TxnPart resent = bench.part(bench.txn(), List.of(), put("h", "2"));
     record(PLANNED, 5);
     bench.pass(2 * STEP);
+    assertTrue(acceptPiece(PEER).piece().horizon().isAfter(resent.txn().begin()));
+    bench.pass(STEP);
     KeysCeded told = bench.takeOne(KeysCeded.class);
     assertEquals(Optional.of(SHARD), told.map().ownerAt(Key.utf8("h"), resent.txn().begin()));
     bench.from(PEER, new HeirReply(SHARD, told.id(), true, PEER));
