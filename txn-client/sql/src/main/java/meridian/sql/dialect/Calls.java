@@ -146,7 +146,13 @@ final class Calls {
           other.nodes(),
           value.nodes());
     }
-    return value.type() == SqlType.INTEGER && other.type() == SqlType.NUMERIC
+    // CREATE TABLE does not tell the types of its exact numbers.
+    boolean mayBeInteger =
+        value.type() == SqlType.INTEGER
+            || (columns.definesTable()
+                && value.type() == SqlType.UNKNOWN
+                && !hasFloat(value, columns));
+    return mayBeInteger && other.type() == SqlType.NUMERIC
         ? Node.sql(
             "COALESCE(#(#), NULLIF(#, #))", name, Term.joined(pair), other.nodes(), other.nodes())
         : Node.sql("#(#)", name, Term.joined(pair));

@@ -118,21 +118,32 @@ final class Names {
     return names.level(statement, scope, first -> {}).nodes;
   }
 
-  /// The dates, floats, bytes and JSON of CREATE TABLE. Exact numbers stay unknown: the general
-  /// translation of their expressions remains correct when the column gets more digits.
+  /// The dates, timestamps, floats, padded texts, bytes and JSON of CREATE TABLE. Exact numbers
+  /// stay unknown: the general translation of their expressions remains correct when the column
+  /// gets more digits.
   private static Relation newColumns(List<Node> statement) {
-    return new Relation(
-        Node.split(Node.at(statement, Node.find(statement, 0, "(")).children(), ",").stream()
-            .filter(
-                one ->
-                    Node.at(one, 1).isAny(NEW_TYPES) || Node.at(one, 1).isAny(Numbers.FLOAT_TYPES))
-            .map(
-                one ->
-                    new Output(
-                        one.getFirst().key(),
-                        new Source.Declared(new Dialect.Column("", one.get(1).word()))))
-            .toList(),
-        false);
+    var outputs = new ArrayList<Output>();
+    for (List<Node> one :
+        Node.split(Node.at(statement, Node.find(statement, 0, "(")).children(), ",")) {
+      newType(one)
+          .map(type -> new Source.Declared(new Dialect.Column("", type)))
+          .ifPresent(source -> outputs.add(new Output(one.getFirst().key(), source)));
+    }
+    return new Relation(outputs, false);
+  }
+
+  private static Optional<String> newType(List<Node> definition) {
+    Node name = Node.at(definition, 1);
+    boolean hasSize = Node.at(definition, 2).is("(");
+    Node after = Node.at(definition, hasSize ? 3 : 2);
+    if (name.isAny(Set.of("CHAR", "CHARACTER")) && hasSize) {
+      return Optional.of("CHAR(" + Node.written(definition.get(2).children()).strip() + ")");
+    }
+    boolean isKnown =
+        name.isAny(NEW_TYPES)
+            || name.isAny(Numbers.FLOAT_TYPES)
+            || (name.is("TIMESTAMP") && !after.is("WITH"));
+    return isKnown ? Optional.of(name.word()) : Optional.empty();
   }
 
   /// @param onFirst takes the columns of the first operand, which a recursive term reads
