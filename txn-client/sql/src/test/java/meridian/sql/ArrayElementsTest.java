@@ -71,4 +71,11 @@ class ArrayElementsTest extends Cases {
     gives("1", "select length((?::bytea[])[1])", (Object) new String[] {"\\x61"});
     gives("10:00:00.4", "select ('{10:00:00.4}'::time[])[1]");
   }
+
+  /// A dump writes the cast of a view in this form.
+  @Test
+  void aCastToTheStandardsArrayTypeKeepsTheElements() throws SQLException {
+    gives("b", "select (cast(array['a', 'b'] as character varying array))[2]");
+    gives("1", "select 1 where 'a' = any(cast(array['a', 'b'] as varchar(3) array))");
+  }
 }

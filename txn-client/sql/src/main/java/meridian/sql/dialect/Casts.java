@@ -56,6 +56,9 @@ final class Casts {
 
   /// The operand of a cast. If the cast is to a text, H2 would write `TRUE`, `5.0` or `1E+2`.
   static Term operand(Term value, List<Node> typeName, ColumnTypes columns) throws SQLException {
+    if (Node.find(typeName, 0, "ARRAY") < typeName.size()) {
+      return value; // the standard's name of an array type, which a dump has too
+    }
     if (Node.at(typeName, 0).is("INTERVAL") && typeName.size() > 1 && !typeName.get(1).is("DAY")) {
       return Calendars.asInterval(value, columns);
     }

@@ -53,6 +53,9 @@ record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
     ///
     /// @param name in capitals
     static SqlType named(String name) {
+      if (name.contains(" ARRAY")) {
+        return UNKNOWN;
+      }
       return switch (name.split("[ (]", 2)[0]) {
         case "SMALLINT", "INT", "INTEGER", "BIGINT" -> INTEGER;
         case "NUMERIC", "DECIMAL", "DEC" -> NUMERIC;
