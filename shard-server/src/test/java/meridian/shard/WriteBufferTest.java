@@ -62,16 +62,16 @@ class WriteBufferTest {
   /// The log is cut only after a flush, and from an archive a follower gets minutes of it at once.
   @Test
   void entriesThatWriteNothingAreFlushedEarlyToo() {
-    var usual = new TransferBench(Tuning.DEFAULT);
-    usual.run(1_000_000, A, B, C);
-    Log log = usual.machines.get(C).replica().group().log();
+    var defaults = new TransferBench(Tuning.DEFAULT);
+    defaults.run(1_000_000, A, B, C);
+    Log log = defaults.machines.get(C).replica().group().log();
     for (int i = 0; log.slotFirst() == 1; i++) {
       assertTrue(i < 36, "the whole log is in memory");
-      usual.abort(A, new Write.Put(Key.utf8("k" + i), LARGE), A, B, C);
-      usual.run(50_000, A, B, C);
+      defaults.abort(A, new Write.Put(Key.utf8("k" + i), LARGE), A, B, C);
+      defaults.run(50_000, A, B, C);
     }
 
-    assertEquals(0, usual.machines.get(C).replica().bufferedBytes() / MIB);
+    assertEquals(0, defaults.machines.get(C).replica().bufferedBytes() / MIB);
   }
 
   /// The transfer cannot be given up before its piece is stored, and the log goes on arriving.

@@ -367,12 +367,6 @@ abstract sealed class Arithmetic permits Operators {
     List<Node> nodes = Term.nodes(sum);
     SqlType type = typeOf(sum);
     boolean isWidened = sum.getFirst().first().is("COALESCE") && Node.any(nodes, n -> n.is("NULL"));
-    if (sum.size() == 1
-        && sum.getFirst().first().is("DATEADD")
-        && Node.startsWith(nodes.getLast().children(), 0, "HOUR", ",")
-        && type == SqlType.UNKNOWN) {
-      return; // a dump has it already
-    }
     if (type == SqlType.DATE) {
       sum.clear();
       emit(SqlType.TIMESTAMP, "CAST(# AS TIMESTAMP)", nodes);
