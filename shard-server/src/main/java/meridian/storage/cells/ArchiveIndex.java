@@ -1,6 +1,7 @@
 package meridian.storage.cells;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import meridian.model.ShardId;
 /// @param shelves of the shards whose log this process has cut
 /// @param dropped runs that have left the archive and whose cells are not deleted yet
 record ArchiveIndex(Map<ShardId, Shelf> shelves, List<Run> dropped) {
-  static final ArchiveIndex EMPTY = new ArchiveIndex(Map.of(), List.of());
+  static final ArchiveIndex EMPTY = new ArchiveIndex(Collections.emptySortedMap(), List.of());
 
   /// An entry takes 8 bytes of heap here, so this is 32 MiB for a node.
   static final long ENTRIES_MAX = 1 << 22;

@@ -13,31 +13,32 @@ final class CellLogArchive implements LogArchive {
   private final RecordFormat format;
 
   /// As of the last commit.
-  private volatile ArchiveIndex index = ArchiveIndex.EMPTY;
+  private final Published<ArchiveIndex> index;
 
   CellLogArchive(Cells cells, RecordFormat format) {
     this.cells = cells;
     this.format = format;
+    this.index = cells.publish(ArchiveIndex.EMPTY);
   }
 
   void committed(ArchiveIndex newest) {
-    index = newest;
+    index.set(newest);
   }
 
   @Override
   public long cutThrough(ShardId shard) {
-    ArchiveIndex.Shelf shelf = index.of(shard);
+    ArchiveIndex.Shelf shelf = index.get().of(shard);
     return shelf.droppedThrough() + shelf.entries();
   }
 
   @Override
   public long droppedThrough(ShardId shard) {
-    return index.of(shard).droppedThrough();
+    return index.get().of(shard).droppedThrough();
   }
 
   @Override
   public List<LogEntry> read(ShardId shard, long slot, int entriesMax, long bytesMax) {
-    List<Long> wanted = index.of(shard).cellsFrom(slot, entriesMax);
+    List<Long> wanted = index.get().of(shard).cellsFrom(slot, entriesMax);
     return cells.read(
         reader -> {
           List<LogEntry> entries = new ArrayList<>();

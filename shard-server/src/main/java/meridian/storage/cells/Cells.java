@@ -31,6 +31,9 @@ public interface Cells extends AutoCloseable {
   /// The names that were noted since the last call.
   List<byte[]> takeRenamed();
 
+  /// A variable in memory, through which the thread that updates the map informs its readers.
+  <T> Published<T> publish(T initial);
+
   /// Records that the map can no longer be trusted, so that it is not opened again.
   void markDamaged(String fault);
 

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
+import meridian.storage.cells.Published;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
@@ -191,6 +192,23 @@ final class LmdbCells implements Cells {
   @Override
   public String place() {
     return folder.toString();
+  }
+
+  @Override
+  public <T> Published<T> publish(T initial) {
+    return new Published<>() {
+      private volatile T value = initial;
+
+      @Override
+      public T get() {
+        return value;
+      }
+
+      @Override
+      public void set(T newValue) {
+        value = newValue;
+      }
+    };
   }
 
   @Override

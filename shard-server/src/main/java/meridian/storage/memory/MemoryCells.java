@@ -17,6 +17,7 @@ import meridian.model.Invariant;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
+import meridian.storage.cells.Published;
 
 /// Cells in memory. An update is seen at once and durable after the next `sync`; what was not
 /// synced can be lost. Contents are never written to, so that copies may share them.
@@ -84,6 +85,23 @@ final class MemoryCells {
     @Override
     public String place() {
       return "memory";
+    }
+
+    @Override
+    public <T> Published<T> publish(T initial) {
+      return new Published<>() {
+        private T value = initial;
+
+        @Override
+        public T get() {
+          return value;
+        }
+
+        @Override
+        public void set(T newValue) {
+          value = newValue;
+        }
+      };
     }
 
     @Override
