@@ -259,8 +259,10 @@ class LostCessionsTest {
   @Test
   void aShardInDoubtAcknowledgesNoDecision() {
     TxnPart part = bench.prepared(bench.txn(), List.of(), put("h", "1"));
-    bench.decide(part.txn(), new Decision.Commit(bench.ts(part.txn())));
     rebuild();
+    bench.decide(part.txn(), new Decision.Commit(bench.ts(part.txn())));
+    bench.pass(STEP);
+    assertFalse(bench.ledger().prepared().containsKey(part.txn()), "the decision is applied");
     assertEquals(List.of(), bench.take(CoordinatorMessage.Status.class));
 
     record(LAYOUT.map(), 5);

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Key;
@@ -160,9 +159,10 @@ class ForgottenMembersTest {
     for (int tick = 0; tick < 60; tick++) {
       bench.micros += 50_000;
       List.of(A, B, C).forEach(node -> bench.step(node, new Input.Tick()));
-      bench.deliver(letter -> !(letter.message() instanceof StateMessage));
+      // The leader hears C's questions, but not yet which entries C lacks.
+      bench.deliver(letter -> !(letter.message() instanceof PaxosMessage.Behind));
       bench.letters.clear();
-      if (tick == 30) {
+      if (tick == 1) {
         bench.step(A, new Input.Deliver(A, Timestamp.ZERO, order));
       }
     }

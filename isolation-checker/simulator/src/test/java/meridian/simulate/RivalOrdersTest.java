@@ -46,8 +46,8 @@ class RivalOrdersTest {
           while (operator.map().shard(S1).orElseThrow().members().contains(N3)) {
             assertTrue(cluster.world().nowMicros() < due, "no copy has ended");
             var _ = operator.ask(N1, Operator.ordering(planner -> List.of(order)));
-            // Not a multiple of the period in which the leader dismisses copies.
-            operator.pause(2 * SECONDS + SECONDS / 5);
+            // Several times in each period in which the leader dismisses copies.
+            operator.pause(SECONDS / 4);
           }
         });
   }

@@ -6,6 +6,7 @@ import static meridian.simulate.StalledChangeTest.move;
 import static meridian.simulate.StalledChangeTest.play;
 import static meridian.simulate.StalledChangeTest.rebuild;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -72,6 +73,7 @@ class StaleMapRebuildTest {
           assertTrue(rebuild(operator, via, S1).isPresent());
           operator.await("the end of the transaction", result::isDone);
           cluster.interference().end();
+          assertFalse(result.isCompletedExceptionally(), "a cession would hide the outcome");
           assertEquals(Optional.of(Value.number(1)), client.call(operator, db -> db.get(COUNTER)));
           LOST.forEach(id -> operator.set(id, State.RETIRED));
         });
