@@ -57,7 +57,7 @@ public interface Group {
   /// Whose full disks keep this leader from taking new work (rule F1); nobody's, as a rule.
   List<NodeId> withoutRoom();
 
-  /// Whether this node's state store keeps up with what is written (rule M7).
+  /// Whether this replica applies and stores what is written fast enough (rule M7).
   boolean hasMemoryForWrites();
 
   /// The settings that say how timestamps are closed now: a clock bound may come and go.

@@ -95,7 +95,7 @@ final class ReplicaGroup implements Group {
 
   @Override
   public boolean hasMemoryForWrites() {
-    return buffer.hasRoomToLead();
+    return buffer.hasRoomToLead() && !here.isBacklogFull();
   }
 
   @Override

@@ -105,6 +105,7 @@ public final class ShardReplica implements StateMachine {
 
   private long flushingEntryBytes;
 
+  private final ApplyBacklog backlog = new ApplyBacklog();
   private final Damage damage;
 
   /// The last slot that a leader has said to be chosen, however far the log here reaches.
@@ -208,7 +209,7 @@ public final class ShardReplica implements StateMachine {
   void on(PaxosMessage message, NodeId from, Now now, Effects out) {
     if (message instanceof PaxosMessage.Accept accept) {
       chosenElsewhere = Math.max(chosenElsewhere, accept.chosenThrough());
-      if (!buffer.hasRoomToFollow() && bufferedBytes() > 0) {
+      if ((!buffer.hasRoomToFollow() && bufferedBytes() > 0) || isBacklogFull()) {
         // As if the entries were lost: the leader is still heard, and sends them again (rule M7).
         replica.on(accept.asHeartbeat(), from, now, out);
         return;
@@ -370,6 +371,16 @@ public final class ShardReplica implements StateMachine {
     return transfer.isNeededAt(replica.applied())
         ? 0
         : Math.max(versions.bytesInMemory(), entryBytes);
+  }
+
+  /// The size of the chosen entries that wait for a repair.
+  long backlogBytes() {
+    return backlog.bytes(replica.acceptor(), replica.applied());
+  }
+
+  /// Whether this replica must take no more entries until it has applied some (rule M7).
+  boolean isBacklogFull() {
+    return !buffer.hasRoomForBacklogs() && backlogBytes() > 0;
   }
 
   /// Who is to lead by an operator's word, as far as this replica knows.

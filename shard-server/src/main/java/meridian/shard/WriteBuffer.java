@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.Optional;
 import meridian.node.Now;
 
-/// What all replicas of a node have applied and not flushed yet. It is on the heap, so it must not
-/// grow when clients write faster than the state store takes it (rule M7).
+/// What all replicas of a node have applied and not flushed yet, or cannot apply yet. It is on the
+/// heap, so it must not grow when clients write faster than the state store takes it (rule M7).
 final class WriteBuffer {
   // The limits are multiples of what one shard gathers for a flush.
   private static final long FLUSH_TIMES = 4;
@@ -15,6 +15,8 @@ final class WriteBuffer {
   /// Leaders refuse first. That costs less than entries that are sent again.
   private static final long FOLLOW_TIMES = 16;
 
+  private static final long BACKLOG_TIMES = 4;
+
   private static final long COUNT_MICROS = 50_000;
 
   /// Whoever wants small flushes does not want writers to wait for each.
@@ -22,6 +24,9 @@ final class WriteBuffer {
 
   /// At the last count.
   private long bytes;
+
+  /// Counted apart, so that a damaged replica does not stop the node's other shards.
+  private long backlogBytes;
 
   private long countAtMicros;
 
@@ -38,8 +43,10 @@ final class WriteBuffer {
     }
     countAtMicros = now.monotonicMicros() + COUNT_MICROS;
     bytes = 0;
+    backlogBytes = 0;
     for (ShardReplica replica : replicas) {
       bytes += replica.bufferedBytes();
+      backlogBytes += replica.backlogBytes();
     }
     return bytes / unitBytes < FLUSH_TIMES
         ? Optional.empty()
@@ -51,6 +58,11 @@ final class WriteBuffer {
   /// Whether leaders here take more writes.
   boolean hasRoomToLead() {
     return bytes / unitBytes < LEAD_TIMES;
+  }
+
+  /// Whether replicas that wait for a repair take more entries.
+  boolean hasRoomForBacklogs() {
+    return backlogBytes / unitBytes < BACKLOG_TIMES;
   }
 
   /// Whether followers here take more entries.

@@ -115,6 +115,10 @@ final class TransferBench {
   final Map<NodeId, Machine> machines = new LinkedHashMap<>();
   final List<Letter> letters = new ArrayList<>();
   final List<Letter> delivered = new ArrayList<>();
+
+  /// What is never delivered.
+  Predicate<Letter> lost = _ -> false;
+
   long micros = 1;
   private int txns;
 
@@ -171,7 +175,7 @@ final class TransferBench {
 
   void deliver(Predicate<Letter> which) {
     for (int steps = 0; steps < 20_000; steps++) {
-      var next = letters.stream().filter(which).findFirst();
+      var next = letters.stream().filter(which.and(lost.negate())).findFirst();
       if (next.isEmpty()) {
         return;
       }

@@ -1,0 +1,25 @@
+package meridian.shard;
+
+import meridian.paxos.Acceptor;
+
+/// The chosen entries that a replica cannot apply, because the first of them needs a damaged record
+/// (rule M3). No flush can free them, so the replica must stop adding to them (rule M7).
+final class ApplyBacklog {
+  private long bytes;
+  private long slotCounted;
+
+  /// The size of the entries that have had to wait since the replica last applied all of them.
+  /// Chosen entries never change, so each is measured once.
+  long bytes(Acceptor acceptor, long slotApplied) {
+    if (slotApplied >= slotCounted) {
+      bytes = 0;
+    }
+    for (long slot = Math.max(slotCounted, slotApplied) + 1;
+        slot <= acceptor.chosenThrough();
+        slot++) {
+      bytes += acceptor.log().get(slot).sizeBytes();
+      slotCounted = slot;
+    }
+    return bytes;
+  }
+}
