@@ -106,6 +106,7 @@ final class Ceding {
   void tick(ShardMap map, boolean isInDoubt, Timestamp clock, Now now, Effects out) {
     call.tick(now, out);
     wasInDoubt |= isInDoubt;
+    boolean awaitsHeir = isInDoubt && !isCopyAccepted();
     Cessions cessions = map.cessions();
     if (cessions.plan().isPresent()) {
       cessions
@@ -115,41 +116,28 @@ final class Ceding {
               plan -> {
                 if (isToBeWithdrawn(cessions, isInDoubt, now)) {
                   end(map.withdrawn(), out);
+                } else if (awaitsHeir) {
+                  probeHeir(cessions, clock, now, out);
                 } else {
                   copy(map, plan, clock, now, out);
                 }
               });
-    } else if (isInDoubt && !isCopyAccepted()) {
-      probeHeir(clock, now, out);
+    } else if (awaitsHeir) {
+      probeHeir(group.recordedMap().cessions(), clock, now, out);
     } else if (isHeirToBeTold(cessions, now)) {
       tellMicros = OptionalLong.of(now.monotonicMicros() + TELL_MICROS);
-      ShardMap told = isInDoubt ? withLaterCutoff(map, clock) : map;
-      told.cessions()
+      cessions
           .last()
           .filter(made -> made.from().equals(ledger.shard()) && !made.isWithdrawnSplit())
-          .ifPresent(made -> tell(told, made, now, out));
+          .ifPresent(made -> tell(map, made, now, out));
     }
   }
 
-  /// The log has a cession that the directory lacks. Lost members may have copied commits from
-  /// after its cutoff, and the heir would report those as aborted. If the heir takes the later
-  /// cutoff, the directory overrules this log with it (rule N22).
-  private ShardMap withLaterCutoff(ShardMap logged, Timestamp clock) {
-    ShardMap recorded = group.recordedMap();
-    Timestamp cutoff = logged.cessions().last().map(Cessions.Made::cutoff).orElse(clock);
-    return recorded.cessions().stage() + 1 == logged.cessions().stage()
-        ? recorded.ceded(Timestamp.max(cutoff, clock))
-        : logged;
-  }
-
-  /// The log has an end of the plan that the directory lacks. The heir accepts an empty piece only
-  /// if it has not taken the keys (rule N22). Its horizon ends snapshots of lost commits (rule
-  /// N14).
-  private void probeHeir(Timestamp clock, Now now, Effects out) {
-    Cessions recorded = group.recordedMap().cessions();
-    if (call.isIdle() && recorded.plan().isPresent()) {
-      var empty = new Command.Import(List.of(), clock);
-      send(empty, recorded, now, out);
+  /// The heir accepts an empty piece only if it has not taken the keys, and even with a full disk
+  /// (rules N11, N22). Its horizon ends snapshots of lost commits (rule N14).
+  private void probeHeir(Cessions planned, Timestamp clock, Now now, Effects out) {
+    if (call.isIdle() && planned.plan().isPresent()) {
+      send(new Command.Import(List.of(), clock), planned, now, out);
     }
   }
 

@@ -37,7 +37,9 @@ final class Inheriting {
       case ParticipantMessage.CopyKeys m -> {
         // A piece of a deposed leader may come when the keys have been written here (rule H3).
         boolean isAwaited = known.plan().isPresent() && known.count() == m.cessions();
-        if (!isAwaited || !hasRoom()) {
+        // A rebuilt shard serves nothing, not even deletions, until it has an answer (rule N11).
+        boolean fits = m.piece().rows().isEmpty() || hasRoom();
+        if (!isAwaited || !fits) {
           return false;
         }
         voter.append(m.piece(), out);

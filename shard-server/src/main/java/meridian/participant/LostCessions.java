@@ -16,6 +16,9 @@ final class LostCessions {
   /// Whether this leader has found that the shard owns the keys that its log gives it.
   private boolean isVerified;
 
+  /// The cessions with the later cutoff that this leader has logged, if it had to (rule N22).
+  private Optional<Cessions> renewed = Optional.empty();
+
   LostCessions(Group group, Ledger ledger) {
     this.group = group;
     this.ledger = ledger;
@@ -53,6 +56,23 @@ final class LostCessions {
     return isMissing || isContradicted(recorded.cessions())
         ? Optional.of(recorded.withoutPlan())
         : Optional.empty();
+  }
+
+  /// The map that a leader in doubt logs in place of a cession that the directory lacks. Lost
+  /// members may have copied commits from after its cutoff, and the heir would repeat those (rule
+  /// N22).
+  Optional<ShardMap> renew(Timestamp clock) {
+    if (!isCessionToBeRenewed()) {
+      return Optional.empty();
+    }
+    Timestamp cutoff = ledger.ownership().cessions().last().orElseThrow().cutoff();
+    ShardMap later = group.recordedMap().ceded(Timestamp.max(cutoff.next(), clock));
+    renewed = Optional.of(later.cessions());
+    return Optional.of(later);
+  }
+
+  private boolean isCessionToBeRenewed() {
+    return isCessionUnrecorded() && !renewed.equals(Optional.of(ledger.ownership().cessions()));
   }
 
   /// Whether the directory has another end of the last plan than the log. The survivor may have
@@ -103,15 +123,16 @@ final class LostCessions {
             || !isJustRebuilt()
             || (isMapCurrent()
                 && (isCessionUnrecorded()
-                    ? isSplitCancelled()
+                    ? isHeirGivenUp()
                     : isCopyAccepted || !isPlannedToCede()));
     return !isVerified;
   }
 
   /// Whether an operator has cancelled the planned split since the rebuild, which voids any earlier
-  /// request.
-  boolean isSplitCancelled() {
+  /// request. The heir may still return, so a logged cession must have its later cutoff first.
+  boolean isHeirGivenUp() {
     return isMapCurrent()
+        && !isCessionToBeRenewed()
         && group
             .recordedMap()
             .cessions()

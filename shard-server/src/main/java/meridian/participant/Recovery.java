@@ -11,6 +11,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.ledger.Ledger;
 import meridian.model.AbortReason;
+import meridian.model.Cessions;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
@@ -106,6 +107,9 @@ final class Recovery {
         group.tellMap(from, out);
         return;
       }
+      if (awaitsCessionKnownTo(m, leading)) {
+        return; // The coordinator asks again.
+      }
       AbortReason reason = whyFenced(m);
       leading.fence(m.txn(), m.participants(), NodeId.NONE, reason, out);
     }
@@ -145,6 +149,15 @@ final class Recovery {
     return m.cessions() < leading.tail().ownership().cessions().count();
   }
 
+  /// Whether this is an heir, and the asker knows of an end of its plan that the log lacks. A
+  /// rebuild of the ceding shard may still undo that cession, and commit the transaction there
+  /// (rule N11).
+  private boolean awaitsCessionKnownTo(ParticipantMessage.QueryOrFence m, Voter leading) {
+    Cessions logged = leading.tail().ownership().cessions();
+    return m.cessions() > logged.count()
+        && logged.plan().filter(plan -> plan.heir().equals(shard)).isPresent();
+  }
+
   /// Why a transaction is kept out for good that somebody asks about.
   private AbortReason whyFenced(ParticipantMessage.QueryOrFence m) {
     String when =
@@ -156,6 +169,9 @@ final class Recovery {
         "it was unfinished and had not reached " + shard + " when " + when);
   }
 
+  /// Even a rebuilt shard tells other shards its vote on keys that it has ceded. Its lost members
+  /// may have committed the transaction, and any other answer would abort the asker's half (rule
+  /// N21).
   private void tell(Asker asker, TxnId txn, TxnStatus status, Effects out) {
     if (asker.shard().equals(Participant.COORDINATOR)) {
       statuses.send(asker.node(), txn, status, out);

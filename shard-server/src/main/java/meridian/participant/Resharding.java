@@ -8,7 +8,6 @@ import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
 import meridian.log.Command;
 import meridian.log.Decision;
-import meridian.model.Cessions;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -49,7 +48,7 @@ final class Resharding {
 
   /// Whether the logged end of a plan stands, or an operator has given the heir up (rule N22).
   boolean mayReportEnd() {
-    return !isInDoubt() || lost.isSplitCancelled();
+    return !isInDoubt() || lost.isHeirGivenUp();
   }
 
   /// Logs what a request asks of an heir, and returns whether it could.
@@ -80,7 +79,6 @@ final class Resharding {
 
   /// @throws meridian.storage.CorruptRecord if a version to be copied or deleted is stored damaged
   void tick(Timestamp clock, Now now, Effects out) {
-    long stage = voter.tail().ownership().cessions().stage();
     if (!group.mayPropose()
         || !ledger.isWhole()
         || !voter.tail().ownership().cessions().equals(ledger.ownership().cessions())) {
@@ -91,9 +89,11 @@ final class Resharding {
     if (lost.awaitsMap()) {
       return;
     }
-    Cessions told = group.map().cessions();
-    Optional<ShardMap> missing = lost.missing();
-    boolean isToldMore = told.stage() > stage && !lost.isHiddenBy(group.map());
+    Optional<ShardMap> missing =
+        isInDoubt() ? lost.missing().or(() -> lost.renew(clock)) : Optional.empty();
+    // The node's map may be past a plan that a rebuilt heir has lost. Without the plan, that heir
+    // would never answer a ceding shard in doubt (rule N11).
+    Optional<ShardMap> planned = withPlan(group.map()).or(() -> withPlan(group.recordedMap()));
     if (missing.isPresent()) {
       lost.cutoff(missing.get()).ifPresent(cutoff -> forgetOutcomes(cutoff, clock, out));
       // The limit replaces the floor that the ceding shard had sent (rule H5).
@@ -101,15 +101,25 @@ final class Resharding {
       voter.append(new Command.Remap(missing.get()), out);
       voter.close(KeyRange.NONE, out);
       ceding = new Ceding(group, ledger, voter, random);
-    } else if (isToldMore
-        && told.plan().filter(plan -> plan.concerns(ledger.shard())).isPresent()) {
-      voter.append(new Command.Remap(group.map()), out);
-    } else if (isToldMore && isMergeWithdrawn()) {
+    } else if (planned.isPresent()) {
+      voter.append(new Command.Remap(planned.get()), out);
+    } else if (isNews(group.map()) && isMergeWithdrawn()) {
       voter.append(new Command.Remap(group.map().withoutPlan()), out);
-    } else if (stage > 0) {
+    } else if (ledger.ownership().cessions().stage() > 0) {
       ceding.tick(ledger.map().orElseThrow(), isInDoubt(), clock, now, out);
       leftovers.forEach(some -> some.tick(voter, now, out));
     }
+  }
+
+  /// The map, if it has a plan for this shard that is to be logged.
+  private Optional<ShardMap> withPlan(ShardMap map) {
+    boolean isConcerned =
+        map.cessions().plan().filter(plan -> plan.concerns(ledger.shard())).isPresent();
+    return isConcerned && isNews(map) ? Optional.of(map) : Optional.empty();
+  }
+
+  private boolean isNews(ShardMap map) {
+    return map.cessions().stage() > ledger.ownership().cessions().stage() && !lost.isHiddenBy(map);
   }
 
   /// Raises the watermark over every transaction whose outcome a lost cession makes uncertain. Up

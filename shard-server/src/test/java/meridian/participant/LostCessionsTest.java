@@ -438,7 +438,7 @@ class LostCessionsTest {
     rebuildWithUnchosenCession();
     TxnPart resent = bench.part(bench.txn(), List.of(), put("h", "2"));
     record(PLANNED, 5);
-    bench.pass(2 * STEP);
+    bench.pass(1_000_000);
     assertTrue(acceptPiece(PEER).piece().horizon().isAfter(resent.txn().begin()));
     bench.pass(STEP);
     KeysCeded told = bench.takeOne(KeysCeded.class);
@@ -456,7 +456,17 @@ class LostCessionsTest {
   @Test
   void aCancellationFreesTheKeysThatAnUnchosenCessionLeaves() {
     rebuildWithUnchosenCession();
+    TxnPart resent = bench.part(bench.txn(), List.of(), put("h", "2"));
     record(cancelled(), 5);
+    assertEquals(Optional.empty(), bench.replica().participant().confirmedMap());
+    assertFalse(accepts("a"));
+
+    bench.pass(1_500_000);
+    for (ShardMap told :
+        List.of(bench.takeOne(KeysCeded.class).map(), bench.replica().group().map())) {
+      assertEquals(Optional.of(SHARD), told.ownerAt(Key.utf8("h"), resent.txn().begin()));
+    }
+    assertForgotten(resent);
     assertTrue(accepts("a"));
   }
 

@@ -1,0 +1,323 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static meridian.simulate.StalledChangeTest.join;
+import static meridian.simulate.StalledChangeTest.move;
+import static meridian.simulate.StalledChangeTest.replicas;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import meridian.client.Batch;
+import meridian.client.UnknownOutcomeException;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.directory.ClusterMap.State;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+import meridian.paxos.PaxosMessage;
+import org.junit.jupiter.api.Test;
+
+/// A shard loses its majority while it cedes keys, and its leader survives (rules N11, N21, N22).
+class CedingRebuildTest {
+  private static final ShardId S1 = new ShardId(1);
+  private static final ShardId S2 = new ShardId(2);
+  private static final ShardId NEW = new ShardId(3);
+  private static final Key OF_S1 = Key.utf8("c-counter");
+  private static final Key OF_NEW = Key.utf8("t-counter");
+  private static final Value ONE = Value.number(1);
+
+  /// The lost members have committed the transaction, and have copied its write.
+  @Test
+  void aCancellationRepeatsNoWriteOfAnUnchosenCession() {
+    play(
+        S2,
+        run -> {
+          var hasProposed = new AtomicBoolean();
+          run.drop(
+              (from, to, m) -> {
+                hasProposed.compareAndSet(false, proposesCession(m));
+                return hasProposed.get()
+                    && (run.crossesPartition(from, to, m)
+                        || run.isLostOutcome(from, to, m)
+                        || m instanceof ParticipantMessage.HeirReply);
+              });
+          run.split();
+          run.operator.await("the cession", hasProposed::get);
+          run.awaitLostLeader();
+          var result = run.client.start(db -> db.add(OF_NEW, 1));
+          run.operator.pause(SECONDS / 2);
+          run.drop(
+              (from, to, m) ->
+                  run.crossesPartition(from, to, m)
+                      || run.isLostOutcome(from, to, m)
+                      || (m instanceof CoordinatorMessage.MapReply && run.lost.contains(from))
+                      || m instanceof ParticipantMessage.KeysCeded);
+          run.operator.await("the copy", () -> run.survivorHas(NEW, OF_NEW));
+          run.loseMajority();
+          run.rebuild(S2);
+          run.operator.insist("a cancellation", server -> server.admin().cancelSplit(false));
+          run.operator.pause(SECONDS);
+          run.rebuild(NEW);
+          run.await(result);
+          assertEquals(Optional.of(ONE), run.get(OF_NEW));
+          assertInstanceOf(UnknownOutcomeException.class, result.exceptionNow());
+        });
+  }
+
+  /// An operator could not even cancel this merge.
+  @Test
+  void anHeirWithAFullDiskEndsTheDoubt() {
+    play(
+        S1,
+        run -> {
+          NodeId heir = join(run.operator, 1).getFirst();
+          move(run.operator, S2, List.of(heir));
+          run.client.call(run.operator, db -> db.add(OF_S1, 1));
+          run.cluster.setFull(heir, true);
+          run.merge();
+          run.operator.pause(2 * SECONDS);
+          run.loseMajority();
+          run.rebuild(S1);
+          assertEquals(Optional.of(ONE), run.get(OF_S1));
+          run.awaitEndOfPlan();
+          run.cluster.setFull(heir, false);
+        });
+  }
+
+  /// Only the lost members and the coordinator know of the cession, so the rebuild withdraws it.
+  @Test
+  void anHeirAbortsNothingForACessionThatItLacks() {
+    play(
+        S1,
+        run -> {
+          run.drop((from, to, m) -> run.crossesPartition(from, to, m) || run.isVoteForLost(to, m));
+          var result = run.client.start(db -> db.add(OF_S1, 1));
+          run.awaitLostLeader();
+          run.drop(
+              (from, to, m) ->
+                  run.crossesPartition(from, to, m)
+                      || (run.isVoteForLost(to, m) && !run.hasLostLeaderCeded())
+                      || m instanceof ParticipantMessage.KeysCeded);
+          run.merge();
+          run.operator.await("the cession", run::hasLostLeaderCeded);
+          run.operator.pause(SECONDS);
+          run.loseMajority();
+          run.rebuild(S1);
+          run.await(result);
+          assertEquals(Optional.of(ONE), run.get(OF_S1));
+        });
+  }
+
+  /// The survivor's node knows of the cession, so its map no longer has the plan.
+  @Test
+  void anHeirThatHasLostItsPlanEndsTheDoubt() {
+    play(
+        S2,
+        run -> {
+          run.cluster.site(run.survivor).setWithheld(Optional.of(NEW));
+          run.drop((from, to, m) -> m instanceof ParticipantMessage.KeysCeded);
+          run.split();
+          run.operator.await("the cession", run::hasLostLeaderCeded);
+          run.loseMajority();
+          run.cluster.site(run.survivor).setWithheld(Optional.empty());
+          List.of(S2, NEW).forEach(run::rebuild);
+          run.awaitEndOfPlan();
+        });
+  }
+
+  /// The other shard is still undecided, and must commit its half.
+  @Test
+  void aVoteOnCededKeysCompletesWhatTheLostMembersHaveCommitted() {
+    play(S2, run -> assertEquals(Optional.of(ONE), commitAcrossALostCession(run, true)));
+  }
+
+  /// The limit that RECOVERY.md states. The survivor has the same vote as in the test above.
+  @Test
+  void aVoteThatOnlyTheSurvivorHadCommitsTheOtherHalf() {
+    play(S2, run -> assertEquals(Optional.empty(), commitAcrossALostCession(run, false)));
+  }
+
+  /// Commits a transaction of both shards, and returns what the heir has of it.
+  private static Optional<Value> commitAcrossALostCession(Run run, boolean isVoteReplicated) {
+    Drop silence =
+        (from, to, m) ->
+            run.lost.contains(from)
+                && to.equals(run.via)
+                && (run.isLostOutcome(from, to, m) || m instanceof ParticipantMessage.StatusReport);
+    Drop unasked =
+        (from, to, m) ->
+            run.isVoteForLost(to, m)
+                || (run.lost.contains(to) && m instanceof ParticipantMessage.QueryOrFence);
+    run.drop(
+        (from, to, m) ->
+            silence.test(from, to, m)
+                || unasked.test(from, to, m)
+                || (run.crossesPartition(from, to, m)
+                    && (!isVoteReplicated || to.equals(run.survivor))));
+    var both = new Batch().add(OF_S1, 1).add(OF_NEW, 1);
+    var result = run.client.start(db -> db.execute(both));
+    run.operator.pause(SECONDS / 5);
+    run.drop(
+        (from, to, m) ->
+            silence.test(from, to, m)
+                || unasked.test(from, to, m)
+                || run.crossesPartition(from, to, m));
+    run.awaitLostLeader();
+    run.split();
+    run.awaitEndOfPlan();
+    run.loseMajority();
+    // The client hears the outcome from the other shard.
+    run.drop((from, to, m) -> m instanceof CoordinatorMessage.Status s && s.shard().equals(S2));
+    List.of(NEW, S2).forEach(run::rebuild);
+    run.await(result);
+    run.drop((from, to, m) -> false);
+    assertTrue(result.join().commitTimestamp().isPresent());
+    assertEquals(Optional.of(ONE), run.get(OF_S1));
+    return run.get(OF_NEW);
+  }
+
+  private static boolean proposesCession(Message message) {
+    return message instanceof PaxosMessage.Accept accept
+        && accept.entries().stream()
+            .anyMatch(
+                e -> e.command() instanceof Command.Remap r && r.map().cessions().count() == 1);
+  }
+
+  private static void play(ShardId ceding, Consumer<Run> schedule) {
+    StalledChangeTest.play(
+        (cluster, operator) -> {
+          Run run = new Run(cluster, operator, ceding);
+          schedule.accept(run);
+          run.lost.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  private interface Drop {
+    boolean test(NodeId from, NodeId to, Message message);
+  }
+
+  /// A cluster in which a new server has the client and all shards but the ceding one.
+  private static final class Run {
+    final ControlCluster cluster;
+    final Operator operator;
+    final ShardId ceding;
+    final NodeId via;
+    final NodeId survivor;
+    final List<NodeId> lost;
+    final ScriptedClient client;
+
+    Run(ControlCluster cluster, Operator operator, ShardId ceding) {
+      this.cluster = cluster;
+      this.operator = operator;
+      this.ceding = ceding;
+      List<NodeId> founders = cluster.servers();
+      List<NodeId> other = join(operator, 1);
+      Stream.of(ShardId.DIRECTORY, S1, S2)
+          .filter(id -> !id.equals(ceding))
+          .forEach(id -> move(operator, id, other));
+      operator.pause(2 * SECONDS);
+      NodeId leader = leaders().findFirst().orElseThrow();
+      this.via = other.getFirst();
+      this.survivor = leader;
+      this.lost = founders.stream().filter(id -> !id.equals(leader)).toList();
+      this.client = new ScriptedClient(cluster, via);
+    }
+
+    private Stream<NodeId> leaders() {
+      return replicas(cluster, ceding)
+          .filter(one -> one.group().barrierChosen())
+          .map(one -> one.group().self());
+    }
+
+    void drop(Drop drop) {
+      cluster
+          .world()
+          .network()
+          .tamper(
+              (from, to, m) ->
+                  cluster.admits(from, to) && !drop.test(from, to, m) ? List.of(0L) : List.of());
+    }
+
+    /// Whether a message passes between the survivor and the other members of the ceding shard.
+    boolean crossesPartition(NodeId from, NodeId to, Message message) {
+      return message instanceof PaxosMessage m
+          && m.shard().equals(ceding)
+          && (from.equals(survivor) || to.equals(survivor));
+    }
+
+    boolean isVoteForLost(NodeId to, Message message) {
+      return lost.contains(to) && message instanceof ParticipantMessage.PrepareTxn;
+    }
+
+    boolean isLostOutcome(NodeId from, NodeId to, Message m) {
+      return lost.contains(from)
+          && to.equals(via)
+          && (m instanceof CoordinatorMessage.Voted || m instanceof CoordinatorMessage.Status);
+    }
+
+    boolean hasLostLeaderCeded() {
+      return replicas(cluster, ceding)
+              .filter(one -> one.ledger().ownership().cessions().count() == 1)
+              .count()
+          >= lost.size();
+    }
+
+    boolean survivorHas(ShardId shard, Key key) {
+      return replicas(cluster, shard)
+          .anyMatch(
+              one -> one.group().self().equals(survivor) && one.ledger().latest(key).isPresent());
+    }
+
+    void split() {
+      operator.ask(
+          via,
+          server ->
+              Operator.changed(
+                  server, "a test", map -> server.admin().cutter(map).split(S2, Key.utf8("t"))));
+    }
+
+    void merge() {
+      operator.ask(
+          via,
+          server ->
+              Operator.changed(server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+    }
+
+    void awaitLostLeader() {
+      operator.await("another leader", () -> leaders().anyMatch(lost::contains));
+    }
+
+    void awaitEndOfPlan() {
+      operator.await("the end of the plan", () -> !operator.map().cuts().isChanging());
+    }
+
+    void await(CompletableFuture<?> result) {
+      operator.await("the end of the transaction", result::isDone);
+    }
+
+    void loseMajority() {
+      lost.forEach(cluster::remove);
+      operator.pause(SECONDS);
+      drop((from, to, m) -> false);
+    }
+
+    void rebuild(ShardId id) {
+      assertTrue(StalledChangeTest.rebuild(operator, via, id).isPresent());
+    }
+
+    Optional<Value> get(Key key) {
+      return client.call(operator, db -> db.get(key));
+    }
+  }
+}
