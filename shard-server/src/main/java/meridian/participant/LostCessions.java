@@ -59,8 +59,7 @@ final class LostCessions {
   }
 
   /// The map that a leader in doubt logs in place of a cession that the directory lacks. Lost
-  /// members may have copied commits from after its cutoff, and the heir would repeat those (rule
-  /// N22).
+  /// members may have copied commits from after its cutoff, which the heir would abort (rule N22).
   Optional<ShardMap> renew(Timestamp clock) {
     if (!isCessionToBeRenewed()) {
       return Optional.empty();
