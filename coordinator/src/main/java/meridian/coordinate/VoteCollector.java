@@ -353,7 +353,8 @@ final class VoteCollector {
                     txn.id(),
                     asked,
                     Participant.COORDINATOR,
-                    router.map().cessions().count())
+                    router.map().cessions().count(),
+                    router.map().cessions().last())
                 : new ParticipantMessage.PrepareTxn(part, isFast(txn, part, now));
         // What is large and has reached a leader is not sent to all others, too.
         boolean isWithLeader = txn.busy.remove(shard) && txn.sendMicros > 0;

@@ -189,6 +189,7 @@ final class ParticipantCodec {
     shards(out, 3, query.participants());
     out.signed(4, query.asker().number());
     out.number(5, query.cessions());
+    out.optional(6, query.lastCession(), ModelCodec::cession);
   }
 
   private static QueryOrFence queryOrFence(WireReader in) throws BadMessage {
@@ -199,7 +200,13 @@ final class ParticipantCodec {
     if (asker < -1 || asker > Integer.MAX_VALUE) {
       throw new BadMessage("no shard's number: " + asker).inField(4);
     }
-    return new QueryOrFence(shard, txn, participants, new ShardId((int) asker), in.smallNatural(5));
+    return new QueryOrFence(
+        shard,
+        txn,
+        participants,
+        new ShardId((int) asker),
+        in.smallNatural(5),
+        in.optional(6, ModelCodec::cession));
   }
 
   private static void statusReport(WireWriter out, StatusReport report) {

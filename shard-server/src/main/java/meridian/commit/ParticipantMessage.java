@@ -2,10 +2,12 @@ package meridian.commit;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.log.Command;
 import meridian.log.Decision;
+import meridian.model.Cessions;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -66,11 +68,22 @@ public sealed interface ParticipantMessage extends Message {
   ///   where a member of its electorate reports a tentative vote that nothing has become of (rule
   ///   E5)
   /// @param cessions how many the asker knows of (rule H7)
+  /// @param lastCession the last of those, from a coordinator (rule N11); earlier releases omit it
   record QueryOrFence(
-      ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker, int cessions)
+      ShardId shard,
+      TxnId txn,
+      List<ShardId> participants,
+      ShardId asker,
+      int cessions,
+      Optional<Cessions.Made> lastCession)
       implements ParticipantMessage {
     public QueryOrFence {
       participants = List.copyOf(participants);
+    }
+
+    public QueryOrFence(
+        ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker, int cessions) {
+      this(shard, txn, participants, asker, cessions, Optional.empty());
     }
 
     /// Of an asker that knows of no cession, or need not.

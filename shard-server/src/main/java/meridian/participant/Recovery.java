@@ -145,8 +145,13 @@ final class Recovery {
   /// Whether the asker does not know of a cession of this shard: the heir may commit the
   /// transaction that it asks about (rule H7). A shard that asks has voted with this one, and that
   /// rules it out.
+  ///
+  /// A rebuild may end a plan otherwise than the lost members did, so a coordinator may also know
+  /// another cession of the same number (rule N11).
   private static boolean isOutdated(ParticipantMessage.QueryOrFence m, Voter leading) {
-    return m.cessions() < leading.tail().ownership().cessions().count();
+    Cessions logged = leading.tail().ownership().cessions();
+    boolean isOtherEnd = m.lastCession().isPresent() && !m.lastCession().equals(logged.last());
+    return m.cessions() < logged.count() || (m.cessions() == logged.count() && isOtherEnd);
   }
 
   /// Whether this is an heir, and the asker knows of an end of its plan that the log lacks. A

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.client.Batch;
@@ -23,9 +24,12 @@ import meridian.log.Command;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.model.Outcome;
 import meridian.model.ShardId;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.paxos.PaxosMessage;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 
 /// A shard loses its majority while it cedes keys, and its leader survives (rules N11, N21, N22).
@@ -116,6 +120,43 @@ class CedingRebuildTest {
           run.rebuild(S1);
           run.await(result);
           assertEquals(Optional.of(ONE), run.get(OF_S1));
+        });
+  }
+
+  /// One node still routes by the lost merge when it is asked about another node's transaction.
+  @Test
+  void anHeirAbortsNothingForAWithdrawnMerge() {
+    play(
+        S1,
+        run -> {
+          NodeId misled = join(run.operator, 1).getFirst();
+          var asker = new ScriptedClient(run.cluster, misled);
+          run.drop(
+              (from, to, m) ->
+                  run.crossesPartition(from, to, m) || m instanceof ParticipantMessage.KeysCeded);
+          run.awaitLostLeader();
+          run.merge();
+          run.operator.await("the cession", run::hasLostLeaderCeded);
+          var _ = asker.start(db -> db.add(Key.utf8("c-other"), 1));
+          run.operator.pause(3 * SECONDS);
+          run.cluster.interference().begin();
+          run.cluster.interference().withholdMaps(misled, 17 * SECONDS);
+          run.loseMajority();
+          var committed = new AtomicReference<TxnId>();
+          run.drop(
+              (from, to, m) -> {
+                if (m instanceof ClientMessage.Commit commit && to.equals(run.via)) {
+                  committed.set(commit.txn());
+                }
+                return false;
+              });
+          run.rebuild(S1);
+          run.operator.pause(12 * SECONDS);
+          run.client.call(run.operator, db -> db.transaction(tx -> tx.add(OF_S1, 1)));
+          var token = new Outcome.Token(committed.get(), List.of(S1), OF_S1);
+          assertInstanceOf(
+              Outcome.Committed.class, asker.call(run.operator, db -> db.outcome(token)));
+          run.cluster.interference().end();
         });
   }
 

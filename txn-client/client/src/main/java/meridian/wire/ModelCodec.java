@@ -300,13 +300,13 @@ public final class ModelCodec {
     }
   }
 
-  private static void cession(WireWriter out, Cessions.Made made) {
+  public static void cession(WireWriter out, Cessions.Made made) {
     shard(out, 1, made.from());
     out.message(2, made.keys(), ModelCodec::range);
     ts(out, 3, made.cutoff());
   }
 
-  private static Cessions.Made cession(WireReader in) throws BadMessage {
+  public static Cessions.Made cession(WireReader in) throws BadMessage {
     return new Cessions.Made(shard(in, 1), in.message(2, ModelCodec::range), ts(in, 3));
   }
 
