@@ -24,12 +24,18 @@ final class ColumnTypes {
 
   ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf, Work work) {
     this.work = work;
-    this.definesTable = Clauses.definesColumns(statement);
+    this.definesTable = Clauses.definesColumns(statement) && !convertsColumn(statement);
     this.isPreparedLate =
         Node.find(statement, 0, "RETURNING") < statement.size()
             || Node.find(statement, 0, "ON", "CONFLICT") < statement.size();
     this.statement = statement;
     this.columnsOf = columnsOf;
+  }
+
+  /// The expression after USING is evaluated once and never stored, so it has a query's rules.
+  private static boolean convertsColumn(List<Node> statement) {
+    return Node.at(statement, 0).is("ALTER")
+        && Node.find(statement, Node.find(statement, 0, "TYPE"), "USING") < statement.size();
   }
 
   /// Whether a value of unknown type could be a time of day.

@@ -90,6 +90,7 @@ final class Operators extends Arithmetic {
       case "IN" -> in(term);
       case "BETWEEN" -> between(term);
       case "DEFAULT" -> columnDefault(term);
+      case "AS" -> generatedValue(term);
       default -> {
         if (Intervals.isMixed(term)) {
           throw Node.unsupported(
@@ -408,8 +409,21 @@ final class Operators extends Arithmetic {
       at++; // only in this form does H2 keep the sequence from being dropped
       String sequence = arguments.getFirst().value().replaceAll("^main\\.\"|\"$", "");
       emit(SqlType.INTEGER, "NEXT VALUE FOR #", Node.quoted(sequence));
-    } else if (next(0).is(Node.Kind.STRING)) {
-      out.add(Casts.coerced(in.get(at++), type));
+    } else if (Casts.bare(next(0)).is(Node.Kind.STRING)) {
+      out.add(Casts.coerced(Casts.bare(in.get(at++)), type));
+    }
+  }
+
+  private void generatedValue(Term word) throws SQLException {
+    boolean isLiteral =
+        columns.definesTable()
+            && last(1).is("ALWAYS")
+            && next(0).is("(")
+            && Casts.bare(next(0)).is(Node.Kind.STRING);
+    out.add(word);
+    if (isLiteral) {
+      SqlType type = declaredType();
+      emit(type, "(#)", Casts.coerced(Casts.bare(in.get(at++)), type).nodes());
     }
   }
 
@@ -422,7 +436,8 @@ final class Operators extends Arithmetic {
       if ((type == SqlType.BINARY || type == SqlType.JSON || type.isPoint())
           && name.first().isName()
           && !name.isAny(BEFORE_NAME)) {
-        return type;
+        boolean hasZone = type == SqlType.TIMESTAMP && back > 1 && last(back - 1).is("WITH");
+        return hasZone ? SqlType.TIMESTAMPTZ : type;
       }
     }
     return SqlType.UNKNOWN;
