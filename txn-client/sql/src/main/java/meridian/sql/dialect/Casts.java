@@ -23,6 +23,21 @@ final class Casts {
 
   private Casts() {}
 
+  /// H2 ignores the schema in `pg_catalog.jsonb`, but the rules here need the plain name of a type.
+  static List<Node> withoutCatalog(List<Node> level) {
+    var result = new ArrayList<>(level);
+    for (int i = level.size() - 3; i >= 0; i--) {
+      Node name = level.get(i + 2);
+      if (Node.startsWith(level, i, "PG_CATALOG", ".")
+          && (name.isAny(Set.of("TEXT", "VARCHAR", "TIME"))
+              || SqlType.named(name.word()) != SqlType.UNKNOWN)) {
+        result.subList(i, i + 2).clear();
+        result.set(i, name.after(level.get(i).space()));
+      }
+    }
+    return result;
+  }
+
   /// @param asWritten the cast in H2's syntax, for the types that H2 converts to correctly
   static Term cast(Term value, List<Node> typeName, List<Node> asWritten) throws SQLException {
     SqlType type = SqlType.named(Node.written(typeName).toUpperCase(Locale.ROOT));
@@ -36,6 +51,9 @@ final class Casts {
     boolean isTypedLiteral = asWritten.getLast().kind() == Node.Kind.STRING;
     if (typeName.getFirst().is("TIME") && Clauses.lacksPrecision(typeName, 0) && !isTypedLiteral) {
       return Term.of(Node.sql("CAST(# AS TIME(6) #)", value.nodes(), Node.from(typeName, 1)), type);
+    }
+    if (type == SqlType.INTERVAL && typeName.size() == 1 && value.is("NULL")) {
+      return Term.of(Node.sql("CAST(NULL AS INTERVAL DAY TO SECOND)"), type);
     }
     if (typeName.size() > 1 || value.is("NULL")) {
       return Term.of(asWritten, type);

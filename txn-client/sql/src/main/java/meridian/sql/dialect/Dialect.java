@@ -131,7 +131,9 @@ public final class Dialect {
   /// @param times receives what the parameters take
   private List<Node> rewritten(
       List<Node> written, Work work, Map<Integer, ParameterTimes.Place> times) throws SQLException {
-    List<Node> statement = Clauses.ofDefinitions(Node.everywhere(written, Clauses::escapes));
+    List<Node> statement = Node.everywhere(written, Clauses::escapes);
+    statement = Node.everywhere(statement, Casts::withoutCatalog);
+    statement = Clauses.ofDefinitions(Node.everywhere(statement, QuotedFunctions::unquoted));
     statement = Clauses.ofSettings(statement, schema);
     statement = new WithQueries(true).renamed(statement);
     statement = Node.everywhere(statement, work::spendOnKeys);

@@ -1,0 +1,35 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+
+/// A function means the same with and without quotes around its name.
+class QuotedFunctionsTest extends Cases {
+  @Test
+  void quotesDoNotChangeTheResult() throws SQLException {
+    gives("h", "select \"substring\"('hello', -1, 3)");
+    gives("3", "select \"position\"('hello', 'l')");
+    gives("helo", "select \"left\"('hello', -2) || \"right\"('hello', 1)");
+    gives("1.5", "select\"mod\"(7.5, 2)");
+    gives("1", "select 1 where \"date_trunc\"('week', date '2024-01-07') = date '2024-01-01'");
+  }
+
+  @Test
+  void aTypeMayHaveItsSchema() throws SQLException {
+    gives("object", "select jsonb_typeof('{}'::pg_catalog.jsonb)");
+    gives("true", "select cast(true as pg_catalog.text)");
+  }
+
+  @Test
+  void aTableMayHaveTheNameOfAFunction() throws SQLException {
+    run(
+        "create table \"position\"(a int primary key, b int)",
+        "create table c(a int references \"position\"(a))",
+        "create index on \"position\"(b, a)",
+        "insert into \"position\"(a, b) values (1, 2)");
+    gives(
+        "3",
+        "with x as (select 1), \"left\"(p, q) as (select a, b from \"position\")"
+            + " select p + n from \"left\", (values (2)) \"right\"(n)");
+  }
+}
