@@ -16,6 +16,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.ViewDefinition;
 
 /// Translates the plain-text output of `pg_dump`, and other scripts for PostgreSQL.
 final class PostgresDump implements Source {
@@ -41,11 +42,15 @@ final class PostgresDump implements Source {
       Masked.pattern(
           "ALTER .* OWNER TO <name>|ALTER SEQUENCE <name> OWNED BY .*|SET statement_timeout = 0"
               + "|COMMENT ON (?!TABLE |COLUMN |VIEW ).*|(?:CREATE|DROP) SCHEMA (?:IF EXISTS )?public"
+              + "|(?:CREATE|ALTER) STATISTICS .*"
               + "|CREATE EXTENSION IF NOT EXISTS plpgsql .*|(?:VACUUM|ANALYZE)\\b.*"
               + "|ALTER TABLE .* (?:CLUSTER ON|REPLICA IDENTITY|SET STATISTICS|SET STORAGE) .*");
 
   private static final Pattern RIGHTS =
       Masked.pattern("(?:GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SET SESSION AUTHORIZATION) .*");
+
+  private static final Pattern COLUMN_COMMENT =
+      Masked.pattern("COMMENT ON COLUMN (<name>)\\.<name> IS .*");
 
   private static final Pattern SCHEMA = Masked.pattern("(?<![\\w.$])(public|\"\\d+\")\\.");
 
@@ -140,12 +145,19 @@ final class PostgresDump implements Source {
     if (isOfPgDump && RIGHTS.matcher(text).matches()) {
       return Translation.skip(statement.restore(text), "grant rights to this cluster's users");
     }
+    Matcher comment = COLUMN_COMMENT.matcher(text);
+    if (comment.matches()
+        && session.catalog().named(statement.value(comment.group(1))).orElse(null)
+            instanceof ViewDefinition) {
+      return Translation.skip(statement.restore(text), "the columns of a view have no comments");
+    }
     Matcher setval = SETVAL.matcher(text);
     if (setval.matches()) {
       return restart(statement, setval);
     }
     if (DEFINITION.matcher(text).matches()) {
-      text = respelled(statement, text);
+      text =
+          respelled(statement, isOfPgDump ? PrintedExpressions.asWritten(statement, text) : text);
     }
     Matcher identity = ADD_IDENTITY.matcher(text);
     return identity.matches() ? addIdentity(statement, identity) : Translation.of(statement, text);

@@ -63,6 +63,13 @@ final class SqliteDump implements Source {
           "\\bDEFAULT ?(?:(\"\\d+\")|CURRENT_TIMESTAMP\\b|\\( ?CURRENT_TIMESTAMP ?\\)|\\( ?datetime\\((<string>)\\) ?\\))");
   private static final Pattern ZERO_OR_ONE = Masked.pattern("(<name>) IN ?\\(0, ?1\\)");
   private static final Pattern NUMBER = Masked.pattern("[+-]?[\\d.]+(?:e[+-]?\\d+)?");
+  private static final Pattern FLOAT = Masked.pattern("[+-]?\\d+\\.\\d+(?:e[+-]?\\d+)?");
+
+  /// Definitions whose results may differ from SQLite's without any error.
+  private static final Pattern COMPUTES =
+      Masked.pattern(
+          "CREATE VIEW .*|CREATE TABLE .*\\b(?:AS ?\\(|(?:LIKE|CAST|substr|substring)\\b).*");
+
   private static final Pattern BLOB = Masked.pattern("X(<string>)");
   private static final Pattern STRING = Masked.pattern("<string>");
 
@@ -115,6 +122,10 @@ final class SqliteDump implements Source {
       return Optional.of("\\x" + statement.value(blob.group(1)))
           .filter(hex -> column == Fields.Kind.BINARY);
     }
+    if (column == Fields.Kind.NUMBER && FLOAT.matcher(literal).matches()) {
+      // A dump writes the float 0.1 as 0.10000000000000000555, which a NUMERIC would keep.
+      return Optional.of(Double.toString(Double.parseDouble(literal)));
+    }
     Optional<String> value =
         NUMBER.matcher(literal).matches() ? Optional.of(literal) : text(statement, literal);
     return column == Fields.Kind.BINARY
@@ -146,6 +157,15 @@ final class SqliteDump implements Source {
 
   @Override
   public Translation translate(Masked statement) throws SQLException {
+    Translation translation = translated(statement);
+    return COMPUTES.matcher(statement.text()).matches()
+        ? translation.warning(
+            statement.restore(statement.text()),
+            "its expressions follow PostgreSQL's rules here, as for LIKE, CAST and substr")
+        : translation;
+  }
+
+  private Translation translated(Masked statement) throws SQLException {
     String text = statement.text();
     Matcher sequence = SEQUENCE.matcher(text);
     if (sequence.matches()) {

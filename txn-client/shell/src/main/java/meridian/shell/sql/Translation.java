@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// What the shell does for a statement in another database's dump.
 ///
 /// @param statements to run in its place
-/// @param notice what was left out, if anything
+/// @param notice what was left out or has to be checked, if anything
 record Translation(List<String> statements, Optional<String> notice) {
   private static final int SHOWN_CHARS_MAX = 70;
 
@@ -44,6 +44,13 @@ record Translation(List<String> statements, Optional<String> notice) {
 
   static Translation skip(String sql, String why) {
     return new Translation(List.of(), Optional.of("skipped " + shown(sql) + ": " + why));
+  }
+
+  /// The same, with advice to check the results of a statement.
+  Translation warning(String sql, String why) {
+    String advice = "check " + shown(sql) + ": " + why;
+    return new Translation(
+        statements, Optional.of(notice.map(first -> first + "; " + advice).orElse(advice)));
   }
 
   static SQLException unsupported(String feature, String sql) {

@@ -1,6 +1,7 @@
 package meridian.shell.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /// Loads what `pg_dump` 15 and sqlite3 3.40 have written. `shop.sql` is the source of the former.
 class ForeignDumpTest {
   private static final String POSTGRES = "SET client_encoding = 'UTF8';\n";
+  private static final String PG_DUMP = "SELECT pg_catalog.set_config('search_path', '', false);\n";
   private static final String SQLITE = "PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n";
 
   private TestShell sql;
@@ -182,6 +184,73 @@ class ForeignDumpTest {
         CopyText.fields("\\303\\xa9\\b\\v\\q\\\\N\t\\N\t", 3));
     assertThrows(SQLException.class, () -> CopyText.fields("\\377", 1));
     assertThrows(SQLException.class, () -> CopyText.fields("a\\\tb", 2));
+  }
+
+  @Test
+  void theExpressionsThatPgDumpPrintsKeepTheirMeaning() throws IOException {
+    sql.run(
+        PG_DUMP
+            + """
+            CREATE TABLE public.t (x text COLLATE pg_catalog."C", d date,
+                made timestamp without time zone DEFAULT timezone('utc'::text, now()),
+                CONSTRAINT c CHECK (("left"(t.x, 1) <> '/'::text)));
+            CREATE VIEW public.v AS SELECT NULL::interval AS span;
+            CREATE OR REPLACE VIEW public.v AS
+             SELECT (t.made - t.made) AS span, (t.d + '7 days'::interval day) AS due,
+                (t.d + '01:30:00'::interval hour to minute) AS late,
+                (t.x ~~ like_escape('a!%'::text, '!'::text)) AS matches,
+                "substring"(t.x, '[a-z]+'::text) AS word
+               FROM public.t;
+            COMMENT ON COLUMN public.v.due IS 'a week later';
+            CREATE STATISTICS public.s ON x, d FROM public.t;
+            INSERT INTO public.t(x, d) VALUES ('a%', '2024-01-01');
+            """);
+    assertEquals(
+        "2024-01-08 00:00:00,2024-01-01 01:30:00,TRUE,a\n",
+        rows("select due, late, matches, word from v"));
+  }
+
+  @Test
+  void aPgDumpWithAllNamesInQuotesLoads() throws IOException {
+    sql.run(
+        PG_DUMP
+            + """
+            CREATE TABLE "public"."t" ("id" integer NOT NULL, "text" "text" DEFAULT 'a'::"text",
+                "j" "jsonb" DEFAULT '{"a": 1}'::"jsonb", "date" "date" DEFAULT "now"());
+            CREATE SEQUENCE "public"."s" START WITH 7;
+            ALTER TABLE ONLY "public"."t" ALTER COLUMN "id"
+                SET DEFAULT "nextval"('"public"."s"'::"regclass");
+            CREATE INDEX "i" ON "public"."t" USING "btree" ("text");
+            """);
+    assertEquals("7,a,1\n", rows("insert into t default values returning id, text, j->>'a'"));
+  }
+
+  @Test
+  void aFloatOfSqliteLosesTheDigitsThatOnlyItsDumpHas() throws IOException {
+    sql.run(
+        SQLITE
+            + """
+            CREATE TABLE a(n numeric, d decimal(30, 20));
+            INSERT INTO a VALUES(0.10000000000000000555,19.989999999999998436);
+            COMMIT;
+            """);
+    assertEquals("1\n", rows("select count(*) from a where n = 0.1 and d = 19.99"));
+  }
+
+  @Test
+  void expressionsOfSqliteLoadWithAWarning() throws IOException {
+    sql.run(
+        SQLITE
+            + """
+            CREATE TABLE plain(s text);
+            CREATE TABLE a(q int, g int generated always as (cast(q / 2.0 as integer)) stored);
+            CREATE VIEW v AS select s from plain where s like 'a';
+            COMMIT;
+            """);
+    String notices = sql.errors();
+    assertTrue(notices.contains("check CREATE TABLE a("), notices);
+    assertTrue(notices.contains("check CREATE VIEW v"), notices);
+    assertFalse(notices.contains("check CREATE TABLE plain"), notices);
   }
 
   @Test

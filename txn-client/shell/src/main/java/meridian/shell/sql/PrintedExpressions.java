@@ -1,0 +1,91 @@
+package meridian.shell.sql;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Turns the forms in which `pg_dump` prints expressions back into those that people write. It
+/// relies on that output: every compound operand has parentheses, and every constant is normalized.
+final class PrintedExpressions {
+  private static final String FIELD = "(?:year|month|day|hour|minute|second)";
+
+  /// PostgreSQL has already cut such a constant to its fields, and prints it with its units.
+  private static final Pattern INTERVAL =
+      Masked.pattern(
+          "((?:<string>|NULL)::interval)(?: "
+              + FIELD
+              + "(?: to "
+              + FIELD
+              + ")?\\b)?(?:\\(\\d\\))?");
+
+  /// A name with a list after it, unless that is a table or an alias with its columns.
+  private static final Pattern CALL =
+      Masked.pattern("(?<![\\w.$]|\\) |REFERENCES |WITH |RECURSIVE )(<name>)\\(");
+
+  private static final Pattern COLLATION = Masked.pattern(" COLLATE (?:pg_catalog\\.)?(<name>)");
+
+  /// Where `--quote-all-identifiers` quotes a type or an index method, which are keywords here.
+  private static final Pattern QUOTED_TYPE = Masked.pattern("(::|USING |\"\\d+\" )(\"\\d+\")");
+
+  private static final Pattern TYPES =
+      Pattern.compile("text|jsonb?|bytea|date|uuid|bpchar|regclass|btree|hash");
+
+  private PrintedExpressions() {}
+
+  /// @param text a masked definition
+  static String asWritten(Masked statement, String text) {
+    String plain =
+        COLLATION
+            .matcher(INTERVAL.matcher(withPlainTypes(statement, text)).replaceAll("$1"))
+            .replaceAll(one -> statement.value(one.group(1)).matches("C|POSIX") ? "" : "$0");
+    var result = new StringBuilder(plain);
+    // From the right, so that a replacement moves none of the calls that are left.
+    for (var call : CALL.matcher(plain).results().toList().reversed()) {
+      int close = closing(result, call.end());
+      if (close < result.length()) {
+        call(statement.value(call.group(1)), result.substring(call.end(), close))
+            .ifPresent(ours -> result.replace(call.start(), close + 1, ours));
+      }
+    }
+    return result.toString();
+  }
+
+  private static String withPlainTypes(Masked statement, String text) {
+    return QUOTED_TYPE
+        .matcher(text)
+        .replaceAll(
+            one -> {
+              String name = statement.value(one.group(2));
+              // In a view, a name after another one is an alias.
+              boolean isType =
+                  !one.group(1).startsWith("\"") || text.matches("CREATE (UNLOGGED )?TABLE .*");
+              return isType && TYPES.matcher(name).matches() ? "$1" + name : "$0";
+            });
+  }
+
+  private static Optional<String> call(String name, String list) {
+    if (name.equals("nextval")) {
+      return Optional.of(name + "(" + list + ")"); // without quotes
+    }
+    List<String> arguments = Masked.split(list);
+    if (arguments.size() != 2) {
+      return Optional.empty();
+    }
+    String first = arguments.getFirst();
+    String second = arguments.getLast();
+    return switch (name) {
+      case "timezone" -> Optional.of("(" + second + " AT TIME ZONE " + first + ")");
+      case "like_escape" -> Optional.of(first + " ESCAPE " + second.replaceFirst("::text$", ""));
+      default -> Optional.empty();
+    };
+  }
+
+  /// The position of the parenthesis that ends a list, or the end of the text.
+  private static int closing(CharSequence text, int start) {
+    int at = start;
+    for (int depth = 0; at < text.length() && (depth > 0 || text.charAt(at) != ')'); at++) {
+      depth += text.charAt(at) == '(' ? 1 : text.charAt(at) == ')' ? -1 : 0;
+    }
+    return at;
+  }
+}
