@@ -57,7 +57,7 @@ record Term(List<Node> nodes, Supplier<SqlType> lazyType) {
         return UNKNOWN;
       }
       return switch (name.split("[ (]", 2)[0]) {
-        case "SMALLINT", "INT", "INTEGER", "BIGINT" -> INTEGER;
+        case "SMALLINT", "INT", "INTEGER", "BIGINT", "INT2", "INT4", "INT8" -> INTEGER;
         case "NUMERIC", "DECIMAL", "DEC" -> NUMERIC;
         case "DATE" -> DATE;
         case "TIMESTAMP", "DATETIME" -> name.contains("WITH TIME") ? TIMESTAMPTZ : TIMESTAMP;

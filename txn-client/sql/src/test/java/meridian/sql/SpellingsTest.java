@@ -3,8 +3,8 @@ package meridian.sql;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-/// A function means the same with and without quotes around its name.
-class QuotedFunctionsTest extends Cases {
+/// Functions and types mean the same under each spelling of their names.
+class SpellingsTest extends Cases {
   @Test
   void quotesDoNotChangeTheResult() throws SQLException {
     gives("h", "select \"substring\"('hello', -1, 3)");
@@ -18,6 +18,12 @@ class QuotedFunctionsTest extends Cases {
   void aTypeMayHaveItsSchema() throws SQLException {
     gives("object", "select jsonb_typeof('{}'::pg_catalog.jsonb)");
     gives("true", "select cast(true as pg_catalog.text)");
+  }
+
+  @Test
+  void theShortNamesOfIntegersAreIntegers() throws SQLException {
+    gives("1", "select (date '2024-01-31' + 1::int4) - date '2024-01-31'");
+    gives("1", "select 1 where nullif(7::int8, 2.5) / 2 = 3.5");
   }
 
   @Test
