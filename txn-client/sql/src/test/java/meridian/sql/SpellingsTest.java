@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Functions and types mean the same under each spelling of their names.
@@ -24,6 +25,15 @@ class SpellingsTest extends Cases {
   void theShortNamesOfIntegersAreIntegers() throws SQLException {
     gives("1", "select (date '2024-01-31' + 1::int4) - date '2024-01-31'");
     gives("1", "select 1 where nullif(7::int8, 2.5) / 2 = 3.5");
+  }
+
+  @Test
+  void aDecimalIsDividedLikeANumeric() throws SQLException {
+    run("create table t(n int)", "insert into t values (2)");
+    for (String cast : List.of("n::decimal", "cast(n as decimal)", "n::dec", "2::decimal")) {
+      gives("1", "select 1 from t where (" + cast + " / 3)::text = (n::numeric / 3)::text");
+    }
+    gives("3", "select (select 7 as dec) / n from t");
   }
 
   @Test

@@ -16,6 +16,8 @@ final class Numbers {
           "SUM AVG MIN MAX ABS COALESCE NULLIF GREATEST LEAST ROUND TRUNC LAG LEAD FIRST_VALUE LAST_VALUE"
               .split(" "));
 
+  private static final Set<String> EXACT_TYPES = Set.of("NUMERIC", "DECIMAL", "DEC");
+
   static final Set<String> FLOAT_TYPES = Set.of("REAL", "DOUBLE", "FLOAT", "FLOAT4", "FLOAT8");
 
   private static final Set<String> FLOAT_FUNCTIONS =
@@ -105,9 +107,9 @@ final class Numbers {
 
   private static boolean endsCast(List<Node> level, int at) {
     List<Node> cast = level.get(at).children();
-    return level.get(at).is("NUMERIC")
+    return level.get(at).isAny(EXACT_TYPES)
         ? Node.at(level, at - 1).is("::")
-        : Node.startsWith(cast, cast.size() - 2, "AS", "NUMERIC");
+        : Node.at(level, at - 1).is("CAST") && Node.at(cast, cast.size() - 1).isAny(EXACT_TYPES);
   }
 
   /// A value with few enough digits for a quick division. H2 computes as many as the types have.
@@ -126,7 +128,7 @@ final class Numbers {
       Node node = level.get(i);
       boolean isCast =
           Node.at(level, i - 1).isAny(Set.of("::", "AS"))
-              && node.is("NUMERIC")
+              && node.isAny(EXACT_TYPES)
               && !Node.at(level, i + 1).is("(");
       boolean hasExponent =
           node.kind() == Node.Kind.NUMBER && node.text().matches("[\\d_.]+[eE].*");
