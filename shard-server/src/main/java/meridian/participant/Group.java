@@ -57,8 +57,11 @@ public interface Group {
   /// Whose full disks keep this leader from taking new work (rule F1); nobody's, as a rule.
   List<NodeId> withoutRoom();
 
-  /// Whether this replica applies and stores what is written fast enough (rule M7).
+  /// Whether this node's state store keeps up with what is written (rule M7).
   boolean hasMemoryForWrites();
+
+  /// Whether this replica may add to its log, even deletions and reads (rule M7).
+  boolean hasMemoryForEntries();
 
   /// The settings that say how timestamps are closed now: a clock bound may come and go.
   Settings closing();

@@ -106,6 +106,11 @@ public final class Participant {
         .orElse(ledger.prepared().size());
   }
 
+  /// The size of the entries that this replica has not applied, while it leads.
+  public long tailBytes() {
+    return leadership.voter().map(leading -> leading.tail().bytes()).orElse(0L);
+  }
+
   /// Whether the shard may be dissolved.
   public boolean isSpent() {
     return forgetting.isSpent();

@@ -107,7 +107,9 @@ final class Resharding {
       voter.append(new Command.Remap(group.map().withoutPlan()), out);
     } else if (ledger.ownership().cessions().stage() > 0) {
       ceding.tick(ledger.map().orElseThrow(), isInDoubt(), clock, now, out);
-      leftovers.forEach(some -> some.tick(voter, now, out));
+      if (group.hasMemoryForEntries()) {
+        leftovers.forEach(some -> some.tick(voter, now, out));
+      }
     }
   }
 

@@ -56,6 +56,9 @@ final class Tail {
 
   private long floorBytesUnapplied;
 
+  /// The size of the unapplied entries.
+  private long bytes;
+
   private final Ledger ledger;
 
   /// What was read before this slot cannot be validated any more, once the whole log is applied:
@@ -95,6 +98,7 @@ final class Tail {
   ///
   /// @return the part whose locks it released, if it did
   Optional<TxnPart> appended(LogEntry entry) {
+    bytes += entry.sizeBytes();
     switch (entry.command()) {
       case Command.Prepare p -> {
         entries.put(p.part().txn(), entry);
@@ -174,6 +178,7 @@ final class Tail {
 
   /// An entry was applied: the ledger speaks for it from now on.
   void applied(LogEntry entry) {
+    bytes -= entry.sizeBytes();
     if (entry.command() instanceof Command.OfTxn step) {
       LogEntry last = entries.get(step.txn());
       if (last != null && last.slot() <= entry.slot()) {
@@ -357,6 +362,10 @@ final class Tail {
   /// The most bytes that the floors take in the tables of any slot of this log.
   long floorBytes() {
     return ledger.floorBytes() + floorBytesUnapplied;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   LockTable locks() {

@@ -116,6 +116,8 @@ final class VoteRequests {
       leading.refuse(part, noRoom(full), out);
     } else if (group.log().slotLast() - ledger.slot() > settings.unappliedMax()) {
       busy(part, from, "the shard has too much under way", out);
+    } else if (!group.hasMemoryForEntries()) {
+      busy(part, from, "its replicas do not keep up with its log", out);
     } else if (!group.hasMemoryForWrites() && Write.needRoom(part.writes())) {
       busy(part, from, "the disk of its leader does not keep up with the writes", out);
     } else {

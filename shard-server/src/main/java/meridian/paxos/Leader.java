@@ -62,6 +62,7 @@ public final class Leader {
 
     final Lag lag = new Lag();
     final Pacing pacing = new Pacing();
+    final Receipt receipt = new Receipt();
 
     /// Whether it last asked for entries that are cut. It then gets the state, perhaps from another
     /// replica, and will want the log from the slot of that state on.
@@ -386,11 +387,17 @@ public final class Leader {
       return due;
     }
     long sinceMicros = now.monotonicMicros() - follower.resentMicros;
+    boolean isDropped =
+        follower.receipt.showsLoss(wanted, probeSeen) && sinceMicros >= timing.resendMicros();
+    boolean mayBeQueued = wanted < follower.next && sinceMicros < underWayMicros(follower);
     boolean again =
-        wanted < follower.next
-            && (sinceMicros < timing.heartbeatMicros() / 4
-                || sinceMicros < underWayMicros(follower));
-    if (!again || wasInTransfer) {
+        mayBeQueued || (wanted < follower.next && sinceMicros < timing.heartbeatMicros() / 4);
+    if (isDropped) {
+      follower.pacing.dropped(wanted);
+    } else if (mayBeQueued && !follower.receipt.covers(wanted)) {
+      follower.receipt.request(probe(), follower.next);
+    }
+    if (!again || wasInTransfer || isDropped) {
       // Below `match` if its log was damaged since.
       follower.wanted = wanted;
       sendAgain(follower);
@@ -400,6 +407,7 @@ public final class Leader {
   }
 
   private void sendAgain(Progress follower) {
+    follower.receipt.cancel();
     follower.next = Math.max(slotFirst(), follower.wanted);
     follower.wholeThrough = acceptor.log().slotLast();
   }

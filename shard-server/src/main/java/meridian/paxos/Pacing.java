@@ -5,8 +5,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import meridian.log.LogEntry;
 
-/// Limits the bytes in flight to a follower, from its first archived entry until it has been sent
-/// the whole log (rule M13). The archive may be larger than the heap.
+/// Limits the bytes in flight to a follower, from its first archived or dropped entry until it has
+/// been sent the whole log (rules M13, M14). The archive may be larger than the heap.
 final class Pacing {
   /// Twice what a state transfer has in flight, so that the log is not the slower part.
   private static final long BYTES_IN_FLIGHT_MAX = 8L << 20;
@@ -16,6 +16,9 @@ final class Pacing {
 
   private boolean isOn;
 
+  /// The last slot that the follower is known to have dropped.
+  private long slotDropped;
+
   boolean isOn() {
     return isOn;
   }
@@ -24,8 +27,16 @@ final class Pacing {
     isOn = true;
   }
 
+  /// The follower has dropped an entry, and may go on doing so for long. It gets one run at a time
+  /// until it has taken that entry.
+  void dropped(long slot) {
+    slotDropped = slot;
+    start();
+  }
+
   void stop() {
     isOn = false;
+    slotDropped = 0;
     runs.clear();
   }
 
@@ -33,7 +44,9 @@ final class Pacing {
   boolean hasRoom(long wanted, long next) {
     runs.headMap(wanted).clear();
     runs.tailMap(next).clear();
-    return bytesBetween(wanted, next) < BYTES_IN_FLIGHT_MAX;
+    return wanted == slotDropped
+        ? next == wanted
+        : bytesBetween(wanted, next) < BYTES_IN_FLIGHT_MAX;
   }
 
   void sent(List<LogEntry> run) {

@@ -95,7 +95,12 @@ final class ReplicaGroup implements Group {
 
   @Override
   public boolean hasMemoryForWrites() {
-    return buffer.hasRoomToLead() && !here.isBacklogFull();
+    return buffer.hasRoomToLead();
+  }
+
+  @Override
+  public boolean hasMemoryForEntries() {
+    return !here.isFull();
   }
 
   @Override

@@ -50,6 +50,10 @@ public final class ShardReplica implements StateMachine {
   /// More than an idle shard logs between two flushes. It keeps following on a node that is full.
   private static final long IDLE_ENTRY_BYTES = 1 << 20;
 
+  /// So much a leader may always have in flight, so that one stalled shard does not stop the
+  /// others.
+  private static final long IN_FLIGHT_BYTES = 1 << 20;
+
   /// So many times more of the log is kept while another replica is being brought up to date. The
   /// log is in memory, and nobody may fill that by being slow. A leader archives the rest.
   private static final long WANTED_TIMES = 4;
@@ -209,7 +213,7 @@ public final class ShardReplica implements StateMachine {
   void on(PaxosMessage message, NodeId from, Now now, Effects out) {
     if (message instanceof PaxosMessage.Accept accept) {
       chosenElsewhere = Math.max(chosenElsewhere, accept.chosenThrough());
-      if ((!buffer.hasRoomToFollow() && bufferedBytes() > 0) || isBacklogFull()) {
+      if (isFull()) {
         // As if the entries were lost: the leader is still heard, and sends them again (rule M7).
         replica.on(accept.asHeartbeat(), from, now, out);
         return;
@@ -373,14 +377,18 @@ public final class ShardReplica implements StateMachine {
         : Math.max(versions.bytesInMemory(), entryBytes);
   }
 
-  /// The size of the chosen entries that wait for a repair.
+  /// The size of the entries that wait for a repair or, at a leader, for a majority. Followers that
+  /// take no entries still answer, so their leader does not stand down.
   long backlogBytes() {
-    return backlog.bytes(replica.acceptor(), replica.applied());
+    return Math.max(
+        backlog.bytes(replica.acceptor(), replica.applied()),
+        participant.tailBytes() - IN_FLIGHT_BYTES);
   }
 
-  /// Whether this replica must take no more entries until it has applied some (rule M7).
-  boolean isBacklogFull() {
-    return !buffer.hasRoomForBacklogs() && backlogBytes() > 0;
+  /// Whether this replica must take no more entries until it has applied or flushed some (rule M7).
+  boolean isFull() {
+    return (!buffer.hasRoomToFollow() && bufferedBytes() > 0)
+        || (!buffer.hasRoomForBacklogs() && backlogBytes() > 0);
   }
 
   /// Who is to lead by an operator's word, as far as this replica knows.

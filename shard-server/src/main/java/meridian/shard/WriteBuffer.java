@@ -60,12 +60,12 @@ final class WriteBuffer {
     return bytes / unitBytes < LEAD_TIMES;
   }
 
-  /// Whether replicas that wait for a repair take more entries.
+  /// Whether replicas that wait for a repair or for a majority take more entries.
   boolean hasRoomForBacklogs() {
     return backlogBytes / unitBytes < BACKLOG_TIMES;
   }
 
-  /// Whether followers here take more entries.
+  /// Whether followers here take more entries, and leaders more deletions and reads.
   boolean hasRoomToFollow() {
     return bytes / unitBytes < FOLLOW_TIMES;
   }

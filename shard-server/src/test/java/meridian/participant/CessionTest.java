@@ -307,6 +307,29 @@ class CessionTest {
     assertTrue(bench.ledger().latest(Key.utf8("g")).orElseThrow().value().isEmpty());
   }
 
+  /// Rule M7.
+  @Test
+  void cededKeysAreNotDeletedWhileTheLeaderLacksMemory() {
+    bench.written("g", "1");
+    begin(PLANNED);
+    copy();
+    long ceded = bench.log().slotLast();
+    Value large = Value.wrap(new byte[1 << 20]);
+    for (int i = 0; i < 34; i++) {
+      Write put = new Write.Put(Key.utf8("a" + i), large);
+      bench.prepare(bench.part(bench.txn(), List.of(SHARD), List.of(), put));
+    }
+    bench.pass(STEP);
+    bench.choose(ceded);
+    bench.tick();
+    bench.chooseAll();
+    assertTrue(bench.ledger().latest(Key.utf8("g")).orElseThrow().value().isPresent());
+
+    bench.tick();
+    bench.chooseAll();
+    assertTrue(bench.ledger().latest(Key.utf8("g")).orElseThrow().value().isEmpty());
+  }
+
   @Test
   void aShardWithoutKeysStaysUntilOthersHaveSettledWhatItShared() {
     TxnPart part = bench.prepared(bench.txn(), List.of(), put("a", "1"));

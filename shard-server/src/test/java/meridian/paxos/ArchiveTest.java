@@ -118,6 +118,24 @@ class ArchiveTest {
     assertEquals(0, sendAll().size());
   }
 
+  /// Rule M14.
+  @Test
+  void entriesCountAsDroppedOnlyOnceALaterProbeIsAnswered() {
+    store.commit(cut.writes());
+    sendAll();
+    leader.behind(C, 2, 0, now);
+    now = new Now(2_000_000, 2_000_000);
+    leader.behind(C, 2, 0, now);
+    assertEquals(0, sendAll().size());
+
+    leader.behind(C, 2, 1, now);
+    assertEquals(1, sendAll().size());
+
+    now = new Now(2_450_000, 2_450_000);
+    leader.behind(C, 2, 1, now);
+    assertEquals(0, sendAll().size(), "that probe was sent before the repetition");
+  }
+
   @Test
   void theLeaderWaitsForTheCommitOfItsCut() {
     assertEquals(0, sendAll().size());

@@ -10,13 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
 import meridian.ledger.StateMessage;
+import meridian.log.LogEntry;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.paxos.PaxosMessage;
 import org.junit.jupiter.api.Test;
 
-/// What a replica cannot apply until a repair arrives is bounded (rule M7).
+/// What a replica cannot apply until a repair or a majority arrives is bounded (rule M7).
 class ApplyBacklogTest {
   private static final long MIB = 1 << 20;
   private static final Value LARGE = Value.wrap(new byte[(int) MIB]);
@@ -50,19 +52,67 @@ class ApplyBacklogTest {
     write(40);
     assertEquals(32, backlog(A) / MIB);
     assertEquals(8, refusals());
+    bench.delete(A, "k0", A, B, C);
+    assertEquals(9, refusals());
 
     bench.lost = _ -> false;
     bench.run(2_000_000, A, B, C);
     write(1);
-    assertEquals(8, refusals());
+    assertEquals(9, refusals());
   }
 
-  /// The node cannot apply an addition to the counter, and its peers' answers are lost.
-  private void stall(NodeId node) {
+  /// Both followers answer, so the leader does not stand down.
+  @Test
+  void aLeaderWhoseMajorityTakesNoEntriesRefusesWrites() {
+    stall(B, C);
+    write(70);
+
+    assertTrue(bench.leads(A));
+    assertEquals(32, backlog(A) / MIB);
+    assertTrue(refusals() > 0);
+  }
+
+  /// Rule M14.
+  @Test
+  void aShardContinuesSoonAfterItsFollowersTakeEntriesAgain() {
+    stall(B, C);
+    write(70);
+    long written = bench.machines.get(A).replica().group().log().slotLast();
+
+    bench.lost = _ -> false;
+    bench.run(2_000_000, A, B, C);
+
+    assertTrue(bench.slot(A) >= written, "A has applied " + bench.slot(A) + " of " + written);
+  }
+
+  /// Rule M14.
+  @Test
+  void aFollowerThatDropsEntriesIsSentLittle() {
+    stall(C);
+    write(50);
+    bench.delivered.clear();
+
+    bench.run(2_000_000, A, B, C);
+
+    long sent =
+        bench.delivered.stream()
+            .filter(letter -> letter.to().equals(C))
+            .map(TransferBench.Letter::message)
+            .filter(PaxosMessage.Accept.class::isInstance)
+            .flatMap(accept -> ((PaxosMessage.Accept) accept).entries().stream())
+            .mapToLong(LogEntry::sizeBytes)
+            .sum();
+    assertTrue(sent / MIB <= 5, sent / MIB + " MiB in two seconds");
+  }
+
+  /// The nodes cannot apply an addition to the counter, and their peers' answers are lost.
+  private void stall(NodeId... nodes) {
     bench.lost = letter -> letter.message() instanceof StateMessage.RepairRow;
     // The leader reads the counter when it votes, so the damage comes after the vote.
     bench.write(A, new Write.Add(COUNTER, 1));
-    assertTrue(bench.machines.get(node).disk.corruptVersion(SHARD, COUNTER, new Random(1)));
+    for (NodeId node : nodes) {
+      assertTrue(bench.machines.get(node).disk.corruptVersion(SHARD, COUNTER, new Random(1)));
+    }
     bench.run(50_000, A, B, C);
   }
 

@@ -47,6 +47,21 @@ class WriteBufferTest {
     assertEquals(6, refusals());
   }
 
+  /// The limits are counted at ticks, so all these writes are taken.
+  @Test
+  void withTwiceAsMuchWaitingItTakesNoDeletionsEither() {
+    bench.machines.get(A).isStuck = true;
+    for (int i = 0; i < 129; i++) {
+      bench.write(A, new Write.Put(Key.utf8("k" + i), LARGE), A, B, C);
+    }
+    bench.run(50_000, A, B, C);
+    assertEquals(0, refusals());
+
+    bench.delete(A, "k0", A, B, C);
+
+    assertEquals(1, refusals());
+  }
+
   @Test
   void aFollowerWhoseFlushesDoNotEndFallsBehindAndCatchesUpLater() {
     bench.machines.get(C).isStuck = true;
