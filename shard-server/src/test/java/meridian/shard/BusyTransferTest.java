@@ -19,6 +19,7 @@ import meridian.node.Input;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Log;
+import meridian.paxos.PaxosMessage;
 import meridian.paxos.Timing;
 import meridian.storage.LogArchive;
 import meridian.storage.Tables;
@@ -260,6 +261,8 @@ class BusyTransferTest {
     large.run(500_000, A, B, C);
     long written = large.slot(A);
     large.machines.get(C).isStuck = false;
+    // The leader needs no probe (rule M14) to learn of this loss.
+    large.lost = letter -> letter.message() instanceof PaxosMessage.Accept m && m.probe() > 0;
     large.run(300_000, A, B, C);
 
     assertTrue(large.slot(C) >= written, "C has applied " + large.slot(C) + " of " + written);
