@@ -410,6 +410,33 @@ class TransferTest {
     }
   }
 
+  /// A round trip takes 300 ms, and 10,000 transactions end in a second (rule M13).
+  @Test
+  void outcomesAreCopiedFasterThanABusyShardAddsThem() {
+    bench.leaveBehind();
+    long goal = bench.slot(A);
+    for (int trip = 0; bench.slot(C) < goal; trip++) {
+      assertTrue(trip < 20, "the transfer does not end");
+      addOutcomes(3_000);
+      bench.micros += 300_000;
+      List.of(A, B, C).forEach(node -> bench.step(node, new Input.Tick()));
+      bench.deliver(letter -> !letter.to().equals(C));
+      bench.deliver(letter -> letter.to().equals(C));
+    }
+  }
+
+  private void addOutcomes(int count) {
+    StateStore source = bench.machines.get(A).state;
+    Timestamp now = Timestamp.ofMicros(bench.now().wallMicros());
+    List<TxnRecord> outcomes = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      outcomes.add(
+          new TxnRecord(new TxnId(now, 9, i, 0), new Decision.Commit(now), List.of(SHARD)));
+    }
+    Tables tables = source.tables(SHARD).orElseThrow();
+    source.flush(new StateFlush(SHARD, List.of(), outcomes, List.of(), tables));
+  }
+
   /// The piece that spans the gap is taken in several steps, however much lies in it.
   @Test
   void whatWasDeletedMeanwhileIsDroppedLittleByLittle() {
