@@ -61,6 +61,9 @@ public final class ShardReplica implements StateMachine {
   /// However many replicas a node has, together they retain about as much as this many would.
   private static final long WHOLE_LOGS = 8;
 
+  /// The same for the longer logs, since one slow server lags in all its shards at once (rule M7).
+  private static final long WANTED_LOGS = 4;
+
   /// What a flush brings to disk.
   private enum Cargo {
     /// What gathered in memory.
@@ -485,7 +488,9 @@ public final class ShardReplica implements StateMachine {
   private void cutLog(Now now, Effects out) {
     Log log = group.log();
     long bytes = tuning.retainedBytes();
-    long sharers = Math.max(1, layout.replicasOn(group.self()) / WHOLE_LOGS);
+    long replicas = layout.replicasOn(group.self());
+    long sharers = Math.max(1, replicas / WHOLE_LOGS);
+    long wantedBytes = WANTED_TIMES * bytes / Math.max(1, replicas / WANTED_LOGS);
     long wanted =
         Math.min(
             sender.cutThroughMax(now),
@@ -493,7 +498,7 @@ public final class ShardReplica implements StateMachine {
     long through =
         Math.min(
             log.cutThroughToKeep(tuning.retainedEntries() / sharers, bytes / sharers),
-            Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, WANTED_TIMES * bytes)));
+            Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, wantedBytes)));
     replica.cut(Math.min(flushedTables.slot(), through), now, out);
   }
 

@@ -1,0 +1,72 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.node.Input;
+import meridian.paxos.Log;
+import meridian.paxos.PaxosMessage;
+import org.junit.jupiter.api.Test;
+
+/// The log that a leader keeps in memory for a follower that answers and does not catch up (rule
+/// M7). The bench flushes at 1 MiB.
+class RetainedLogTest {
+  private static final int ENTRY_BYTES = 250_000;
+
+  private final TransferBench bench = new TransferBench();
+
+  @Test
+  void aLeaderWithFewNeighboursKeepsEightFlushes() {
+    assertEquals(33, entriesKeptWith(1));
+  }
+
+  @Test
+  void manyReplicasOfANodeShareThatMemory() {
+    assertEquals(2, entriesKeptWith(48));
+
+    // The archive has the rest.
+    bench.lost = _ -> false;
+    bench.catchUp(A);
+    assertTrue(bench.fetches().isEmpty());
+  }
+
+  private long entriesKeptWith(int shards) {
+    bench.run(1_000_000, A, B, C);
+    bench.step(A, new Input.Mapped(mapOf(shards), List.of(A)));
+    bench.lost =
+        letter ->
+            letter.to().equals(C)
+                && letter.message() instanceof PaxosMessage.Accept m
+                && !m.entries().isEmpty();
+    for (int i = 0; i < 40; i++) {
+      bench.write(A, "a" + i, ENTRY_BYTES, A, B, C);
+      bench.run(50_000, A, B, C);
+    }
+    Log log = bench.machines.get(A).replica().group().log();
+    return LongStream.rangeClosed(log.slotFirst(), log.slotLast())
+        .filter(slot -> log.get(slot).sizeBytes() > ENTRY_BYTES)
+        .count();
+  }
+
+  private static ShardMap mapOf(int count) {
+    List<ShardMap.Shard> shards = new ArrayList<>();
+    Key start = Key.EMPTY;
+    for (int number = 1; number <= count; number++) {
+      Key end = Key.utf8("z%03d".formatted(number));
+      KeyRange keys = number < count ? KeyRange.of(start, end) : KeyRange.from(start);
+      shards.add(new ShardMap.Shard(new ShardId(number), keys, 0, List.of(A, B, C)));
+      start = end;
+    }
+    return new ShardMap(2, shards);
+  }
+}
