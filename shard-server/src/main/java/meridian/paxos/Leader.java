@@ -93,6 +93,9 @@ public final class Leader {
     /// When entries were last sent again, so that one loss is not made up for many times.
     long resentMicros;
 
+    /// The probe that those entries carried. An answer with an earlier one says nothing about them.
+    long probeResent;
+
     Progress(boolean isMember) {
       this.isMember = isMember;
     }
@@ -390,8 +393,9 @@ public final class Leader {
     boolean isDropped =
         follower.receipt.showsLoss(wanted, probeSeen) && sinceMicros >= timing.resendMicros();
     boolean mayBeQueued = wanted < follower.next && sinceMicros < underWayMicros(follower);
-    boolean again =
-        mayBeQueued || (wanted < follower.next && sinceMicros < timing.heartbeatMicros() / 4);
+    boolean isEarly =
+        probeSeen < follower.probeResent || sinceMicros < timing.heartbeatMicros() / 4;
+    boolean again = mayBeQueued || (wanted < follower.next && isEarly);
     if (isDropped) {
       follower.pacing.dropped(wanted);
     } else if (mayBeQueued && !follower.receipt.covers(wanted)) {
@@ -408,6 +412,7 @@ public final class Leader {
 
   private void sendAgain(Progress follower) {
     follower.receipt.cancel();
+    follower.probeResent = ++probe;
     follower.next = Math.max(slotFirst(), follower.wanted);
     follower.wholeThrough = acceptor.log().slotLast();
   }

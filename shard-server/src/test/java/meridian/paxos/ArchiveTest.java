@@ -122,18 +122,32 @@ class ArchiveTest {
   @Test
   void entriesCountAsDroppedOnlyOnceALaterProbeIsAnswered() {
     store.commit(cut.writes());
-    sendAll();
-    leader.behind(C, 2, 0, now);
+    long probe = sendAll().getFirst().probe();
+    leader.behind(C, 2, probe, now);
     now = new Now(2_000_000, 2_000_000);
+    leader.behind(C, 2, probe, now);
+    assertEquals(0, sendAll().size());
+
+    leader.behind(C, 2, probe + 1, now);
+    List<PaxosMessage.Accept> repeated = sendAll();
+    assertEquals(1, repeated.size());
+
+    now = new Now(2_450_000, 2_450_000);
+    leader.behind(C, 2, repeated.getFirst().probe(), now);
+    assertEquals(0, sendAll().size(), "no probe has followed the repetition");
+  }
+
+  /// Rule M14. Other shards fill the link, and earlier heartbeats are still being answered.
+  @Test
+  void anAnswerToAnEarlierMessageRepeatsNothingHoweverLateItIs() {
+    store.commit(cut.writes());
+    long probe = sendAll().getFirst().probe();
+    now = new Now(20_000_000, 20_000_000);
     leader.behind(C, 2, 0, now);
     assertEquals(0, sendAll().size());
 
-    leader.behind(C, 2, 1, now);
-    assertEquals(1, sendAll().size());
-
-    now = new Now(2_450_000, 2_450_000);
-    leader.behind(C, 2, 1, now);
-    assertEquals(0, sendAll().size(), "that probe was sent before the repetition");
+    leader.behind(C, 2, probe, now);
+    assertEquals(8, sendAll().size());
   }
 
   @Test
