@@ -20,6 +20,7 @@ import meridian.model.ShardMap;
 /// @param writtenBytes of keys and values since it started, and `flushedBytes` those of them on
 ///   disk
 /// @param obstacle why it could not lead without the help of another replica
+/// @param lastParticipant the highest shard that its undecided transactions name, or the directory
 public record LocalReplica(
     ShardId shard,
     KeyRange range,
@@ -32,7 +33,8 @@ public record LocalReplica(
     SortedMap<NodeId, Long> copies,
     long writtenBytes,
     long flushedBytes,
-    Optional<String> obstacle) {
+    Optional<String> obstacle,
+    ShardId lastParticipant) {
   /// Of a replica that could lead.
   public LocalReplica(
       ShardId shard,
@@ -58,6 +60,7 @@ public record LocalReplica(
         copies,
         writtenBytes,
         flushedBytes,
-        Optional.empty());
+        Optional.empty(),
+        ShardId.DIRECTORY);
   }
 }

@@ -91,6 +91,8 @@ public final class MapSync {
         all = Rebuilds.merged(all, replica.logged().get());
       }
       all = Rebuilds.withReplicaOf(all, replica.shard());
+      // A transaction that names a lost heir holds its locks until that heir is dissolved.
+      all = Rebuilds.withReplicaOf(all, replica.lastParticipant());
       all = replica.serves() ? Rebuilds.heard(all, replica.shard(), replica.range()) : all;
     }
     all = Rebuilds.heard(all, self);

@@ -31,7 +31,6 @@ public final class Coordinator implements Node {
       procedures;
   private final Hlc hlc;
   private final Router router;
-  private final boolean isStandalone;
   private final VoteCollector collector;
   private final Contention contention = new Contention();
   private final Commits commits;
@@ -91,7 +90,6 @@ public final class Coordinator implements Node {
     this.gate = gate;
     this.hlc = hlc;
     this.router = router;
-    this.isStandalone = !self.isServer();
     this.load = new LoadCount(self, router);
     this.keeper = new SnapshotKeeper(router);
     this.search = new DirectorySearch(self, router);
@@ -186,9 +184,8 @@ public final class Coordinator implements Node {
       }
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {
-        if (isStandalone) { // A server gives the directory the cessions that it knows.
-          router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
-        }
+        // Even a server gives the directory no cession that only a MapReply has shown it.
+        router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
         router.learn(mapped.map(), mapped.directory());
         mapped.clocks().ifPresent(clocks -> goBy(clocks.rule(), now, out));
       }

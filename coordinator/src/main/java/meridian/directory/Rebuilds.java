@@ -36,8 +36,9 @@ import meridian.node.ClockRule;
 /// 2. Each node merges what it knows from earlier generations into the directory.
 /// 3. No split or merge is planned until every server has done so, and the leader of every shard
 ///    has confirmed its keys: it could reuse a shard number.
-/// 4. If a server still has a replica of a shard that no map or log has, the directory records a
-///    withdrawn split in its name. Servers then erase it, and its number is not used again.
+/// 4. If a replica or an undecided transaction names a shard that no map or log has, the directory
+///    records a withdrawn split in its name. Servers then erase it, and its number is not used
+///    again.
 public final class Rebuilds {
   static final int STEP = Configuration.REBUILD_STEP;
 
@@ -166,7 +167,7 @@ public final class Rebuilds {
     return Stream.iterate(map.shardMap().nextId(), id -> new ShardId(id.number() + 1));
   }
 
-  /// The map after a server has reported a replica, which may be of a lost heir.
+  /// The map after a server has reported a replica or a participant, which may be a lost heir.
   public static ClusterMap withReplicaOf(ClusterMap map, ShardId shard) {
     return awaiting(map, unusedIds(map).takeWhile(id -> id.compareTo(shard) <= 0));
   }

@@ -1,5 +1,6 @@
 package meridian.server;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -99,7 +100,8 @@ public record NodeView(
           changes.copies(),
           changes.writtenBytes(),
           changes.flushedBytes(),
-          changes.obstacle());
+          changes.obstacle(),
+          changes.lastParticipant());
     }
 
     public static Replica of(ShardReplica replica) {
@@ -129,7 +131,15 @@ public record NodeView(
               replica.copies(),
               serves ? replica.participant().confirmedMap() : LoggedMaps.newest(replica),
               serves && replica.participant().isSpent(),
-              replica.obstacleToLeading()));
+              replica.obstacleToLeading(),
+              lastParticipant(replica)));
+    }
+
+    private static ShardId lastParticipant(ShardReplica replica) {
+      return replica.ledger().prepared().values().stream()
+          .flatMap(undecided -> undecided.part().participants().stream())
+          .max(Comparator.naturalOrder())
+          .orElse(ShardId.DIRECTORY);
     }
   }
 
@@ -141,13 +151,16 @@ public record NodeView(
   /// @param logged the last shard map that it has applied, or received if it does not serve
   /// @param isSpent whether it leads a shard that may be dissolved
   /// @param obstacle why it could not lead without the help of another replica
+  /// @param lastParticipant the highest shard that its undecided transactions name, or the
+  ///   directory
   public record Changes(
       long writtenBytes,
       long flushedBytes,
       SortedMap<NodeId, Long> copies,
       Optional<ShardMap> logged,
       boolean isSpent,
-      Optional<String> obstacle) {
+      Optional<String> obstacle,
+      ShardId lastParticipant) {
     static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Optional.empty(), false);
 
     /// Of a replica that could lead.
@@ -157,7 +170,8 @@ public record NodeView(
         SortedMap<NodeId, Long> copies,
         Optional<ShardMap> logged,
         boolean isSpent) {
-      this(writtenBytes, flushedBytes, copies, logged, isSpent, Optional.empty());
+      this(
+          writtenBytes, flushedBytes, copies, logged, isSpent, Optional.empty(), ShardId.DIRECTORY);
     }
   }
 

@@ -109,7 +109,7 @@ final class LostCessions {
         .findFirst();
   }
 
-  /// Whether another shard may own some of this shard's keys.
+  /// Whether another shard may own some of this shard's keys, or may have ceded others to it.
   ///
   /// @param isCopyAccepted whether the heir has accepted a piece in this ballot. An heir that owns
   ///   the keys accepts none
@@ -121,6 +121,7 @@ final class LostCessions {
         isVerified
             || !isJustRebuilt()
             || (isMapCurrent()
+                && !lacksPlanToInherit()
                 && (isCessionUnrecorded()
                     ? isHeirGivenUp()
                     : isCopyAccepted || !isPlannedToCede()));
@@ -154,6 +155,13 @@ final class LostCessions {
     return plansToCede(recorded)
         && logged.stage() == recorded.stage() + 1
         && !logged.last().orElseThrow().isWithdrawal();
+  }
+
+  /// Without the plan in its log, an heir would refuse transactions on the keys that it awaits.
+  private boolean lacksPlanToInherit() {
+    Cessions recorded = group.recordedMap().cessions();
+    return recorded.stage() > ledger.ownership().cessions().stage()
+        && recorded.plan().filter(plan -> plan.heir().equals(ledger.shard())).isPresent();
   }
 
   private boolean isPlannedToCede() {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.UnknownOutcomeException;
@@ -177,6 +178,36 @@ class CedingRebuildTest {
         });
   }
 
+  /// The heir is rebuilt first, and is asked as soon as its node has read the rebuild.
+  @Test
+  void anHeirThatHasLostItsPlanAbortsNothing() {
+    play(
+        S2,
+        run -> {
+          run.cluster.site(run.survivor).setWithheld(Optional.of(NEW));
+          run.drop((from, to, m) -> run.crossesPartition(from, to, m) || run.isVoteForLost(to, m));
+          var result = run.client.start(db -> db.add(OF_NEW, 1));
+          run.awaitLostLeader();
+          run.drop(
+              (from, to, m) ->
+                  run.crossesPartition(from, to, m)
+                      || (run.isVoteForLost(to, m) && !run.hasLostLeaderCeded())
+                      || m instanceof ParticipantMessage.KeysCeded);
+          run.split();
+          run.operator.await("the cession", run::hasLostLeaderCeded);
+          run.operator.pause(SECONDS);
+          run.loseMajority();
+          run.cluster.site(run.survivor).setWithheld(Optional.empty());
+          run.repeatQueries();
+          run.rebuild(NEW);
+          run.operator.pause(2 * SECONDS);
+          run.drop((from, to, m) -> false);
+          run.rebuild(S2);
+          run.await(result);
+          assertEquals(Optional.of(ONE), run.get(OF_NEW));
+        });
+  }
+
   /// The other shard is still undecided, and must commit its half.
   @Test
   void aVoteOnCededKeysCompletesWhatTheLostMembersHaveCommitted() {
@@ -288,6 +319,16 @@ class CedingRebuildTest {
           .tamper(
               (from, to, m) ->
                   cluster.admits(from, to) && !drop.test(from, to, m) ? List.of(0L) : List.of());
+    }
+
+    /// Delivers each `QueryOrFence` every millisecond for a second.
+    void repeatQueries() {
+      List<Long> often = LongStream.range(0, 1_000).map(i -> 1_000 * i).boxed().toList();
+      cluster
+          .world()
+          .network()
+          .tamper(
+              (from, to, m) -> m instanceof ParticipantMessage.QueryOrFence ? often : List.of(0L));
     }
 
     /// Whether a message passes between the survivor and the other members of the ceding shard.

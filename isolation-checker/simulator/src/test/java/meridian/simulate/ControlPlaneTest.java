@@ -9,6 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import meridian.client.Batch;
+import meridian.client.Database;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.State;
@@ -422,6 +425,59 @@ class ControlPlaneTest {
     loseCession(
         server ->
             Operator.changed(server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+  }
+
+  /// Only a reply of the lost servers has told n4 of a cession, so it has none to report. Its
+  /// client begins a transaction on both sides of the cut just before the directory is rebuilt.
+  private static void loseCessionOfAReply(Operator.Command<ClusterMap> cession) {
+    play(
+        3,
+        3,
+        (cluster, operator) -> {
+          cluster.remove(ControlCluster.COORDINATOR);
+          NodeId stale = operator.join(region(1));
+          operator.pause(2 * SECONDS);
+          operator.stopClients();
+          var client = new ScriptedClient(cluster, stale);
+          List<Key> keys = List.of(Key.utf8("c-counter"), Key.utf8("t-counter"));
+          Function<Database, Long> addBoth =
+              db -> db.transaction(tx -> tx.add(keys.getFirst(), 1) + tx.add(keys.getLast(), 1));
+          cluster.world().machine(n(3)).crash();
+          cluster.interference().begin();
+          cluster.interference().withholdMaps(stale, 60 * SECONDS);
+          cluster
+              .world()
+              .network()
+              .tamper((from, to, m) -> cluster.admits(from, to) ? List.of(0L) : List.of());
+          operator.ask(n(1), cession);
+          operator.await("its end", () -> operator.map().cuts().cessions().count() == 1);
+          keys.forEach(key -> client.call(operator, db -> db.get(key)));
+          nodes(1, 2).forEach(cluster::remove);
+          cluster.interference().end();
+          cluster.world().machine(n(3)).boot();
+          operator.pause(2 * SECONDS);
+          var blind = new Batch().add(keys.getFirst(), 1).add(keys.getLast(), 1);
+          var early = client.start(db -> db.execute(blind));
+          recover(operator, nodes(1, 2));
+          operator.await("the end of the transaction", early::isDone);
+          assertEquals(2, operator.map().shardMap().shards().size());
+          client.call(operator, addBoth);
+          Optional<Value> first = client.call(operator, db -> db.get(keys.getFirst()));
+          assertEquals(first, client.call(operator, db -> db.get(keys.getLast())));
+        });
+  }
+
+  /// N11.
+  @Test
+  void aServerStopsRoutingByALostMerge() {
+    loseCessionOfAReply(
+        server ->
+            Operator.changed(server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+  }
+
+  @Test
+  void aTransactionThatNamesALostHeirEnds() {
+    loseCessionOfAReply(splitting(S2, "n"));
   }
 
   /// N11: n2 has left the directory, which its survivor has missed. The command does not name n2 as
