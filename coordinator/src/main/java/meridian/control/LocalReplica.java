@@ -35,6 +35,36 @@ public record LocalReplica(
     long flushedBytes,
     Optional<String> obstacle,
     ShardId lastParticipant) {
+  /// Of a replica without undecided transactions.
+  public LocalReplica(
+      ShardId shard,
+      KeyRange range,
+      Ballot ballot,
+      Configuration configuration,
+      boolean serves,
+      boolean isSettled,
+      Optional<ShardMap> logged,
+      boolean isSpent,
+      SortedMap<NodeId, Long> copies,
+      long writtenBytes,
+      long flushedBytes,
+      Optional<String> obstacle) {
+    this(
+        shard,
+        range,
+        ballot,
+        configuration,
+        serves,
+        isSettled,
+        logged,
+        isSpent,
+        copies,
+        writtenBytes,
+        flushedBytes,
+        obstacle,
+        ShardId.DIRECTORY);
+  }
+
   /// Of a replica that could lead.
   public LocalReplica(
       ShardId shard,
@@ -60,7 +90,6 @@ public record LocalReplica(
         copies,
         writtenBytes,
         flushedBytes,
-        Optional.empty(),
-        ShardId.DIRECTORY);
+        Optional.empty());
   }
 }

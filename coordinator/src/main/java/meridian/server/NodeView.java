@@ -163,6 +163,17 @@ public record NodeView(
       ShardId lastParticipant) {
     static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Optional.empty(), false);
 
+    /// Of a replica without undecided transactions.
+    public Changes(
+        long writtenBytes,
+        long flushedBytes,
+        SortedMap<NodeId, Long> copies,
+        Optional<ShardMap> logged,
+        boolean isSpent,
+        Optional<String> obstacle) {
+      this(writtenBytes, flushedBytes, copies, logged, isSpent, obstacle, ShardId.DIRECTORY);
+    }
+
     /// Of a replica that could lead.
     public Changes(
         long writtenBytes,
@@ -170,8 +181,7 @@ public record NodeView(
         SortedMap<NodeId, Long> copies,
         Optional<ShardMap> logged,
         boolean isSpent) {
-      this(
-          writtenBytes, flushedBytes, copies, logged, isSpent, Optional.empty(), ShardId.DIRECTORY);
+      this(writtenBytes, flushedBytes, copies, logged, isSpent, Optional.empty());
     }
   }
 
