@@ -282,7 +282,10 @@ final class Peers {
 
   /// How the other servers are reached, and the coordinators that have a stream open. Any thread.
   SortedMap<NodeId, PeerStatus> status() {
-    return new TreeMap<>(status);
+    // The copy constructor and putAll read the size first, and omit entries if the map grows.
+    SortedMap<NodeId, PeerStatus> copy = new TreeMap<>();
+    status.forEach(copy::put);
+    return copy;
   }
 
   /// Each stream between nodes has a backlog of its own: a frozen node is nobody else's trouble.

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import meridian.commit.ParticipantMessage.MapRequest;
 import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
@@ -308,6 +309,25 @@ class NodeServerTest {
     a.join(new Cluster(List.of(wrong))).await(10, TimeUnit.SECONDS);
     Nodes.await(() -> a.peers().get(wrong.id()).trouble().contains("n3 should be at"));
     assertTrue(a.peers().get(wrong.id()).trouble().contains("but n2 is"));
+  }
+
+  @Test
+  void theStatusOmitsNoPeerWhileOthersAreAdded() throws Exception {
+    var a = nodes.start(A, probeA);
+    try (var silent = new ServerSocket(0)) {
+      IntFunction<Cluster.Member> member =
+          number ->
+              new Cluster.Member(
+                  new NodeId(number), new RegionId("x"), Nodes.HOST, silent.getLocalPort());
+      Cluster.Member last = member.apply(100);
+      a.join(new Cluster(List.of(last))).await(10, TimeUnit.SECONDS);
+      for (int number = 2; number < 50; number++) {
+        var joined = a.join(new Cluster(List.of(member.apply(number), last)));
+        do {
+          assertTrue(a.peers().containsKey(last.id()));
+        } while (!joined.isComplete());
+      }
+    }
   }
 
   @Test
