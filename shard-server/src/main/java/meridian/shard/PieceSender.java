@@ -32,7 +32,7 @@ final class PieceSender {
   /// say that there are no keys.
   static final long NOT_TO_BE_HAD = 0;
 
-  /// The copy must overtake new outcomes. Over 300 ms this allows 100,000 a second (rule M13).
+  /// A transfer must copy outcomes faster than a busy shard adds them (rule M13).
   private static final int OUTCOMES_PER_CHUNK = 8_000;
 
   private static final long RETAIN_MICROS = 10_000_000;

@@ -50,8 +50,7 @@ public final class ShardReplica implements StateMachine {
   /// More than an idle shard logs between two flushes. It keeps following on a node that is full.
   private static final long IDLE_ENTRY_BYTES = 1 << 20;
 
-  /// So much a leader may always have in flight, so that one stalled shard does not stop the
-  /// others.
+  /// The allowance of each leader, so that one stalled shard does not stop the others.
   private static final long IN_FLIGHT_BYTES = 1 << 20;
 
   /// So many times more of the log is kept while another replica is being brought up to date. The

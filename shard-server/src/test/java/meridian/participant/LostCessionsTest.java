@@ -438,7 +438,7 @@ class LostCessionsTest {
     rebuildWithUnchosenCession();
     TxnPart resent = bench.part(bench.txn(), List.of(), put("h", "2"));
     record(PLANNED, 5);
-    bench.pass(1_000_000);
+    bench.pass(10 * STEP);
     assertTrue(acceptPiece(PEER).piece().horizon().isAfter(resent.txn().begin()));
     bench.pass(STEP);
     KeysCeded told = bench.takeOne(KeysCeded.class);
