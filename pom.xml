@@ -48,6 +48,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <clojure.version>1.12.6</clojure.version>
     <junit.version>6.1.3</junit.version>
+    <bytebuddy.version>1.18.17</bytebuddy.version>
     <jspecify.version>1.0.0</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -65,6 +65,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Supplies the instrumentation with which mutants replace loaded classes. -->
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy-agent</artifactId>
+      <version>${bytebuddy.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -93,7 +100,7 @@
               </excludes>
             </configuration>
           </execution>
-          <!-- Each mutant loads the store again and discards it before the optimizing compiler would pay. -->
+          <!-- Each mutant discards compiled code before the optimizing compiler would pay. -->
           <execution>
             <id>mutants</id>
             <goals>
@@ -102,7 +109,7 @@
             <configuration>
               <test>MutantHuntTest</test>
               <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=1
-                -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m</argLine>
+                -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m -XX:+EnableDynamicAgentLoading</argLine>
             </configuration>
           </execution>
         </executions>

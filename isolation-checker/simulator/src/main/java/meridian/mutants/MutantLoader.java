@@ -44,7 +44,7 @@ public final class MutantLoader extends ClassLoader {
 
   /// @throws IllegalStateException if the mutant does not compile
   public static MutantLoader of(Mutant mutant) {
-    return new MutantLoader(compile(mutant.type(), MutantBank.mutated(mutant)));
+    return new MutantLoader(compile(mutant));
   }
 
   /// The store as it is, loaded in the same way.
@@ -66,19 +66,27 @@ public final class MutantLoader extends ClassLoader {
   private Class<?> define(String name) throws ClassNotFoundException {
     byte[] bytes = mutated.get(name);
     if (bytes == null) {
-      try (var in = getResourceAsStream(name.replace('.', '/') + ".class")) {
-        if (in == null) {
-          throw new ClassNotFoundException(name);
-        }
-        bytes = in.readAllBytes();
-      } catch (IOException e) {
-        throw new ClassNotFoundException(name, e);
-      }
+      bytes = original(name);
     }
     return defineClass(name, bytes, 0, bytes.length);
   }
 
-  private static Map<String, byte[]> compile(String type, String source) {
+  /// The class file on the class path.
+  byte[] original(String name) throws ClassNotFoundException {
+    try (var in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+      if (in == null) {
+        throw new ClassNotFoundException(name);
+      }
+      return in.readAllBytes();
+    } catch (IOException e) {
+      throw new ClassNotFoundException(name, e);
+    }
+  }
+
+  /// The class files of the mutated source, by class name.
+  static Map<String, byte[]> compile(Mutant mutant) {
+    String type = mutant.type();
+    String source = MutantBank.mutated(mutant);
     var diagnostics = new DiagnosticCollector<JavaFileObject>();
     var outputs = new Outputs(CLASS_PATH.get());
     List<String> options = List.of("-proc:none", "-nowarn");

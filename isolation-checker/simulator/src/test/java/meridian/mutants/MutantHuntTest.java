@@ -1,24 +1,27 @@
 package meridian.mutants;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Every mutant is caught: a suite that lets one live does not test the rule that it breaks.
 ///
-/// Every build runs the test that each mutant names, and hunts a few by random seeds; with
+/// `mvn verify` runs the test that each mutant names, and hunts a few by random seeds; with
 /// `-Dmeridian.mutants=all` the whole bank is hunted by seeds, with `-Dmeridian.mutants=NAME,...`
 /// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500. The runs are swarm runs,
 /// full ones with `-Dmeridian.mutants.full`, or those of the control plane with
@@ -27,6 +30,8 @@ class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
   private static final String SAMPLE = "sample";
   private static final String ALL = "all";
+  private static final ThreadLocal<ReusableStore> STORES =
+      ThreadLocal.withInitial(ReusableStore::new);
 
   /// Rules of different kinds, each broken in a way that a few seeds show: what every build can
   /// afford.
@@ -39,16 +44,38 @@ class MutantHuntTest {
 
   @Test
   void everyMutantIsCaughtByTheTestThatItNames() throws Exception {
-    List<Mutant> mutants =
-        MutantBank.all().stream().filter(mutant -> mutant.test().isPresent()).toList();
-    List<Optional<String>> found = sideBySide(mutants, MutantHunt::byTest);
-    List<Mutant> survivors =
-        IntStream.range(0, mutants.size())
-            .filter(i -> found.get(i).isEmpty())
-            .mapToObj(mutants::get)
-            .toList();
-    assertTrue(mutants.size() >= 25, () -> "only " + mutants.size() + " name a test");
-    assertEquals(List.of(), survivors, "survivors");
+    Map<String, List<Mutant>> byTest =
+        MutantBank.all().stream()
+            .filter(mutant -> mutant.test().isPresent())
+            .collect(groupingBy(mutant -> mutant.test().orElseThrow(), TreeMap::new, toList()));
+    assertTrue(byTest.size() >= 25, () -> "only " + byTest.size() + " tests are named");
+    List<List<Mutant>> survivors =
+        sideBySide(byTest.keySet(), test -> survivors(test, byTest.get(test)));
+    assertEquals(List.of(), survivors.stream().flatMap(List::stream).toList(), "survivors");
+  }
+
+  private static List<Mutant> survivors(String test, List<Mutant> mutants) {
+    ReusableStore store = STORES.get();
+    // A test that fails anyway would pass for a catch of each of its mutants.
+    assertEquals(Optional.empty(), store.run(test), test + " fails without a mutant");
+    return mutants.stream()
+        .filter(mutant -> !store.catches(mutant) && MutantHunt.byTest(mutant).isEmpty())
+        .toList();
+  }
+
+  @Test
+  void aHarmlessChangeSurvivesRightAfterAMutantThatIsCaught() {
+    String test = "meridian.log.BallotTest#everyBallotOfAConfigurationIsAboveAllOfThoseBefore";
+    Mutant harmful =
+        MutantBank.all().stream()
+            .filter(mutant -> mutant.test().equals(Optional.of(test)))
+            .findFirst()
+            .orElseThrow();
+    Mutant harmless =
+        new Mutant(
+            "a comment", "", "meridian.model.NodeId", "package ", "/**/ package ", harmful.test());
+    assertTrue(STORES.get().catches(harmful));
+    assertEquals(List.of(harmless), survivors(test, List.of(harmful, harmless)));
   }
 
   @Test
@@ -88,29 +115,17 @@ class MutantHuntTest {
         .toList();
   }
 
-  /// Results in the order of the mutants.
-  private static <T> List<T> sideBySide(List<Mutant> mutants, Function<Mutant, T> hunt)
+  /// Results in the order of the inputs.
+  private static <I, T> List<T> sideBySide(Collection<I> inputs, Function<I, T> hunt)
       throws InterruptedException, ExecutionException {
     List<Future<T>> hunts = new ArrayList<>();
     List<T> results = new ArrayList<>();
     try (var threads = Executors.newFixedThreadPool(2)) {
-      mutants.forEach(mutant -> hunts.add(threads.submit(() -> hunt.apply(mutant))));
+      inputs.forEach(input -> hunts.add(threads.submit(() -> hunt.apply(input))));
       for (Future<T> one : hunts) {
         results.add(one.get());
       }
     }
     return results;
-  }
-
-  /// What catches a mutant must not be a fault of the store as it is, nor of being loaded in this
-  /// way.
-  @Test
-  void theStoreAsItIsPassesEveryTest() {
-    ClassLoader loader = MutantLoader.ofNothing();
-    var tests = new TreeSet<String>();
-    MutantBank.all().forEach(mutant -> mutant.test().ifPresent(tests::add));
-    for (String test : tests) {
-      assertEquals(Optional.empty(), MutantHunt.test(loader, test), test);
-    }
   }
 }
