@@ -412,12 +412,23 @@
   </build>
 
   <profiles>
-    <!-- The same tests in less time; see .ci/run. -->
+    <!-- Only the tests that the quick test command leaves out; see .ci/run. -->
     <profile>
       <id>ci</id>
       <modules>
         <module>.ci/simulations</module>
       </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <groups>slow</groups>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler

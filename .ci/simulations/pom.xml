@@ -14,7 +14,7 @@
   <artifactId>meridian-simulations</artifactId>
   <name>Meridian: simulations</name>
   <description>
-    Runs the simulator's tests for the profile ci. Maven builds a module only after the tests of those that it needs,
+    Runs the simulator's slow tests for the profile ci. Maven builds a module only after the tests of those it needs,
     and nothing needs this one. So these tests, in virtual time, run while those of the harness wait for real time.
   </description>
 

@@ -27,6 +27,7 @@ import meridian.server.AdminCommand;
 import meridian.server.ClusterFile;
 import meridian.server.ExitCode;
 import meridian.storage.Feature;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import picocli.CommandLine;
 
 /// A cluster in one process is changed by the shell's commands and by `meridian admin`, and starts
 /// again.
+@Tag("slow")
 class DevChangesTest {
   private static final Key KEY = Key.tuple("order", 7);
 

@@ -59,6 +59,7 @@ import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,7 @@ import picocli.CommandLine;
 
 /// Roles, tokens and certificates of users on a server with TLS, by the commands that operators
 /// type.
+@Tag("slow")
 class AccessTest {
   private static final Validity DAY = Validity.ofDays(1);
   private static final String HEALTH_TOKEN = "for-prometheus-only";

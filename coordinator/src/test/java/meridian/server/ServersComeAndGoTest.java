@@ -42,6 +42,7 @@ import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Servers with real data directories and sockets lose disks, join, and return. A server has the
 /// name of its data directory.
 @Timeout(120)
+@Tag("slow")
 class ServersComeAndGoTest {
   private static final Key KEY = Key.utf8("h");
   private static final NodeId N3 = new NodeId(3);

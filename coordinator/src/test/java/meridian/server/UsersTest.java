@@ -41,11 +41,13 @@ import meridian.shell.Exit;
 import meridian.shell.ShellCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// A cluster gets users, as an operator gives it some.
+@Tag("slow")
 class UsersTest {
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);
   private static final Login ROOT = new Login("root", "correct horse");

@@ -21,9 +21,11 @@ import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cache changes how often the store is asked, never what is answered.
+@Tag("slow")
 class CachedStateStoreTest extends StateStoreContract {
   private static final ShardId SHARD = new ShardId(1);
   private static final Key KEY = Key.utf8("k");

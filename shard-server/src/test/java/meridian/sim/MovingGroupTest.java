@@ -31,10 +31,12 @@ import meridian.paxos.Timing;
 import meridian.sim.SimNetwork.Rule;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One group among seven nodes, of which three or five are members, and others every second or two,
 /// under everything the nemesis knows (rules N1 to N7).
+@Tag("slow")
 class MovingGroupTest {
   private static final ShardId SHARD = new ShardId(1);
   private static final long SECOND = 1_000_000;

@@ -7,9 +7,11 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The checker against the definitions. More with `-Dmeridian.histories.random=1000000`.
+@Tag("slow")
 class BruteForceTest {
   private static final long SMALL = Long.getLong("meridian.histories.random", 20_000);
 

@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients that read and write registers with few values, the most usual history of all.
+@Tag("slow")
 class StateSearchTest {
   private static final int CLIENTS = 5;
 

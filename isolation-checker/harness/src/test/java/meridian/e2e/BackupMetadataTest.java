@@ -34,11 +34,13 @@ import meridian.server.HostedNode;
 import meridian.txn.MetadataRow;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// Users, settings and procedures go from one cluster into another, by the commands.
+@Tag("slow")
 class BackupMetadataTest {
   private static final String ROOT = "root:first-secret@";
   private static final String ADA = "ada:second-secret@";

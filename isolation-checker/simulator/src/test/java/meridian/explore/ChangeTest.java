@@ -9,10 +9,12 @@ import java.util.Optional;
 import meridian.mutants.Mutant;
 import meridian.mutants.MutantBank;
 import meridian.mutants.MutantLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A split, a merge and a member change, each with a transaction that is sent again to a
 /// coordinator with a stale map. `meridian explore` has wider bounds.
+@Tag("slow")
 class ChangeTest {
   private static final int THREADS = 2;
   private static final long MINUTES = 10;

@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import meridian.mutants.Mutant;
 import meridian.mutants.MutantBank;
 import meridian.mutants.MutantLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Small scenarios to their end, and mistakes that are found on the way. The large ones are a
 /// command, `meridian explore`.
+@Tag("slow")
 class ExploreTest {
   private static final int THREADS = 2;
   private static final long MINUTES = 10;

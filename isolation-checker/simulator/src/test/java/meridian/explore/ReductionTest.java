@@ -9,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Explorations drop what is under way and changes nothing. Here is a scope so small that there is
 /// time not to, and that comes to the same.
+@Tag("slow")
 class ReductionTest {
   /// What came of a search.
   ///

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every mutant is caught: a suite that lets one live does not test the rule that it breaks.
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500. The runs are swarm runs,
 /// full ones with `-Dmeridian.mutants.full`, or those of the control plane with
 /// `-Dmeridian.mutants.control`.
+@Tag("slow")
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
   private static final String SAMPLE = "sample";

@@ -29,9 +29,11 @@ import meridian.runtime.NodeAdmission.Replaces;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
 import meridian.storage.Feature;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Schedules for the production control plane, in virtual time.
+@Tag("slow")
 class ControlPlaneTest {
   private static final ShardId S0 = ShardId.DIRECTORY;
   private static final ShardId S1 = new ShardId(1);

@@ -13,9 +13,11 @@ import meridian.latency.LatencyRow;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.FastPath;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What a measurement of latency is held against, and that it is one.
+@Tag("slow")
 class LatencyTest {
   /// Oregon, belgium and taiwan are 136, 118 and 252 ms apart.
   private static final LatencyPlan.Regions THREE =

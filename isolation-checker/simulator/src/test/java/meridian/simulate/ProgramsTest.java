@@ -31,9 +31,11 @@ import meridian.shard.Tuning;
 import meridian.txn.ProgramResult;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Programs in a cluster where nothing goes wrong, over the distances of `ThreeRegions`.
+@Tag("slow")
 class ProgramsTest {
   private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE, true);
 

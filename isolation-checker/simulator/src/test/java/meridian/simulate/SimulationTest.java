@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.simulate.Simulation.Electors;
 import meridian.simulate.Simulation.Options;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole clusters of the production classes, under faults, in virtual time. More seeds by `meridian
 /// simulate --seeds A..B`.
+@Tag("slow")
 class SimulationTest {
   @Test
   void oneSeedIsOneRun() {

@@ -27,12 +27,14 @@ import meridian.tls.Revoked;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Open connections end when trust in the peer does. Node B has a copy of its files that never
 /// changes, as a thief would, so A has to close both the connection that it has accepted and the
 /// one that it has opened.
+@Tag("slow")
 class WithdrawnTrustTest {
   private static final NodeId A = new NodeId(1);
   private static final NodeId B = new NodeId(2);

@@ -9,11 +9,13 @@ import java.util.TreeMap;
 import meridian.storage.LogModel;
 import meridian.storage.LogStore;
 import meridian.storage.Samples;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A process that is killed in the middle of commits leaves a prefix of its batches behind, each
 /// whole, and at least those whose commit had returned.
+@Tag("slow")
 class KillTest {
   private static final int KILLS = 4;
 

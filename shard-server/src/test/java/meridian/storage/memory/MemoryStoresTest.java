@@ -32,10 +32,12 @@ import meridian.storage.StoreUnusable;
 import meridian.storage.Tables;
 import meridian.storage.lmdb.StoredRecords;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class MemoryStoresTest {
   private static final ShardId SHARD = Samples.shard(1);
   private final MemoryDisk disk = new MemoryDisk(new StoredRecords());

@@ -11,9 +11,11 @@ import java.util.SplittableRandom;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.wire.ProgramCodec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What holds of every program.
+@Tag("slow")
 class RandomProgramTest {
   private static final int PROGRAMS = 20_000;
 

@@ -9,12 +9,14 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The same random statements over the store and over H2's own tables: answers and errors are
 /// equal, whatever the store's pages are and however far its replicas are behind.
 ///
 /// `-Ddifferential.first=SEED -Ddifferential.seeds=COUNT` runs others.
+@Tag("slow")
 class DifferentialTest {
   private static final int STATEMENTS = 60;
 

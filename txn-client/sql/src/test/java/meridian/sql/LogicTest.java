@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// SQLite's own tests, sqllogictest. An answer that is not theirs has to be plain H2's, or it is
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dlogic.files=test/index/in/100/slt_good_0.test,...` runs those, to their end. A folder stands
 /// for all files in it, so `test/` is the whole suite. `-Dlogic.list=true` prints each query that
 /// H2 refuses or answers otherwise.
+@Tag("slow")
 class LogicTest {
   private static final List<String> SELECTION =
       List.of(

@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import meridian.sql.dialect.Dialect;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The translation of a statement takes time in proportion to its length.
+@Tag("slow")
 class LongStatementsTest {
   /// The part in braces is repeated.
   private static final List<String> LONG =

@@ -13,9 +13,11 @@ import meridian.checker.RandomHistories;
 import meridian.checker.format.Recording;
 import meridian.checker.generate.Generator;
 import meridian.checker.generate.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two methods, two languages, one verdict: by executions in Java, by cycles in Clojure.
+@Tag("slow")
 class SecondOpinionTest {
   @Test
   void agreesOnRandomHistories() {

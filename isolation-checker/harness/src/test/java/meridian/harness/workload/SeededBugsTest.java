@@ -11,6 +11,7 @@ import meridian.checker.Level;
 import meridian.checker.Options;
 import meridian.checker.Report;
 import meridian.harness.workload.MemoryStore.Bug;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The harness against a store whose bugs we have chosen: the workload meant for a bug finds it by
 /// its own invariant, the checker finds it in the recording, and the store without a bug passes.
+@Tag("slow")
 class SeededBugsTest {
   private static final int SEEDS = 8;
   private static final int CLIENTS = 4;

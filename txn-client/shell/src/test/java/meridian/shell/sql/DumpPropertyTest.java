@@ -24,6 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.Ddl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// `.dump` to a file and `.read` of it give the same database, for random schemas and values.
 /// `-Ddump.seeds=N` tries more of them.
+@Tag("slow")
 class DumpPropertyTest {
   private static final List<String> PIECES =
       List.of(

@@ -33,6 +33,7 @@ import meridian.sql.Local;
 import org.h2.api.Interval;
 import org.h2.util.IntervalUtils;
 import org.h2.value.ValueInterval;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every call of the [Grid], with literals and with columns. Meridian gives PostgreSQL's result,
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// By default the test takes a fixed sample of the calls of each template.
 /// `-Dpostgres.allCalls=true` runs all of them.
+@Tag("slow")
 class FunctionGridTest {
   private static final boolean IS_COMPLETE = Boolean.getBoolean("postgres.allCalls");
   private static final Set<String> UNKNOWN = Set.of("90022", "42001", "42000", "07001");

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import meridian.sql.Local;
 import meridian.sql.postgres.Statements.Difference;
 import meridian.sql.postgres.Statements.Sql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The same random statements on Meridian and on a real PostgreSQL. Each gives the same result, or
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dpostgres.first=SEED -Dpostgres.seeds=COUNT` runs other seeds; with `-Dpostgres.nested=1` all
 /// of them generate nested queries.
+@Tag("slow")
 class PostgresDifferentialTest {
   private static final int STATEMENTS = 25;
 

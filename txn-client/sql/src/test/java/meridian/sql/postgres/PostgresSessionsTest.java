@@ -19,12 +19,14 @@ import meridian.sql.Local;
 import meridian.sql.postgres.PostgresDifferentialTest.Outcome;
 import meridian.sql.postgres.Sessions.Step;
 import meridian.sql.postgres.Statements.Sql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The same random [Sessions] on Meridian and on a real PostgreSQL. It finds state that outlives
 /// one execution: plans, cached results, buffered writes and the effects of failed statements.
 ///
 /// `-Dpostgres.first=SEED -Dpostgres.seeds=COUNT` runs other seeds.
+@Tag("slow")
 class PostgresSessionsTest {
   private static final int STEPS = 60;
 

@@ -27,12 +27,14 @@ import java.util.regex.Pattern;
 import meridian.sql.Local;
 import meridian.sql.postgres.PostgresDifferentialTest.Outcome;
 import meridian.sql.postgres.Statements.Sql;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Values of every type in every place of `postgres-places.txt`, as parameters and as literals.
 /// Meridian returns and stores what PostgreSQL does, or refuses the statement.
 ///
 /// By default the test takes a fixed sample. `-Dpostgres.allCalls=true` runs all statements.
+@Tag("slow")
 class ValuePlacesTest {
   private static final boolean IS_COMPLETE = Boolean.getBoolean("postgres.allCalls");
   private static final Path PLACES = Path.of("src/test/resources/postgres-places.txt");
