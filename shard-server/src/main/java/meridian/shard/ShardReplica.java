@@ -47,12 +47,6 @@ public final class ShardReplica implements StateMachine {
   /// So many times rarer a shard is flushed in which nothing is written.
   private static final long IDLE_FLUSHES = 10;
 
-  /// More than an idle shard logs between two flushes. It keeps following on a node that is full.
-  private static final long IDLE_ENTRY_BYTES = 1 << 20;
-
-  /// The allowance of each leader, so that one stalled shard does not stop the others.
-  private static final long IN_FLIGHT_BYTES = 1 << 20;
-
   /// So many times more of the log is kept while another replica is being brought up to date. The
   /// log is in memory, and nobody may fill that by being slow. A leader archives the rest.
   private static final long WANTED_TIMES = 4;
@@ -373,7 +367,7 @@ public final class ShardReplica implements StateMachine {
   /// What waits in memory and will leave it soon: a snapshot that is being received holds all
   /// flushes up. An entry that reads much or aborts is far larger than what it writes (rule M7).
   long bufferedBytes() {
-    long entryBytes = freshEntryBytes + flushingEntryBytes - IDLE_ENTRY_BYTES;
+    long entryBytes = freshEntryBytes + flushingEntryBytes - buffer.allowanceBytes();
     return transfer.isNeededAt(replica.applied())
         ? 0
         : Math.max(versions.bytesInMemory(), entryBytes);
@@ -384,7 +378,7 @@ public final class ShardReplica implements StateMachine {
   long backlogBytes() {
     return Math.max(
         backlog.bytes(replica.acceptor(), replica.applied()),
-        participant.tailBytes() - IN_FLIGHT_BYTES);
+        participant.tailBytes() - buffer.allowanceBytes());
   }
 
   /// Whether this replica must take no more entries until it has applied or flushed some (rule M7).

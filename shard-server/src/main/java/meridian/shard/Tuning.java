@@ -15,6 +15,7 @@ import meridian.paxos.Timing;
 /// @param clockOffsetMillisMax how far ahead another node's clock may be
 /// @param fastPath which electorates leaders choose
 /// @param placement when leaders move to where their load is
+/// @param bufferBytes the unit of a node's memory limits (rule M7); only tests need to set it
 public record Tuning(
     Timing timing,
     Settings settings,
@@ -24,18 +25,46 @@ public record Tuning(
     long retainedEntries,
     long clockOffsetMillisMax,
     FastPath fastPath,
-    PlacementPolicy placement) {
+    PlacementPolicy placement,
+    long bufferBytes) {
+  private static final long FLUSH_BYTES = 8L << 20;
+
   /// For production.
   public static final Tuning DEFAULT =
       new Tuning(
           Timing.WIDE_AREA,
           Settings.DEFAULT,
-          8L << 20,
+          FLUSH_BYTES,
           20_000,
           10_000_000,
           10_000,
           500,
           FastPath.OFF);
+
+  /// With the memory limits of production. Small flushes do not lower them, or writers would wait
+  /// for each flush.
+  public Tuning(
+      Timing timing,
+      Settings settings,
+      long flushBytes,
+      long flushEntries,
+      long flushMicros,
+      long retainedEntries,
+      long clockOffsetMillisMax,
+      FastPath fastPath,
+      PlacementPolicy placement) {
+    this(
+        timing,
+        settings,
+        flushBytes,
+        flushEntries,
+        flushMicros,
+        retainedEntries,
+        clockOffsetMillisMax,
+        fastPath,
+        placement,
+        Math.max(flushBytes, FLUSH_BYTES));
+  }
 
   /// Where leaders stay.
   public Tuning(
@@ -87,7 +116,8 @@ public record Tuning(
         retainedEntries,
         clockOffsetMillisMax,
         fastPath,
-        placement);
+        placement,
+        bufferBytes);
   }
 
   /// The same with another policy for leaders.
@@ -101,6 +131,22 @@ public record Tuning(
         retainedEntries,
         clockOffsetMillisMax,
         fastPath,
+        other,
+        bufferBytes);
+  }
+
+  /// The same with other memory limits.
+  public Tuning withBufferBytes(long other) {
+    return new Tuning(
+        timing,
+        settings,
+        flushBytes,
+        flushEntries,
+        flushMicros,
+        retainedEntries,
+        clockOffsetMillisMax,
+        fastPath,
+        placement,
         other);
   }
 
@@ -115,6 +161,7 @@ public record Tuning(
         retainedEntries,
         clockOffsetMillisMax,
         other,
-        placement);
+        placement,
+        bufferBytes);
   }
 }

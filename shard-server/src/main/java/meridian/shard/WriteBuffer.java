@@ -16,10 +16,10 @@ final class WriteBuffer {
   private static final long FOLLOW_TIMES = 16;
 
   private static final long BACKLOG_TIMES = 4;
+  private static final long ALLOWANCE_BYTES_MAX = 1 << 20;
 
   private static final long COUNT_MICROS = 50_000;
 
-  /// Whoever wants small flushes does not want writers to wait for each.
   private final long unitBytes;
 
   /// At the last count.
@@ -31,7 +31,14 @@ final class WriteBuffer {
   private long countAtMicros;
 
   WriteBuffer(Tuning tuning) {
-    unitBytes = Math.max(tuning.flushBytes(), Tuning.DEFAULT.flushBytes());
+    unitBytes = tuning.bufferBytes();
+  }
+
+  /// The size of each replica's entries that does not count: 1 MiB in production. An idle shard
+  /// logs less between two flushes, and so keeps following on a node that is full. A leader may
+  /// have as much in flight, so that one stalled shard does not stop the others.
+  long allowanceBytes() {
+    return Math.min(unitBytes, ALLOWANCE_BYTES_MAX);
   }
 
   /// Counts anew, if that is due.

@@ -4,12 +4,14 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import meridian.codec.RecordCodec;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Invariant;
 import meridian.runtime.CachedStateStore;
+import meridian.shard.Tuning;
 import meridian.sim.Chance;
 import meridian.sim.SimDisk;
 import meridian.storage.LogStore;
@@ -86,6 +88,14 @@ final class Disks implements SimDisk.Stores {
   /// @param isCached whether the state is read through the cache of production
   Disks(boolean isCached) {
     this.isCached = isCached;
+  }
+
+  /// In a run with little memory, most disks also have little room for the archive (rule M13).
+  Disks limitedFor(Tuning tuning, Chance chance) {
+    if (tuning.bufferBytes() < Tuning.DEFAULT.bufferBytes()) {
+      disk.limitArchive(chance.pick(List.of(1L << 11, 1L << 14, Long.MAX_VALUE)));
+    }
+    return this;
   }
 
   /// The faults of the disk.

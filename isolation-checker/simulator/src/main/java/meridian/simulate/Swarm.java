@@ -21,6 +21,8 @@ public final class Swarm {
   private static final long CONTROL_EVERY = 20;
 
   private static final int BUSY_PERCENT = 3;
+  private static final int LITTLE_MEMORY_PERCENT = 25;
+  private static final long IDLE_ENTRY_BYTES = 64;
 
   private Swarm() {}
 
@@ -40,7 +42,10 @@ public final class Swarm {
         full.clients().subList(0, (int) chance.between(2, 5)),
         full.delaysMicros(),
         full.layout(),
-        tuning(full.tuning(), roundTripMicrosMax(full), chance),
+        memory(
+            tuning(full.tuning(), roundTripMicrosMax(full), chance),
+            roundTripMicrosMax(full),
+            chance.split("memory")),
         chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
         full.mixesLevels(),
         full.clocks(),
@@ -88,6 +93,27 @@ public final class Swarm {
         full.clockOffsetMillisMax(),
         full.fastPath(),
         full.placement());
+  }
+
+  /// In some runs a few entries fill a node (rule M7). Small flushes shrink the retained log too,
+  /// so that followers need the archive (rule M13).
+  private static Tuning memory(Tuning usual, long roundTripMicros, Chance chance) {
+    if (!chance.percent(LITTLE_MEMORY_PERCENT)) {
+      return usual;
+    }
+    // The entries that an idle leader has in flight must not fill its node.
+    long idleBytes = IDLE_ENTRY_BYTES * (roundTripMicros / usual.settings().closeMicros());
+    return new Tuning(
+        usual.timing(),
+        usual.settings(),
+        chance.pick(List.of(256L, 1_024L, usual.flushBytes())),
+        usual.flushEntries(),
+        usual.flushMicros(),
+        usual.retainedEntries(),
+        usual.clockOffsetMillisMax(),
+        usual.fastPath(),
+        usual.placement(),
+        idleBytes + chance.pick(List.of(64L, 128L, 512L)));
   }
 
   static Budgets budgets(Chance chance) {
