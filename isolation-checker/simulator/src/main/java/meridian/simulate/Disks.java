@@ -10,10 +10,12 @@ import meridian.codec.RecordCodec;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Invariant;
+import meridian.model.NodeId;
 import meridian.runtime.CachedStateStore;
 import meridian.shard.Tuning;
 import meridian.sim.Chance;
 import meridian.sim.SimDisk;
+import meridian.sim.World;
 import meridian.storage.LogStore;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
@@ -82,6 +84,8 @@ final class Disks implements SimDisk.Stores {
   /// Room for all that a run keeps: what a full cache drops depends on more than the seed.
   private static final long CACHE_BYTES = 1L << 30;
 
+  private static final long SMALL_ARCHIVE_MICROS = 12_000_000;
+
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
   private final boolean isCached;
 
@@ -90,10 +94,13 @@ final class Disks implements SimDisk.Stores {
     this.isCached = isCached;
   }
 
-  /// In a run with little memory, most disks also have little room for the archive (rule M13).
-  Disks limitedFor(Tuning tuning, Chance chance) {
+  /// In a run with little memory, most disks also have little room for the archive (rule M13). That
+  /// ends about when the faults do, since no transfer ends while the archive overflows.
+  Disks limitedFor(Tuning tuning, World world, NodeId id) {
     if (tuning.bufferBytes() < Tuning.DEFAULT.bufferBytes()) {
-      disk.limitArchive(chance.pick(List.of(1L << 11, 1L << 14, Long.MAX_VALUE)));
+      disk.limitArchive(
+          world.chance("archive of " + id).pick(List.of(512L, 4_096L, Long.MAX_VALUE)));
+      world.after(SMALL_ARCHIVE_MICROS, () -> disk.limitArchive(Long.MAX_VALUE));
     }
     return this;
   }

@@ -101,12 +101,13 @@ public final class Swarm {
     if (!chance.percent(LITTLE_MEMORY_PERCENT)) {
       return usual;
     }
-    // The entries that an idle leader has in flight must not fill its node.
-    long idleBytes = IDLE_ENTRY_BYTES * (roundTripMicros / usual.settings().closeMicros());
+    // The entries of idle shards, in flight or waiting for a flush, must not fill a node.
+    long heldMicros = roundTripMicros + 300 * MILLIS;
+    long idleBytes = IDLE_ENTRY_BYTES * (heldMicros / usual.settings().closeMicros());
     return new Tuning(
         usual.timing(),
         usual.settings(),
-        chance.pick(List.of(256L, 1_024L, usual.flushBytes())),
+        chance.pick(List.of(512L, usual.flushBytes())),
         usual.flushEntries(),
         usual.flushMicros(),
         usual.retainedEntries(),
