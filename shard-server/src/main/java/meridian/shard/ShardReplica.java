@@ -263,7 +263,7 @@ public final class ShardReplica implements StateMachine {
           when m.configuration().filter(replica::isLeftOutBy).isPresent() -> {}
       case StateMessage.SnapshotOffer m -> {
         m.configuration().ifPresent(newest -> replica.learn(newest, out));
-        transfer.onOffer(m, from, replica.applied(), now, out);
+        onOffer(m, from, now, out);
       }
       case StateMessage.SnapshotFetch m ->
           orRepair(() -> sender.onFetch(m, from, replica.slotFirstToSend(), now, out), now, out);
@@ -276,6 +276,16 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.OutcomeFetch m ->
           orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
       case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
+    }
+  }
+
+  /// A transfer holds up flushes, so it begins with an offer that finds nothing unflushed. Such
+  /// versions would stay in memory uncounted, and the sender may need one for a repair (rule M7).
+  private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
+    if (bufferedBytes() == 0 || mayBeStalledBeforeBarrier()) {
+      transfer.onOffer(m, from, replica.applied(), now, out);
+    } else if (mayFlush()) {
+      flush(now, out);
     }
   }
 
@@ -383,7 +393,8 @@ public final class ShardReplica implements StateMachine {
 
   /// Whether this replica must take no more entries until it has applied or flushed some (rule M7).
   boolean isFull() {
-    return (!buffer.hasRoomToFollow() && bufferedBytes() > 0)
+    boolean hasReserve = replica.leader().isPresent() && buffer.hasReserveToLead();
+    return (!buffer.hasRoomToFollow() && bufferedBytes() > 0 && !hasReserve)
         || (!buffer.hasRoomForBacklogs() && backlogBytes() > 0);
   }
 

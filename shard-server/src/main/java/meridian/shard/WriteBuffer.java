@@ -15,6 +15,12 @@ final class WriteBuffer {
   /// Leaders refuse first. That costs less than entries that are sent again.
   private static final long FOLLOW_TIMES = 16;
 
+  /// What leaders may hold together although followers have filled the buffer.
+  private static final long RESERVE_TIMES = 2;
+
+  /// A leader that stands down frees the reserve but no memory, so the reserve ends here.
+  private static final long TOTAL_TIMES = 32;
+
   private static final long BACKLOG_TIMES = 4;
   private static final long ALLOWANCE_BYTES_MAX = 1 << 20;
 
@@ -24,6 +30,9 @@ final class WriteBuffer {
 
   /// At the last count.
   private long bytes;
+
+  /// The leaders' part of that.
+  private long leaderBytes;
 
   /// Counted apart, so that a damaged replica does not stop the node's other shards.
   private long backlogBytes;
@@ -50,9 +59,11 @@ final class WriteBuffer {
     }
     countAtMicros = now.monotonicMicros() + COUNT_MICROS;
     bytes = 0;
+    leaderBytes = 0;
     backlogBytes = 0;
     for (ShardReplica replica : replicas) {
       bytes += replica.bufferedBytes();
+      leaderBytes += replica.replica().leader().isPresent() ? replica.bufferedBytes() : 0;
       backlogBytes += replica.backlogBytes();
     }
     return bytes / unitBytes < FLUSH_TIMES
@@ -64,7 +75,14 @@ final class WriteBuffer {
 
   /// Whether leaders here take more writes.
   boolean hasRoomToLead() {
-    return bytes / unitBytes < LEAD_TIMES;
+    return bytes / unitBytes < LEAD_TIMES || hasReserveToLead();
+  }
+
+  /// Whether leaders here continue beyond the limits. Nothing slows down the writers of a shard
+  /// whose majority is elsewhere, so its follower can keep this node full for as long as they
+  /// write.
+  boolean hasReserveToLead() {
+    return leaderBytes / unitBytes < RESERVE_TIMES && bytes / unitBytes < TOTAL_TIMES;
   }
 
   /// Whether replicas that wait for a repair or for a majority take more entries.

@@ -73,6 +73,7 @@ final class TransferBench {
   record Letter(NodeId from, NodeId to, Message message) {}
 
   private final Tuning tuning;
+  private final Layout layout;
 
   final class Machine {
     final MemoryDisk disk = new MemoryDisk(new StoredRecords());
@@ -96,7 +97,7 @@ final class TransferBench {
     final ShardNode boot(NodeId id, Now now) {
       return new ShardNode(
           id,
-          LAYOUT,
+          layout,
           tuning,
           new Hlc(Timestamp.ZERO, 500),
           log.recoveredClockBound(),
@@ -128,7 +129,13 @@ final class TransferBench {
 
   /// Replicas that keep more of their logs.
   TransferBench(Tuning tuning) {
+    this(tuning, LAYOUT);
+  }
+
+  /// Nodes that may hold other shards too.
+  TransferBench(Tuning tuning, Layout layout) {
     this.tuning = tuning;
+    this.layout = layout;
     REPLICAS.forEach(id -> machines.put(id, new Machine(id, now())));
   }
 
@@ -227,13 +234,14 @@ final class TransferBench {
     deliver(among(alive));
   }
 
-  private TxnId vote(NodeId leader, Write write, List<ShardId> participants, NodeId... alive) {
+  /// Asks the leader of the first participant for its vote.
+  TxnId vote(NodeId leader, Write write, List<ShardId> participants, NodeId... alive) {
     TxnId txn = new TxnId(Timestamp.ofMicros(now().wallMicros()), 1, ++txns, 0);
     Timestamp ts = Timestamp.ofMicros(now().wallMicros());
     TxnPart part =
         TxnPart.of(
             txn,
-            SHARD,
+            participants.getFirst(),
             ts,
             ts.plusMillis(10_000),
             COORDINATOR,

@@ -1,0 +1,42 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Random;
+import meridian.model.Key;
+import meridian.participant.Settings;
+import meridian.paxos.FastPath;
+import meridian.paxos.Timing;
+import org.junit.jupiter.api.Test;
+
+/// A transfer holds up flushes, so a replica flushes before it begins one (rule M7).
+class FlushBeforeTransferTest {
+  private final TransferBench bench =
+      new TransferBench(
+          new Tuning(
+              Timing.WIDE_AREA, Settings.DEFAULT, 1_000, 1_000, 60_000_000, 0, 500, FastPath.OFF));
+
+  /// B is down. A cannot send its state before C has repaired it, and repairs come from the disk.
+  @Test
+  void theReceiverCanRepairItsSender() {
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, "damaged", 1, A, B, C);
+    bench.run(200_000, A, B, C);
+    bench.run(1_000_000, A, B);
+    bench.write(A, "missed", 2_000, A, B);
+    bench.run(200_000, A, B);
+    assertTrue(
+        bench.machines.get(A).disk.corruptVersion(SHARD, Key.utf8("damaged"), new Random(1)));
+
+    bench.run(5_000_000, A, C);
+
+    assertTrue(bench.slot(C) >= bench.slot(B), "the transfer has not ended");
+    bench.catchUp(A);
+    assertFalse(bench.fetches().isEmpty());
+  }
+}
