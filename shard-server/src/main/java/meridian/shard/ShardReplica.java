@@ -47,12 +47,6 @@ public final class ShardReplica implements StateMachine {
   /// So many times rarer a shard is flushed in which nothing is written.
   private static final long IDLE_FLUSHES = 10;
 
-  /// More than an idle shard logs between two flushes. It keeps following on a node that is full.
-  private static final long IDLE_ENTRY_BYTES = 1 << 20;
-
-  /// The allowance of each leader, so that one stalled shard does not stop the others.
-  private static final long IN_FLIGHT_BYTES = 1 << 20;
-
   /// So many times more of the log is kept while another replica is being brought up to date. The
   /// log is in memory, and nobody may fill that by being slow. A leader archives the rest.
   private static final long WANTED_TIMES = 4;
@@ -269,7 +263,7 @@ public final class ShardReplica implements StateMachine {
           when m.configuration().filter(replica::isLeftOutBy).isPresent() -> {}
       case StateMessage.SnapshotOffer m -> {
         m.configuration().ifPresent(newest -> replica.learn(newest, out));
-        transfer.onOffer(m, from, replica.applied(), now, out);
+        onOffer(m, from, now, out);
       }
       case StateMessage.SnapshotFetch m ->
           orRepair(() -> sender.onFetch(m, from, replica.slotFirstToSend(), now, out), now, out);
@@ -282,6 +276,16 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.OutcomeFetch m ->
           orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
       case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
+    }
+  }
+
+  /// A transfer holds up flushes, so it begins with an offer that finds nothing unflushed. Such
+  /// versions would stay in memory uncounted, and the sender may need one for a repair (rule M7).
+  private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
+    if (bufferedBytes() == 0 || mayBeStalledBeforeBarrier()) {
+      transfer.onOffer(m, from, replica.applied(), now, out);
+    } else if (mayFlush()) {
+      flush(now, out);
     }
   }
 
@@ -373,7 +377,7 @@ public final class ShardReplica implements StateMachine {
   /// What waits in memory and will leave it soon: a snapshot that is being received holds all
   /// flushes up. An entry that reads much or aborts is far larger than what it writes (rule M7).
   long bufferedBytes() {
-    long entryBytes = freshEntryBytes + flushingEntryBytes - IDLE_ENTRY_BYTES;
+    long entryBytes = freshEntryBytes + flushingEntryBytes - buffer.allowanceBytes();
     return transfer.isNeededAt(replica.applied())
         ? 0
         : Math.max(versions.bytesInMemory(), entryBytes);
@@ -384,12 +388,13 @@ public final class ShardReplica implements StateMachine {
   long backlogBytes() {
     return Math.max(
         backlog.bytes(replica.acceptor(), replica.applied()),
-        participant.tailBytes() - IN_FLIGHT_BYTES);
+        participant.tailBytes() - buffer.allowanceBytes());
   }
 
   /// Whether this replica must take no more entries until it has applied or flushed some (rule M7).
   boolean isFull() {
-    return (!buffer.hasRoomToFollow() && bufferedBytes() > 0)
+    boolean hasReserve = replica.leader().isPresent() && buffer.hasReserveToLead();
+    return (!buffer.hasRoomToFollow() && bufferedBytes() > 0 && !hasReserve)
         || (!buffer.hasRoomForBacklogs() && backlogBytes() > 0);
   }
 

@@ -15,15 +15,24 @@ final class WriteBuffer {
   /// Leaders refuse first. That costs less than entries that are sent again.
   private static final long FOLLOW_TIMES = 16;
 
+  /// What leaders may hold together although followers have filled the buffer.
+  private static final long RESERVE_TIMES = 2;
+
+  /// A leader that stands down frees the reserve but no memory, so the reserve ends here.
+  private static final long TOTAL_TIMES = 32;
+
   private static final long BACKLOG_TIMES = 4;
+  private static final long ALLOWANCE_BYTES_MAX = 1 << 20;
 
   private static final long COUNT_MICROS = 50_000;
 
-  /// Whoever wants small flushes does not want writers to wait for each.
   private final long unitBytes;
 
   /// At the last count.
   private long bytes;
+
+  /// The leaders' part of that.
+  private long leaderBytes;
 
   /// Counted apart, so that a damaged replica does not stop the node's other shards.
   private long backlogBytes;
@@ -31,7 +40,14 @@ final class WriteBuffer {
   private long countAtMicros;
 
   WriteBuffer(Tuning tuning) {
-    unitBytes = Math.max(tuning.flushBytes(), Tuning.DEFAULT.flushBytes());
+    unitBytes = tuning.bufferBytes();
+  }
+
+  /// The size of each replica's entries that does not count: 1 MiB in production. An idle shard
+  /// logs less between two flushes, and so keeps following on a node that is full. A leader may
+  /// have as much in flight, so that one stalled shard does not stop the others.
+  long allowanceBytes() {
+    return Math.min(unitBytes, ALLOWANCE_BYTES_MAX);
   }
 
   /// Counts anew, if that is due.
@@ -43,9 +59,11 @@ final class WriteBuffer {
     }
     countAtMicros = now.monotonicMicros() + COUNT_MICROS;
     bytes = 0;
+    leaderBytes = 0;
     backlogBytes = 0;
     for (ShardReplica replica : replicas) {
       bytes += replica.bufferedBytes();
+      leaderBytes += replica.replica().leader().isPresent() ? replica.bufferedBytes() : 0;
       backlogBytes += replica.backlogBytes();
     }
     return bytes / unitBytes < FLUSH_TIMES
@@ -57,7 +75,14 @@ final class WriteBuffer {
 
   /// Whether leaders here take more writes.
   boolean hasRoomToLead() {
-    return bytes / unitBytes < LEAD_TIMES;
+    return bytes / unitBytes < LEAD_TIMES || hasReserveToLead();
+  }
+
+  /// Whether leaders here continue beyond the limits. Nothing slows down the writers of a shard
+  /// whose majority is elsewhere, so its follower can keep this node full for as long as they
+  /// write.
+  boolean hasReserveToLead() {
+    return leaderBytes / unitBytes < RESERVE_TIMES && bytes / unitBytes < TOTAL_TIMES;
   }
 
   /// Whether replicas that wait for a repair or for a majority take more entries.
