@@ -117,7 +117,8 @@ final class Cluster {
     SimClock clock =
         new SimClock(clocks.between(-driftMax, driftMax), clocks.between(-offsetMax, offsetMax));
     boolean isCached = world.chance("cache of " + id).flip();
-    world.add(id, clock, new SimDisk(new Disks(isCached)), program);
+    Disks disks = new Disks(isCached).limitedFor(plan.tuning(), world, id);
+    world.add(id, clock, new SimDisk(disks), program);
   }
 
   void boot() {
