@@ -133,6 +133,7 @@ public final class Leader {
 
   private long probeConfirmed;
   private boolean probeWaits;
+  private ShownSlot shown = ShownSlot.NONE;
 
   private List<NodeId> fullAndNeeded = List.of();
 
@@ -250,6 +251,18 @@ public final class Leader {
       probeWaits = true;
     }
     return probe;
+  }
+
+  /// Some replica has applied a slot, perhaps in a higher ballot.
+  public void shown(long slot) {
+    if (slot > Math.max(shown.slot(), acceptor.chosenThrough())) {
+      shown = new ShownSlot(slot, probe());
+    }
+  }
+
+  /// Takes such a slot as chosen once a majority has confirmed this leader (rule M15).
+  void chooseShown() {
+    acceptor.choose(shown.chosenThrough(probeConfirmed));
   }
 
   /// Whether a follower is up, as far as is known, and holds nearly all of the log: all but a few

@@ -308,6 +308,7 @@ public final class Replica {
       newcomer.get().tick(now, out);
       return;
     }
+    leader.ifPresent(Leader::chooseShown);
     applyChosen(now, out);
     if (leader.isPresent()) {
       if (!leader.get().hasQuorum(now)) {
@@ -370,6 +371,7 @@ public final class Replica {
   public void wholeFrom(long slot) {
     wholeFromSlot = slot;
     election.shown(slot);
+    leader.ifPresent(leading -> leading.shown(slot));
   }
 
   /// A snapshot has brought the state up to a slot.

@@ -15,6 +15,7 @@ import meridian.log.Configuration;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Invariant;
+import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -265,14 +266,13 @@ public final class ShardReplica implements StateMachine {
         m.configuration().ifPresent(newest -> replica.learn(newest, out));
         onOffer(m, from, now, out);
       }
-      case StateMessage.SnapshotFetch m ->
-          orRepair(() -> sender.onFetch(m, from, replica.slotFirstToSend(), now, out), now, out);
+      case StateMessage.SnapshotFetch m -> onFetch(m, from, now, out);
       case StateMessage.SnapshotChunk m when transfer.isLateRefusal(m, from) -> {}
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
       case StateMessage.RepairFetch m ->
           orRepair(() -> damage.onRepairFetch(m, from, out), now, out);
       case StateMessage.Holding m -> {} // The control plane has asked for it.
-      case StateMessage.RepairRow m -> answered(tables -> damage.repair(m, tables), out);
+      case StateMessage.RepairRow m -> onRepairRow(m, from, out);
       case StateMessage.OutcomeFetch m ->
           orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
       case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
@@ -280,13 +280,35 @@ public final class ShardReplica implements StateMachine {
   }
 
   /// A transfer holds up flushes, so it begins with an offer that finds nothing unflushed. Such
-  /// versions would stay in memory uncounted, and the sender may need one for a repair (rule M7).
+  /// versions would stay in memory uncounted, and the sender may need one for a repair (rule M7). A
+  /// replica that damage keeps from flushing waits for its repair, which a transfer needs too.
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
-    if (bufferedBytes() == 0 || mayBeStalledBeforeBarrier()) {
+    if (bufferedBytes() == 0) {
       transfer.onOffer(m, from, replica.applied(), now, out);
     } else if (mayFlush()) {
       flush(now, out);
     }
+  }
+
+  /// Only a request of this ballot shows a chosen slot: another may be from before a rebuild.
+  private void onFetch(StateMessage.SnapshotFetch m, NodeId from, Now now, Effects out) {
+    replica
+        .leader()
+        .filter(leader -> leader.ballot().equals(m.ballot()))
+        .ifPresent(leader -> leader.shown(m.slot()));
+    orRepair(() -> sender.onFetch(m, from, replica.slotFirstToSend(), now, out), now, out);
+  }
+
+  /// Only a state as new as the pieces here proves that a damaged version was collected. The leader
+  /// may not know that their slot is chosen; a request for that state tells it (rule M15).
+  private void onRepairRow(StateMessage.RepairRow m, NodeId from, Effects out) {
+    long slotShown = flushedTables.wholeFromSlot();
+    if (m.slot() < slotShown && from.equals(replica.ballot().leader())) {
+      var start = new StateMessage.Cursor.Keys(Key.EMPTY);
+      out.send(
+          from, new StateMessage.SnapshotFetch(owned.id(), replica.ballot(), slotShown, start));
+    }
+    answered(tables -> damage.repair(m, tables), out);
   }
 
   /// A large message from another server is arriving (rule P10).
@@ -551,6 +573,10 @@ public final class ShardReplica implements StateMachine {
       step.run();
     } catch (CorruptRecord damaged) {
       damage.met(damaged, now, out);
+      // Each flush writes the tables, but a shard that waits for a transfer has none (rule M15).
+      if (damaged.isOfTables() && flushing.isEmpty()) {
+        repair(new StateFlush(owned.id(), List.of(), List.of(), List.of(), flushedTables), out);
+      }
     }
   }
 

@@ -40,6 +40,11 @@ public final class CorruptRecord extends RuntimeException {
     return shard;
   }
 
+  /// Whether it is the shard's tables, the only record without a key or a transaction.
+  public boolean isOfTables() {
+    return key.isEmpty() && txn.isEmpty();
+  }
+
   /// The key whose version it is, where a key can be told.
   public Optional<Key> key() {
     return key;
