@@ -242,14 +242,16 @@ public final class ShardReplica implements StateMachine {
     replica.acceptor().catchUpWith(ledger().barrier(), out);
   }
 
-  /// Whether a message may bring state from before a rebuild (rule N13).
+  /// Whether a message may bring state from before a rebuild, also one that arrives after further
+  /// changes of members (rule N13).
   private boolean mayBeLostHistory(StateMessage message, NodeId from) {
     Configuration newest = group.configuration();
     boolean isRequest =
         message instanceof StateMessage.SnapshotFetch
             || message instanceof StateMessage.RepairFetch
             || message instanceof StateMessage.OutcomeFetch;
-    return newest.isRebuilt() && !newest.isMember(from) && !isRequest;
+    boolean isPeer = newest.isMember(from) || newest.before().contains(from);
+    return newest.isAfterRebuild() && !isPeer && !isRequest;
   }
 
   void on(StateMessage message, NodeId from, Now now, Effects out) {

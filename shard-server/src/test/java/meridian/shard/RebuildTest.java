@@ -69,6 +69,10 @@ class RebuildTest {
     bench.write(A, "lost", 1, A, B);
     bench.run(500_000, A, B);
     assertTrue(has(B, "lost"));
+    continueWithC();
+  }
+
+  private void continueWithC() {
     announce(C, rebuilt(C));
     record(C);
     bench.run(2_000_000, C);
@@ -191,6 +195,54 @@ class RebuildTest {
     announce(A, rebuilt(A));
     bench.deliver(among(A, B));
     assertTrue(replica(A).ledger().isWhole());
+  }
+
+  /// A's message is delayed until the rebuilt group has changed its members.
+  @Test
+  void aLateRepairFromBeforeTheRebuildIsIgnored() {
+    bench.run(1_000_000, A, B, C);
+    for (int i = 0; i < 200; i++) {
+      bench.write(A, "lost", 1, A, B);
+    }
+    bench.run(200_000, A, B);
+    tell(A, new StateMessage.RepairFetch(SHARD, Key.utf8("lost")));
+    Message late = bench.letters.getLast().message();
+    assertTrue(late instanceof StateMessage.RepairRow);
+    bench.letters.clear();
+    continueWithC();
+    addB();
+
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, late));
+
+    assertFalse(has(C, "lost"));
+  }
+
+  @Test
+  void aLateOfferFromBeforeTheRebuildIsIgnored() {
+    bench.leaveBehind();
+    Tables lost = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    announce(C, rebuilt(C));
+    announce(C, rebuilt(C).next(List.of(C, B)));
+
+    var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), lost);
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+    bench.deliver(among(A, C));
+
+    assertFalse(has(C, "k000"));
+  }
+
+  /// It may have the only state from which the next configuration can begin (rule N6).
+  @Test
+  void aMemberBeforeStillSendsItsStateAfterARebuild() {
+    bench.leaveBehind();
+    Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    announce(C, rebuilt(A, C).next(List.of(C, B)));
+
+    var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+    bench.deliver(among(A, C));
+
+    assertTrue(has(C, "k000"));
   }
 
   /// The answer arrives before the rebuild, and waits for a flush that ends after it.
