@@ -189,8 +189,9 @@ public final class MapSync {
     ShardId shard = replica.shard();
     Cessions applied = replica.logged().map(ShardMap::cessions).orElse(Cessions.NONE);
     ClusterMap known = local.map();
-    if (!known.inherited(shard, applied).equals(known)) {
-      local.change(before -> before.inherited(shard, applied));
+    Configuration led = replica.configuration();
+    if (!Rebuilds.withReport(known, shard, led, applied).equals(known)) {
+      local.change(before -> Rebuilds.withReport(before, shard, led, applied));
       Cessions.Made made = applied.last().orElseThrow();
       local.note(
           made.isWithdrawal()

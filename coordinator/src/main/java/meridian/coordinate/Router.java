@@ -101,9 +101,13 @@ public final class Router {
     }
   }
 
-  /// A replica tells of cessions.
+  /// A replica tells of cessions. A map from before a rebuild of the directory may have some that
+  /// are lost, and no later map would correct them (rule N23).
   void learn(ShardMap told) {
-    learn(told, present.directory());
+    long step = Configuration.REBUILD_COUNTER_STEP;
+    if (told.epoch() / step >= map().epoch() / step) {
+      learn(told, present.directory());
+    }
   }
 
   /// What a vote must say of its participants to count for these (rule H8).

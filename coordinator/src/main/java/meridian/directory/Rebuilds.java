@@ -42,8 +42,7 @@ import meridian.node.ClockRule;
 public final class Rebuilds {
   static final int STEP = Configuration.REBUILD_STEP;
 
-  /// More than the changes of one generation.
-  private static final long COUNTER_STEP = 1L << 32;
+  private static final long COUNTER_STEP = Configuration.REBUILD_COUNTER_STEP;
 
   /// The counters of changes that nodes watch.
   private static final List<Key> COUNTERS =
@@ -232,6 +231,17 @@ public final class Rebuilds {
             .filter(known -> generation(members.number()) > generation(known.configuration()))
             .isPresent();
     return (isRebuilt ? Cutter.withoutCancellation(map, id) : map).with(id, members);
+  }
+
+  /// The map after a leader has reported the cessions that it has applied. One from before a
+  /// rebuild of its shard is ignored, since the survivors may end the plan otherwise (rule N23).
+  public static ClusterMap withReport(
+      ClusterMap map, ShardId id, Configuration led, Cessions applied) {
+    boolean isLost =
+        map.shard(id)
+            .filter(now -> generation(now.configuration()) > generation(led.number()))
+            .isPresent();
+    return isLost ? map : map.inherited(id, applied);
   }
 
   /// A map with the facts from an earlier generation that must never go back: which servers exist

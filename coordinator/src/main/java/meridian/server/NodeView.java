@@ -129,7 +129,7 @@ public record NodeView(
               replica.ledger().versions().writtenBytes(),
               replica.ledger().versions().flushedBytes(),
               replica.copies(),
-              serves ? replica.participant().confirmedMap() : LoggedMaps.newest(replica),
+              serves ? replica.participant().reportedMap() : LoggedMaps.newest(replica),
               serves && replica.participant().isSpent(),
               replica.obstacleToLeading(),
               lastParticipant(replica)));

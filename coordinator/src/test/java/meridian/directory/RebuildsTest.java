@@ -70,6 +70,15 @@ class RebuildsTest {
         terms(Rebuilds.merged(survivor, cancelled.with(S2, configuration(1, 3)))));
   }
 
+  @Test
+  void aLostLeaderReportsNoEndOfAPlan() throws Refused {
+    Configuration survivors = configuration(1_001, 3);
+    ClusterMap map = planned(Maps.ofServers(4)).with(S3, survivors);
+    var made = map.shardMap().ceded(Timestamp.ZERO).cessions();
+    assertEquals(map, Rebuilds.withReport(map, S3, configuration(1, 1, 2, 3), made));
+    assertEquals(made, Rebuilds.withReport(map, S3, survivors, made).cuts().cessions());
+  }
+
   private static Withdrawal terms(ClusterMap map) {
     return map.cuts().cessions().plan().orElseThrow().withdrawal();
   }

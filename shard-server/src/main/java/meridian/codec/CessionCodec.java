@@ -53,6 +53,7 @@ final class CessionCodec {
     out.number(3, copy.id());
     out.number(4, copy.cessions());
     out.message(5, copy.piece(), CessionCodec::piece);
+    copy.ballot().ifPresent(ballot -> out.message(6, ballot, RecordCodec::ballot));
   }
 
   static CopyKeys copyKeys(WireReader in) throws BadMessage {
@@ -61,7 +62,8 @@ final class CessionCodec {
         shard(in, 2),
         in.number(3),
         in.smallNatural(4),
-        in.message(5, CessionCodec::piece));
+        in.message(5, CessionCodec::piece),
+        in.optional(6, RecordCodec::ballot));
   }
 
   static void keysCeded(WireWriter out, KeysCeded ceded) {
@@ -70,11 +72,17 @@ final class CessionCodec {
     out.number(3, ceded.id());
     out.message(4, ceded.map(), ModelCodec::shardMap);
     ts(out, 5, ceded.floor());
+    ceded.ballot().ifPresent(ballot -> out.message(6, ballot, RecordCodec::ballot));
   }
 
   static KeysCeded keysCeded(WireReader in) throws BadMessage {
     return new KeysCeded(
-        shard(in, 1), shard(in, 2), in.number(3), in.message(4, ModelCodec::shardMap), ts(in, 5));
+        shard(in, 1),
+        shard(in, 2),
+        in.number(3),
+        in.message(4, ModelCodec::shardMap),
+        ts(in, 5),
+        in.optional(6, RecordCodec::ballot));
   }
 
   static void heirReply(WireWriter out, HeirReply reply) {

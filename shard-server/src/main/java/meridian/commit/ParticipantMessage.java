@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.model.Cessions;
@@ -171,19 +172,37 @@ public sealed interface ParticipantMessage extends Message {
 
     /// What the reply repeats.
     long id();
+
+    /// The ballot that the sender leads (rule N23). Earlier releases omit it.
+    Optional<Ballot> ballot();
   }
 
   /// Some versions of the keys that the heir is to get.
   ///
   /// @param cessions how many were made before this one
-  record CopyKeys(ShardId shard, ShardId from, long id, int cessions, Command.Import piece)
-      implements ToHeir {}
+  record CopyKeys(
+      ShardId shard,
+      ShardId from,
+      long id,
+      int cessions,
+      Command.Import piece,
+      Optional<Ballot> ballot)
+      implements ToHeir {
+    public CopyKeys(ShardId shard, ShardId from, long id, int cessions, Command.Import piece) {
+      this(shard, from, id, cessions, piece, Optional.empty());
+    }
+  }
 
   /// The cession is chosen: the keys are the heir's.
   ///
   /// @param floor nobody has read or written them at a later timestamp (rule H5)
-  record KeysCeded(ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor)
-      implements ToHeir {}
+  record KeysCeded(
+      ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor, Optional<Ballot> ballot)
+      implements ToHeir {
+    public KeysCeded(ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor) {
+      this(shard, from, id, map, floor, Optional.empty());
+    }
+  }
 
   /// The heir has applied what it was asked to, or this replica cannot log that now.
   ///

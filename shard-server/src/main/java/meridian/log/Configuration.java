@@ -18,6 +18,10 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
   /// configurations that no survivor knows, but not so many.
   public static final int REBUILD_STEP = 1_000;
 
+  /// A rebuild of the directory raises its counters, and so the map's epoch, by this. It exceeds
+  /// the number of changes between two rebuilds.
+  public static final long REBUILD_COUNTER_STEP = 1L << 32;
+
   public Configuration {
     members = List.copyOf(members);
     before = List.copyOf(before);

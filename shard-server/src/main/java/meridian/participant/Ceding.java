@@ -145,7 +145,7 @@ final class Ceding {
     Cessions.Plan plan = planned.plan().orElseThrow();
     call.ask(
         new ParticipantMessage.CopyKeys(
-            plan.heir(), plan.from(), random.nextLong(), planned.count(), piece),
+            plan.heir(), plan.from(), random.nextLong(), planned.count(), piece, group.leading()),
         now,
         out);
   }
@@ -224,7 +224,8 @@ final class Ceding {
     Timestamp floor = Timestamp.max(ledger.ctsMax(), ledger.tsLimit());
     ShardId heir = map.owner(made.keys().start()).id();
     call.ask(
-        new ParticipantMessage.KeysCeded(heir, made.from(), random.nextLong(), map, floor),
+        new ParticipantMessage.KeysCeded(
+            heir, made.from(), random.nextLong(), map, floor, group.leading()),
         now,
         out);
   }

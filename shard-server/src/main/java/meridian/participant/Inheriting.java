@@ -4,8 +4,10 @@ import java.util.Optional;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
 import meridian.log.Command;
+import meridian.log.Configuration;
 import meridian.model.Cessions;
 import meridian.model.NodeId;
+import meridian.model.ShardMap;
 import meridian.node.Effects;
 
 /// How the leader of an heir takes keys: it logs what it is sent, and says so once that is applied.
@@ -32,20 +34,21 @@ final class Inheriting {
     if (logged.isPresent()) {
       return logged.get().request().id() == request.id();
     }
-    Cessions known = voter.tail().ownership().cessions();
     switch (request) {
       case ParticipantMessage.CopyKeys m -> {
         // A piece of a deposed leader may come when the keys have been written here (rule H3).
-        boolean isAwaited = known.plan().isPresent() && known.count() == m.cessions();
+        boolean isAwaited = isAwaited(m, m.cessions());
         // A rebuilt shard serves nothing, not even deletions, until it has an answer (rule N11).
         boolean fits = m.piece().rows().isEmpty() || hasRoom();
         if (!isAwaited || !fits) {
           return false;
         }
+        raiseFence(m, out);
         voter.append(m.piece(), out);
       }
       case ParticipantMessage.KeysCeded m -> {
-        if (known.stage() < m.map().cessions().stage()) {
+        // Any other is only acknowledged. A live sender repeats it until the directory has it.
+        if (isAwaited(m, m.map().cessions().count() - 1)) {
           voter.append(new Command.TsLimit(m.floor()), out);
           voter.append(new Command.Remap(m.map()), out);
         }
@@ -54,6 +57,39 @@ final class Inheriting {
     logged = Optional.of(new Logged(request, from, group.log().slotLast()));
     reply(out);
     return true;
+  }
+
+  /// Whether a request belongs to the logged plan, and its sender is not fenced. A lost leader's
+  /// plan may be withdrawn, or unknown to all survivors (rule N23).
+  ///
+  /// @param cessions how many were made before the sender's plan
+  private boolean isAwaited(ParticipantMessage.ToHeir request, int cessions) {
+    Cessions known = voter.tail().ownership().cessions();
+    return known.count() == cessions
+        && known
+            .plan()
+            .filter(
+                plan -> plan.from().equals(request.from()) && plan.heir().equals(request.shard()))
+            .filter(plan -> rebuildOf(request).orElse(plan.fence()) >= plan.fence())
+            .isPresent();
+  }
+
+  /// A rebuilt shard takes the answer to a piece as proof that its lost leaders cannot end the
+  /// plan. The fence is logged, so that it binds later leaders of the heir too (rule N23).
+  private void raiseFence(ParticipantMessage.CopyKeys request, Effects out) {
+    ShardMap map = voter.tail().ownership().map().orElseThrow();
+    int fence = rebuildOf(request).orElse(0);
+    if (fence > map.cessions().plan().orElseThrow().fence()) {
+      voter.append(
+          new Command.Remap(ShardMap.of(map.epoch(), map.all(), map.cessions().withFence(fence))),
+          out);
+    }
+  }
+
+  /// A number above the configurations before the sender's last rebuild, and not above any since.
+  private static Optional<Integer> rebuildOf(ParticipantMessage.ToHeir request) {
+    int step = Configuration.REBUILD_STEP;
+    return request.ballot().map(ballot -> ballot.configuration() / step * step);
   }
 
   private boolean hasRoom() {

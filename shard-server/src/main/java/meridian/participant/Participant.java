@@ -185,15 +185,27 @@ public final class Participant {
     return resharding.isPresent() && resharding.get().isInDoubt();
   }
 
-  /// The applied shard map, if nodes and the directory may act on it (rule N22).
+  /// The applied shard map, if nodes may act on it. They would erase the heir of a withdrawn split,
+  /// which each leader of a rebuilt shard must ask until the directory has that end (rule N22).
   public Optional<ShardMap> confirmedMap() {
+    return reportedMap()
+        .filter(
+            map ->
+                !hasUnconfirmedEnd(map) || !map.cessions().last().orElseThrow().isWithdrawnSplit());
+  }
+
+  /// The applied shard map, if the directory may act on it (rule N22).
+  public Optional<ShardMap> reportedMap() {
     return ledger
         .map()
         .filter(
             map ->
-                !UnconfirmedEnd.isPossible(group.configuration(), ledger.barrier())
-                    || !UnconfirmedEnd.ends(map, shard, group.map())
-                    || resharding.filter(Resharding::mayReportEnd).isPresent());
+                !hasUnconfirmedEnd(map) || resharding.filter(Resharding::mayReportEnd).isPresent());
+  }
+
+  private boolean hasUnconfirmedEnd(ShardMap applied) {
+    return UnconfirmedEnd.isPossible(group.configuration(), ledger.barrier())
+        && UnconfirmedEnd.ends(applied, shard, group.map());
   }
 
   // ---- voting

@@ -54,9 +54,7 @@ final class Resharding {
   /// Logs what a request asks of an heir, and returns whether it could.
   boolean take(ParticipantMessage.ToHeir m, NodeId from, Effects out) {
     boolean mayLackCession = lost.awaitsMap() || lost.missing().isPresent();
-    boolean hidesCession =
-        m instanceof ParticipantMessage.KeysCeded ceded && lost.isHiddenBy(ceded.map());
-    return group.mayPropose() && !mayLackCession && !hidesCession && inheriting.take(m, from, out);
+    return group.mayPropose() && !mayLackCession && inheriting.take(m, from, out);
   }
 
   void on(ParticipantMessage.HeirReply m, Now now) {

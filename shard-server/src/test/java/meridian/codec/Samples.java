@@ -157,6 +157,11 @@ final class Samples {
             .ceded(Timestamp.ofMillis(chance.nextInt(1_000)));
     return map.planning(
         new Cessions.Plan(
-            high.id(), map.nextId(), high.range(), high.replicas(), Cessions.Withdrawal.REQUESTED));
+            high.id(),
+            map.nextId(),
+            high.range(),
+            high.replicas(),
+            Cessions.Withdrawal.REQUESTED,
+            1_000));
   }
 }

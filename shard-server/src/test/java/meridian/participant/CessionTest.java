@@ -427,6 +427,51 @@ class CessionTest {
     assertEquals(Optional.empty(), bench.ledger().latest(Key.utf8("b")), "a late piece");
   }
 
+  private static Optional<Ballot> ballotIn(int configuration) {
+    return Optional.of(new Ballot(Ballot.before(configuration).round() + 1, PEER));
+  }
+
+  private boolean acceptsPiece(int configuration) {
+    var empty = new Command.Import(List.of(), Timestamp.ZERO);
+    bench.from(PEER, new CopyKeys(SHARD, HEIR, 1, 0, empty, ballotIn(configuration)));
+    bench.chooseAll();
+    return bench.take(HeirReply.class).getLast().isDone();
+  }
+
+  private boolean inherits(ShardMap planned, ShardId from, Optional<Ballot> sender) {
+    ShardMap made = planned.ceded(Timestamp.ZERO);
+    bench.from(PEER, new KeysCeded(SHARD, from, 2, made, Timestamp.ZERO, sender));
+    bench.chooseAll();
+    return bench.ledger().ownership().cessions().equals(made.cessions());
+  }
+
+  /// N23.
+  @Test
+  void aFenceOutlastsARestartOfTheHeir() {
+    ShardMap planned = awaitKeys();
+    assertTrue(acceptsPiece(1_003));
+    bench.restart();
+    bench.leadAgain();
+    bench.chooseAll();
+    assertFalse(acceptsPiece(7));
+    assertFalse(inherits(planned, HEIR, ballotIn(7)));
+    assertTrue(inherits(planned, HEIR, ballotIn(1_003)));
+  }
+
+  /// N23: the rebuilt shard's next leader may run an earlier release.
+  @Test
+  void aFenceAdmitsASenderWithoutABallot() {
+    ShardMap planned = awaitKeys();
+    assertTrue(acceptsPiece(1_000));
+    assertTrue(inherits(planned, HEIR, Optional.empty()));
+  }
+
+  /// N23: a rebuilt directory may give the number of a lost plan to another.
+  @Test
+  void anHeirTakesNoEndOfAnotherPlan() {
+    assertFalse(inherits(awaitKeys(), new ShardId(9), ballotIn(0)));
+  }
+
   /// Q6: a NO would tell the client that the program has not run, and it would send it again.
   @Test
   void aProgramInABatchIsNotRefusedWhenAnOldMapSendsItAlone() {

@@ -574,12 +574,7 @@ class LostCessionsTest {
   }
 
   private boolean reportsWithdrawal() {
-    return bench
-        .replica()
-        .participant()
-        .confirmedMap()
-        .filter(m -> m.isDissolved(HEIR))
-        .isPresent();
+    return bench.replica().participant().reportedMap().filter(m -> m.isDissolved(HEIR)).isPresent();
   }
 
   @Test
@@ -670,10 +665,7 @@ class LostCessionsTest {
     bench.from(PEER, ceded);
     bench.pass(1_000_000);
     assertEquals(cutoff, bench.ledger().watermark());
-
-    bench.from(PEER, ceded);
-    bench.pass(1_000_000);
-    assertEquals(ceded.map().cessions(), bench.ledger().ownership().cessions());
+    assertEquals(made.cessions(), bench.ledger().ownership().cessions());
   }
 
   /// A rebuilt ceding shard would take the answer as proof that it still owns the keys.

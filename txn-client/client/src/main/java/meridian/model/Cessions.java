@@ -32,10 +32,22 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan, int wi
   /// A shard is to cede its last keys, or all of them, to its heir.
   ///
   /// @param founders the first members of an heir that is new; nobody where it has keys already
+  /// @param fence in the heir's log: the lowest configuration of the ceding shard whose requests
+  ///   the heir takes (rule N23)
   public record Plan(
-      ShardId from, ShardId heir, KeyRange keys, List<NodeId> founders, Withdrawal withdrawal) {
+      ShardId from,
+      ShardId heir,
+      KeyRange keys,
+      List<NodeId> founders,
+      Withdrawal withdrawal,
+      int fence) {
     public Plan {
       founders = List.copyOf(founders);
+    }
+
+    public Plan(
+        ShardId from, ShardId heir, KeyRange keys, List<NodeId> founders, Withdrawal withdrawal) {
+      this(from, heir, keys, founders, withdrawal, 0);
     }
 
     public Plan(ShardId from, ShardId heir, KeyRange keys, List<NodeId> founders) {
@@ -48,7 +60,7 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan, int wi
     }
 
     private Plan with(Withdrawal terms) {
-      return new Plan(from, heir, keys, founders, terms);
+      return new Plan(from, heir, keys, founders, terms, fence);
     }
 
     public boolean concerns(ShardId shard) {
@@ -97,6 +109,12 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan, int wi
     return plan.filter(Plan::isMerge)
         .map(p -> planning(p.with(Withdrawal.IF_STALLED)))
         .orElse(this);
+  }
+
+  /// The same with another fence in its plan.
+  public Cessions withFence(int fence) {
+    Plan p = plan.orElseThrow();
+    return planning(new Plan(p.from(), p.heir(), p.keys(), p.founders(), p.withdrawal(), fence));
   }
 
   /// Rises with each plan, and again when that is carried out or withdrawn.

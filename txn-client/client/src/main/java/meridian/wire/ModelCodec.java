@@ -317,11 +317,17 @@ public final class ModelCodec {
     nodes(out, 4, plan.founders());
     out.flag(5, plan.withdrawal() != Cessions.Withdrawal.NEVER);
     out.flag(6, plan.withdrawal() == Cessions.Withdrawal.REQUESTED);
+    out.number(7, plan.fence());
   }
 
   private static Cessions.Plan plan(WireReader in) throws BadMessage {
     return new Cessions.Plan(
-        shard(in, 1), shard(in, 2), in.message(3, ModelCodec::range), nodes(in, 4), withdrawal(in));
+        shard(in, 1),
+        shard(in, 2),
+        in.message(3, ModelCodec::range),
+        nodes(in, 4),
+        withdrawal(in),
+        in.smallNatural(7));
   }
 
   private static Cessions.Withdrawal withdrawal(WireReader in) throws BadMessage {
