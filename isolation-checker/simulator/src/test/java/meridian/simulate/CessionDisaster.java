@@ -136,6 +136,7 @@ final class CessionDisaster {
   private final NodeId survivor;
   private final List<NodeId> lost;
   private final List<Message> late = new ArrayList<>();
+  private final List<Message> lateMaps = new ArrayList<>();
   private Step reached = Step.START;
   private boolean hasHeirAnswered;
 
@@ -248,7 +249,7 @@ final class CessionDisaster {
     if (lost.contains(from) && message instanceof ParticipantMessage.ToHeir) {
       late.add(message);
       if (message instanceof ParticipantMessage.KeysCeded ceded) {
-        late.add(new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, ceded.map()));
+        lateMaps.add(new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, ceded.map()));
       }
       if (stepOf(message).compareTo(schedule.loss()) >= 0) {
         return false;
@@ -316,7 +317,7 @@ final class CessionDisaster {
             (from, to, m) -> {
               if (m instanceof ParticipantMessage.HeirReply r && r.isDone() && !hasHeirAnswered) {
                 hasHeirAnswered = true;
-                cluster.world().after(1_000, this::deliverLateMessages);
+                cluster.world().after(1_000, () -> deliverLate(late));
               }
               if (m instanceof ParticipantMessage.KeysCeded) {
                 return List.of(has(Twist.LATE_MESSAGES) ? 6 * SECONDS / 5 : 0);
@@ -336,7 +337,9 @@ final class CessionDisaster {
     operator.await(
         "the end of the plan", () -> rebuildAll() && !operator.map().cuts().isChanging());
     operator.pause(2 * SECONDS);
-    deliverLateMessages();
+    deliverLate(late);
+    // Any earlier, these would keep clients from the ceding shard.
+    deliverLate(lateMaps);
     operator.pause(2 * SECONDS);
     lost.forEach(id -> operator.set(id, ClusterMap.State.RETIRED));
   }
@@ -356,7 +359,10 @@ final class CessionDisaster {
       if (operator.map().cuts().cessions().plan().filter(p -> p.heir().equals(id)).isEmpty()) {
         throw new NeedsBackup();
       }
-      operator.ask(other, server -> server.admin().cancelSplit(false));
+      // Only a withdrawal from before the loss may have erased the heir.
+      if (has(Twist.CANCELLATION)) {
+        operator.ask(other, server -> server.admin().cancelSplit(false));
+      }
       return;
     }
     operator.repeat(
@@ -402,9 +408,9 @@ final class CessionDisaster {
     }
   }
 
-  private void deliverLateMessages() {
+  private void deliverLate(List<Message> messages) {
     if (has(Twist.LATE_MESSAGES)) {
-      for (Message message : late.reversed()) {
+      for (Message message : messages.reversed()) {
         // Nodes no longer admit the real sender.
         var input = new Input.Deliver(other, Timestamp.ZERO, message);
         Stream.of(survivor, other).forEach(to -> cluster.world().machine(to).arrive(input));
