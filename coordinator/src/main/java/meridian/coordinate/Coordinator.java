@@ -186,6 +186,7 @@ public final class Coordinator implements Node {
       case Input.Mapped mapped -> {
         // Even a server gives the directory no cession that only a MapReply has shown it.
         router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
+        mapped.configurations().forEach(router::forgetLostLeader);
         router.learn(mapped.map(), mapped.directory());
         mapped.clocks().ifPresent(clocks -> goBy(clocks.rule(), now, out));
       }

@@ -101,6 +101,15 @@ public final class Router {
     }
   }
 
+  /// Forgets a leader from before a rebuild. A sole survivor redirects no read, so each read would
+  /// first wait for the lost server (rule N23).
+  void forgetLostLeader(ShardId shard, int configuration) {
+    int step = Configuration.REBUILD_STEP;
+    if (ballot(shard).configuration() / step < configuration / step) {
+      ballots.remove(shard);
+    }
+  }
+
   /// A replica tells of cessions. A map from before a rebuild of the directory may have some that
   /// are lost, and no later map would correct them (rule N23).
   void learn(ShardMap told) {

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /// A majority is lost at some step of a split or merge (rules N11, N21 to N23).
 class CessionDisasterTest {
-  /// `-Dmeridian.disasters=500` plays more schedules, in about a second each.
+  /// `-Dmeridian.disasters=500` plays more schedules, in about a second each. The simulator's
+  /// checks reject about 1 in 150 for a loss that RECOVERY.md allows: a deposed survivor commits,
+  /// on keys that have moved, a transaction that the heir has aborted.
   @Test
   void randomSchedulesLoseAndRepeatNoWrite() {
     assertAll(
