@@ -117,7 +117,7 @@ final class CessionDisaster {
             (cluster, operator) -> new CessionDisaster(cluster, operator, this).play());
       } catch (NeedsBackup documented) {
         assertTrue(
-            lag == Lag.ALL || lag == Lag.ALL_NODES || twists.contains(Twist.SECOND_CESSION),
+            lag != Lag.CEDING || twists.contains(Twist.SECOND_CESSION),
             "the survivor has erased a shard");
       }
     }
