@@ -253,9 +253,11 @@ public final class Leader {
     return probe;
   }
 
-  /// Some replica has applied a slot, perhaps in a higher ballot.
+  /// Some replica has applied a slot, perhaps in a higher ballot. One beyond this log says nothing
+  /// about the entries that this leader appends later.
   public void shown(long slot) {
-    if (slot > Math.max(shown.slot(), acceptor.chosenThrough())) {
+    if (slot <= acceptor.log().slotLast()
+        && slot > Math.max(shown.slot(), acceptor.chosenThrough())) {
       shown = new ShownSlot(slot, probe());
     }
   }

@@ -81,7 +81,7 @@ public final class Membership {
 
   /// Everybody whose promise may matter to a ballot of the newest configuration, but this replica
   /// (rule N2).
-  List<NodeId> electors() {
+  public List<NodeId> electors() {
     List<NodeId> all = new ArrayList<>(newest.members());
     newest.before().stream().filter(node -> !all.contains(node)).forEach(all::add);
     all.remove(self);

@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import meridian.ledger.Ledger;
 import meridian.ledger.StateMessage;
@@ -50,6 +52,9 @@ public final class Damage {
   /// More answers do not wait for a flush. What is still damaged is asked for again.
   private static final int ANSWERS_MAX = 8;
 
+  /// Bounds the memory for past requests. Forgetting one instead could drop a slow peer's answers.
+  private static final int REQUEST_HASHES_MAX = 4_093;
+
   /// What a peer has sent in place of something damaged.
   interface Answer {
     /// What to write, given the tables on disk, if it helps.
@@ -69,6 +74,9 @@ public final class Damage {
   private final SortedMap<Key, Long> keysAsked = new TreeMap<>();
 
   private final SortedMap<TxnId, Long> outcomesAsked = new TreeMap<>();
+
+  /// Of each peer and record that was requested since the start or the last rebuild.
+  private final SortedSet<Integer> requestHashes = new TreeSet<>();
 
   private long timesMet;
   private long repairsStored;
@@ -114,9 +122,20 @@ public final class Damage {
     }
   }
 
-  /// Drops the answers that wait. What is still damaged is asked for again.
+  /// Drops the answers that wait or are in transit. What is still damaged is asked for again.
   void dropAnswers() {
     answers.clear();
+    requestHashes.clear();
+  }
+
+  /// Whether a peer may have been asked for a key or an outcome since the last rebuild. An answer
+  /// names no ballot, so nothing else tells its age (rule N13).
+  boolean mayHaveAsked(NodeId peer, Object what) {
+    return requestHashes.contains(hash(peer, what));
+  }
+
+  private static int hash(NodeId peer, Object what) {
+    return Math.floorMod(31 * what.hashCode() + peer.number(), REQUEST_HASHES_MAX);
   }
 
   /// Takes answers that were kept, until one helps.
@@ -154,7 +173,10 @@ public final class Damage {
     timesMet++;
     asked.values().removeIf(micros -> now.monotonicMicros() - micros > REPAIR_MICROS);
     if (asked.putIfAbsent(what, now.monotonicMicros()) == null) {
-      others.get().forEach(replica -> out.send(replica, request));
+      for (NodeId peer : others.get()) {
+        requestHashes.add(hash(peer, what));
+        out.send(peer, request);
+      }
     }
   }
 

@@ -28,6 +28,7 @@ import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.paxos.PaxosMessage;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.LogWrite;
@@ -130,7 +131,7 @@ public final class ShardNode implements Node {
       Optional<RecoveredLog> log = Optional.ofNullable(recovered.get(shard.id()));
       if (log.isPresent() && !isHeld(shard, log.get())) {
         left.put(shard.id(), log.get());
-        if (state.tables(shard.id()).isPresent()) {
+        if (hasState(shard.id())) {
           erasures.put(shard.id(), Erasure.GOES_ON);
           starting.flush(StateFlush.erasure(shard.id()));
         }
@@ -233,10 +234,18 @@ public final class ShardNode implements Node {
 
   /// A piece is erased, or the flush is over that had to end first.
   private void erased(ShardId shard, Effects out) {
-    if (erasures.get(shard) == Erasure.WAITS || state.tables(shard).isPresent()) {
+    if (erasures.get(shard) == Erasure.WAITS || hasState(shard)) {
       erase(shard, out);
     } else {
       erasures.remove(shard);
+    }
+  }
+
+  private boolean hasState(ShardId shard) {
+    try {
+      return state.tables(shard).isPresent();
+    } catch (CorruptRecord damagedTables) {
+      return true; // An erasure does not read them.
     }
   }
 

@@ -64,6 +64,8 @@ public final class ShardReplica implements StateMachine {
     STATE,
     /// A piece of a snapshot that is being received.
     PIECE,
+    /// The tables of a received snapshot once more, since they were stored damaged.
+    TABLES,
     /// What a peer has in place of something damaged.
     REPAIR
   }
@@ -135,7 +137,7 @@ public final class ShardReplica implements StateMachine {
     long pieceBytes = PieceSender.pieceBytes(tuning);
     this.transfer = new Transfer(owned.id(), state, pieceBytes, this::nearest);
     this.sender = new PieceSender(owned.id(), state, pieceBytes);
-    this.damage = new Damage(owned.id(), this::others, state, pieceBytes);
+    this.damage = new Damage(owned.id(), this::repairers, state, pieceBytes);
     this.flushedTables = state.tables(owned.id()).orElse(Tables.empty());
     this.versions = new VersionStore(owned.id(), state);
     this.tentatives = new Tentatives(owned.id(), recovered.tentatives());
@@ -168,12 +170,13 @@ public final class ShardReplica implements StateMachine {
     participant.confirmedMap().ifPresent(layout::learn);
   }
 
-  private List<NodeId> others() {
-    return replica.membership().others();
+  /// Until a change of members ends, a member before may have the only intact copy (rule M3).
+  private List<NodeId> repairers() {
+    return replica.membership().electors();
   }
 
   private Optional<NodeId> nearest() {
-    return others().stream()
+    return replica.membership().others().stream()
         .filter(node -> layout.roundTripMicros(node) < Long.MAX_VALUE)
         .min(Comparator.comparingLong(layout::roundTripMicros));
   }
@@ -209,7 +212,10 @@ public final class ShardReplica implements StateMachine {
 
   void on(PaxosMessage message, NodeId from, Now now, Effects out) {
     if (message instanceof PaxosMessage.Accept accept) {
-      chosenElsewhere = Math.max(chosenElsewhere, accept.chosenThrough());
+      // A deposed leader may name slots that a rebuild has lost (rule N13).
+      if (!accept.ballot().isBelow(replica.ballot())) {
+        chosenElsewhere = Math.max(chosenElsewhere, accept.chosenThrough());
+      }
       if (isFull()) {
         // As if the entries were lost: the leader is still heard, and sends them again (rule M7).
         replica.on(accept.asHeartbeat(), from, now, out);
@@ -242,20 +248,8 @@ public final class ShardReplica implements StateMachine {
     replica.acceptor().catchUpWith(ledger().barrier(), out);
   }
 
-  /// Whether a message may bring state from before a rebuild, also one that arrives after further
-  /// changes of members (rule N13).
-  private boolean mayBeLostHistory(StateMessage message, NodeId from) {
-    Configuration newest = group.configuration();
-    boolean isRequest =
-        message instanceof StateMessage.SnapshotFetch
-            || message instanceof StateMessage.RepairFetch
-            || message instanceof StateMessage.OutcomeFetch;
-    boolean isPeer = newest.isMember(from) || newest.before().contains(from);
-    return newest.isAfterRebuild() && !isPeer && !isRequest;
-  }
-
   void on(StateMessage message, NodeId from, Now now, Effects out) {
-    if (mayBeLostHistory(message, from)) {
+    if (LostHistory.mayBeIn(message, from, group.configuration(), damage)) {
       return;
     }
     switch (message) {
@@ -505,6 +499,7 @@ public final class ShardReplica implements StateMachine {
         transfer.yieldToLog(replica.applied());
         transfer.takeAhead().ifPresent(m -> orRepair(() -> onChunk(m, now, out), now, out));
       }
+      case TABLES -> restore(durable, out);
       case REPAIR -> {
         damage.repaired();
         flushIfDue(now, out); // Or a series of repairs would keep the state from being flushed.
@@ -553,7 +548,12 @@ public final class ShardReplica implements StateMachine {
     if (tables.slot() <= replica.applied()) {
       return;
     }
-    versions = new VersionStore(owned.id(), state);
+    try {
+      versions = new VersionStore(owned.id(), state);
+    } catch (CorruptRecord damagedTables) {
+      begin(Cargo.TABLES, flushOfTables(), out);
+      return;
+    }
     freshEntryBytes = 0;
     participant = newParticipant(tables);
     shareMap();
@@ -577,9 +577,13 @@ public final class ShardReplica implements StateMachine {
       damage.met(damaged, now, out);
       // Each flush writes the tables, but a shard that waits for a transfer has none (rule M15).
       if (damaged.isOfTables() && flushing.isEmpty()) {
-        repair(new StateFlush(owned.id(), List.of(), List.of(), List.of(), flushedTables), out);
+        repair(flushOfTables(), out);
       }
     }
+  }
+
+  private StateFlush flushOfTables() {
+    return new StateFlush(owned.id(), List.of(), List.of(), List.of(), flushedTables);
   }
 
   /// An answer waits for the flush that is under way. On a slow disk there always is one, and the

@@ -112,13 +112,14 @@ final class Transfer {
   void onOffer(StateMessage.SnapshotOffer m, NodeId from, long applied, Now now, Effects out) {
     if (incoming.isPresent() && !incoming.get().storing) {
       Incoming running = incoming.get();
+      // Pieces repeat the ballot of the request, and a very old one counts as lost (rule N13).
+      running.ballot = m.ballot();
       boolean stuck = now.monotonicMicros() > running.retryMicros;
       if (running.tables.slot() <= applied) {
         incoming = Optional.empty();
       } else if (stuck || !running.offeredBy.equals(from)) {
         running.offeredBy = from;
         running.source = from;
-        running.ballot = m.ballot();
         ask(running, running.cursor, now, out);
       }
     }

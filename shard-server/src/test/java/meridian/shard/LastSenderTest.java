@@ -69,7 +69,9 @@ class LastSenderTest {
   @Test
   void aDeposedLeaderDoesNotApplyItsOwnEntriesInTheirPlace() {
     long applied = bench.slot(A);
-    bench.write(A, "unchosen", 1, A);
+    for (int i = 0; i < 50; i++) {
+      bench.write(A, "unchosen" + i, 1, A);
+    }
     bench.letters.clear();
     long pausedMicros = bench.micros;
     bench.run(3_000_000, B, C);
@@ -90,6 +92,19 @@ class LastSenderTest {
     bench.lost = letter -> letter.message() instanceof StateMessage;
     var start = new StateMessage.Cursor.Keys(Key.EMPTY);
     tell(C, A, new StateMessage.SnapshotFetch(SHARD, Ballot.ZERO, applied + 1, start, 0));
+
+    bench.run(500_000, A, C);
+
+    assertEquals(applied, bench.slot(A));
+  }
+
+  /// Whatever history it is of, entries that the leader appends later still need their votes.
+  @Test
+  void aSlotBeyondTheLogChoosesNothing() {
+    long applied = bench.slot(A);
+    bench.lost = letter -> letter.message() instanceof StateMessage;
+    replica(A).replica().leader().orElseThrow().shown(applied + 100);
+    bench.write(A, "unchosen", 1, A);
 
     bench.run(500_000, A, C);
 

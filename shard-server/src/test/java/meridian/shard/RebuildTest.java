@@ -23,6 +23,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.storage.LogWrite;
@@ -231,6 +232,137 @@ class RebuildTest {
     assertFalse(has(C, "k000"));
   }
 
+  /// B answers, is erased, and is a member again when its answer arrives.
+  @Test
+  void aLateRepairIsIgnoredIfItsSenderIsAMemberAgain() {
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, "k", 1, A, B, C);
+    bench.run(200_000, A, B, C);
+    for (int i = 0; i < 200; i++) {
+      bench.write(A, "k", 2, A, B);
+    }
+    bench.run(200_000, A, B);
+    replica(C).damage().met(Key.utf8("k"), bench.now(), new Effects());
+    tell(B, new StateMessage.RepairFetch(SHARD, Key.utf8("k")));
+    Message late = bench.letters.getLast().message();
+    bench.letters.clear();
+    continueWithC();
+    addB();
+
+    bench.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
+
+    assertEquals(1, replica(C).ledger().latest(Key.utf8("k")).orElseThrow().value().get().size());
+  }
+
+  @Test
+  void aRebuiltGroupStillRepairsDamage() {
+    rebuildWithoutB();
+    addB();
+    assertTrue(bench.machines.get(C).disk.corruptVersion(SHARD, Key.utf8("new"), new Random(1)));
+    bench.run(2_000_000, B, C);
+    assertTrue(has(C, "new"));
+  }
+
+  /// The leader's own offer continues that transfer, whose requests then name a lost slot in the
+  /// leader's ballot (rule M15).
+  @Test
+  void aLateOfferMakesNoLeaderChooseAlone() {
+    bench.leaveBehind();
+    Tables lost = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    var late = new StateMessage.SnapshotOffer(SHARD, replica(A).replica().ballot(), lost);
+    continueWithC();
+    tell(C, new PaxosMessage.ChangeMembers(SHARD, Configuration.REBUILD_STEP, List.of(C, A, B)));
+    bench.run(4_000_000, A, B, C);
+    assertEquals(List.of(C, A, B), replica(B).group().configuration().members());
+    bench.run(11_000_000, A, C); // Until C no longer keeps its log for the copies.
+    bench.write(C, "missed", 2_000, A, C);
+    bench.run(200_000, A, C);
+    while (replica(C).group().log().slotLast() < lost.slot()) {
+      bench.write(C, "unchosen" + replica(C).group().log().slotLast(), 1, C);
+    }
+    bench.letters.clear();
+    long applied = bench.slot(C);
+
+    bench.step(B, new Input.Deliver(A, Timestamp.ZERO, late));
+    bench.lost = letter -> letter.message() instanceof StateMessage.SnapshotChunk;
+    bench.run(1_000_000, B, C);
+
+    assertTrue(applied < lost.slot());
+    assertEquals(applied, bench.slot(C));
+  }
+
+  @Test
+  void aLatePieceIsIgnoredIfItsSenderIsAMemberAgain() {
+    bench.leaveBehind();
+    Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    var start = new StateMessage.Cursor.Keys(Key.EMPTY);
+    tell(A, new StateMessage.SnapshotFetch(SHARD, ballotOfA(0), tables.slot(), start));
+    announce(C, rebuilt(B, C).next(List.of(A, B, C)));
+    var offer = new StateMessage.SnapshotOffer(SHARD, ballotOfA(1_001), tables);
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+
+    bench.deliver(letter -> letter.message() instanceof StateMessage.SnapshotChunk);
+
+    assertFalse(has(C, "k000"));
+  }
+
+  @Test
+  void aLateOutcomeIsIgnoredIfItsSenderIsAMemberAgain() {
+    bench.run(1_000_000, A, B, C);
+    var txn = bench.write(A, new Write.Delete(Key.utf8("k")), A, B);
+    tell(A, new StateMessage.OutcomeFetch(SHARD, txn));
+    announce(C, rebuilt(C).next(List.of(C, A)));
+
+    bench.deliver(letter -> letter.message() instanceof StateMessage.OutcomeRepair);
+
+    assertEquals(Optional.empty(), bench.machines.get(C).state.outcome(SHARD, txn));
+  }
+
+  @Test
+  void aLateHeartbeatDoesNotMakeASurvivorLag() {
+    bench.leaveBehind();
+    continueWithC();
+    bench.step(
+        A, new Input.Deliver(B, Timestamp.ZERO, new PaxosMessage.Rejected(SHARD, Ballot.ZERO)));
+    bench.deliver(letter -> letter.message() instanceof PaxosMessage.Accept);
+    assertEquals(0, replica(C).lag());
+  }
+
+  @Test
+  void aTransferOutlastsTheChangesAroundTheThousandth() {
+    bench.leaveBehind();
+    Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    for (int number : new int[] {999, 1_001}) {
+      announce(C, new Configuration(number, List.of(A, B, C), List.of(A, B, C)));
+      var offer = new StateMessage.SnapshotOffer(SHARD, ballotOfA(number), tables);
+      bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+    }
+    bench.micros += 1_100_000;
+    bench.step(C, new Input.Tick());
+
+    bench.deliver(letter -> letter.message() instanceof StateMessage);
+
+    assertTrue(has(C, "k000"));
+  }
+
+  /// Its leader still has a ballot of the configuration before.
+  @Test
+  void theThousandthOrdinaryChangeStopsNoTransfer() {
+    bench.leaveBehind();
+    Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
+    announce(C, new Configuration(Configuration.REBUILD_STEP, List.of(A, C), List.of(A, B, C)));
+
+    var offer = new StateMessage.SnapshotOffer(SHARD, ballotOfA(999), tables);
+    bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
+    bench.deliver(among(A, C));
+
+    assertTrue(has(C, "k000"));
+  }
+
+  private static Ballot ballotOfA(int configuration) {
+    return new Ballot(Ballot.before(configuration).round() + 1, A);
+  }
+
   /// It may have the only state from which the next configuration can begin (rule N6).
   @Test
   void aMemberBeforeStillSendsItsStateAfterARebuild() {
@@ -238,7 +370,8 @@ class RebuildTest {
     Tables tables = bench.machines.get(A).state.tables(SHARD).orElseThrow();
     announce(C, rebuilt(A, C).next(List.of(C, B)));
 
-    var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
+    var offer =
+        new StateMessage.SnapshotOffer(SHARD, ballotOfA(Configuration.REBUILD_STEP), tables);
     bench.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
     bench.deliver(among(A, C));
 

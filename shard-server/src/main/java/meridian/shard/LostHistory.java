@@ -1,0 +1,39 @@
+package meridian.shard;
+
+import meridian.ledger.StateMessage;
+import meridian.log.Ballot;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+
+/// Recognizes messages that may bring state from before a rebuild (rule N13). The sender alone does
+/// not tell: it may have been erased and become a member again since it sent the message.
+final class LostHistory {
+  private LostHistory() {}
+
+  /// @param newest the last configuration that the receiver knows
+  /// @param damage of the receiver
+  static boolean mayBeIn(StateMessage message, NodeId from, Configuration newest, Damage damage) {
+    if (!newest.isAfterRebuild()) {
+      return false;
+    }
+    boolean isPeer = newest.isMember(from) || newest.before().contains(from);
+    return switch (message) {
+      case StateMessage.SnapshotOffer offer -> !isPeer || isLost(offer.ballot(), newest);
+      case StateMessage.SnapshotChunk chunk -> !isPeer || isLost(chunk.ballot(), newest);
+      case StateMessage.RepairRow m -> !isPeer || !damage.mayHaveAsked(from, m.row().key());
+      case StateMessage.OutcomeRepair m -> !isPeer || !damage.mayHaveAsked(from, m.txn());
+      case StateMessage.SnapshotFetch m -> false;
+      case StateMessage.RepairFetch m -> false;
+      case StateMessage.OutcomeFetch m -> false;
+      case StateMessage.Holding m -> false;
+    };
+  }
+
+  /// The configuration before an ordinary change may still have a leader, even if the change is the
+  /// thousandth and looks like a rebuild.
+  private static boolean isLost(Ballot ballot, Configuration newest) {
+    int oldestLive = newest.isRebuilt() ? newest.number() : newest.number() - 1;
+    return ballot.configuration() / Configuration.REBUILD_STEP
+        < oldestLive / Configuration.REBUILD_STEP;
+  }
+}

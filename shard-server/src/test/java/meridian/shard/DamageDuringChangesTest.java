@@ -1,0 +1,104 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import meridian.log.Configuration;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.paxos.PaxosMessage;
+import meridian.storage.StateFlush;
+import org.junit.jupiter.api.Test;
+
+/// Damage to the state while a replica joins, catches up or leaves (rules M3, M15).
+class DamageDuringChangesTest {
+  private static final NodeId D = new NodeId(4);
+
+  private final TransferBench bench = new TransferBench();
+
+  DamageDuringChangesTest() {
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, "old", 1, A, B, C);
+    bench.run(200_000, A, B, C);
+    bench.run(1_000_000, A, B);
+    bench.write(A, "missed", 2_000, A, B);
+    bench.run(200_000, A, B);
+  }
+
+  /// D fails as it replaces B. C needs A's state, and only B can repair that.
+  @Test
+  void aMemberBeforeRepairsTheLeader() {
+    bench.machines.put(D, bench.new Machine(D, bench.now()));
+    tell(A, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, C, D)));
+    for (int i = 0; i < 100 && replica(A).group().configuration().number() == 0; i++) {
+      bench.run(50_000, A, B, D);
+    }
+    assertEquals(List.of(A, C, D), replica(A).group().configuration().members());
+    assertTrue(bench.machines.get(A).disk.corruptVersion(SHARD, Key.utf8("missed"), new Random(1)));
+
+    bench.run(20_000_000, A, B, C);
+
+    bench.write(A, "new", 1, A, B, C);
+    assertTrue(replica(A).ledger().latest(Key.utf8("new")).isPresent(), "the shard has stalled");
+    bench.catchUp(A);
+  }
+
+  @Test
+  void damagedTablesOfTheLastPieceAreWrittenAgain() {
+    TransferBench.Machine receiver = bench.machines.get(C);
+    receiver.isStuck = true;
+    for (int i = 0; i < 100 && receiver.flushes.stream().noneMatch(this::isLastPiece); i++) {
+      bench.endFlush(C);
+      bench.run(50_000, A, B, C);
+    }
+    long slot = receiver.flushes.element().tables().slot();
+
+    endFlushWithDamagedTables();
+
+    assertEquals(slot, bench.slot(C));
+    bench.catchUp(A);
+  }
+
+  @Test
+  void damagedTablesDoNotStopAnErasure() {
+    bench.machines.get(C).isStuck = true;
+    Configuration next = replica(C).group().configuration().next(List.of(A, B));
+    tell(C, new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, next, PaxosMessage.Wish.LEAVE));
+
+    endFlushWithDamagedTables();
+
+    assertEquals(Optional.empty(), bench.machines.get(C).state.tables(SHARD));
+  }
+
+  private boolean isLastPiece(StateFlush flush) {
+    return flush.tables().slot() > bench.slot(C);
+  }
+
+  private void endFlushWithDamagedTables() {
+    TransferBench.Machine machine = bench.machines.get(C);
+    StateFlush flush = machine.flushes.remove();
+    machine.state.flush(flush);
+    assertTrue(machine.disk.corruptTables(SHARD, new Random(1)));
+    machine.isStuck = false;
+    bench.step(C, new Input.Flushed(SHARD, flush.tables().slot()));
+  }
+
+  private void tell(NodeId to, Message message) {
+    bench.step(to, new Input.Deliver(A, Timestamp.ZERO, message));
+  }
+
+  private ShardReplica replica(NodeId node) {
+    return bench.machines.get(node).replica();
+  }
+}
