@@ -163,13 +163,15 @@ final class StateCodec {
     out.number(2, row.slot());
     out.message(3, row.row(), RecordCodec::row);
     ModelCodec.ts(out, 4, row.horizon());
+    out.optional(5, row.configuration(), RecordCodec::configuration);
   }
 
   private static RepairRow repairRow(WireReader in) throws BadMessage {
     ShardId shard = shard(in, 1);
     long slot = in.natural(2);
     SnapshotRow row = in.message(3, RecordCodec::row);
-    return new RepairRow(shard, slot, row, ModelCodec.ts(in, 4));
+    return new RepairRow(
+        shard, slot, row, ModelCodec.ts(in, 4), in.optional(5, RecordCodec::configuration));
   }
 
   private static void outcomeFetch(WireWriter out, OutcomeFetch fetch) {
@@ -187,6 +189,7 @@ final class StateCodec {
     out.optional(3, repair.outcome(), RecordCodec::txnRecord);
     ModelCodec.ts(out, 4, repair.watermark());
     out.number(5, repair.slot());
+    out.optional(6, repair.configuration(), RecordCodec::configuration);
   }
 
   private static OutcomeRepair outcomeRepair(WireReader in) throws BadMessage {
@@ -195,6 +198,7 @@ final class StateCodec {
         in.message(2, ModelCodec::txnId),
         in.optional(3, RecordCodec::txnRecord),
         ModelCodec.ts(in, 4),
-        in.natural(5));
+        in.natural(5),
+        in.optional(6, RecordCodec::configuration));
   }
 }

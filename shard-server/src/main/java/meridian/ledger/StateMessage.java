@@ -179,8 +179,18 @@ public sealed interface StateMessage extends Message {
   /// What a peer has stored of a key, as of a slot.
   ///
   /// @param horizon nothing is missing that was the newest at this timestamp or later
-  record RepairRow(ShardId shard, long slot, SnapshotRow row, Timestamp horizon)
-      implements StateMessage {}
+  /// @param configuration the sender's newest (rule N13); earlier releases omit it
+  record RepairRow(
+      ShardId shard,
+      long slot,
+      SnapshotRow row,
+      Timestamp horizon,
+      Optional<Configuration> configuration)
+      implements StateMessage {
+    public RepairRow(ShardId shard, long slot, SnapshotRow row, Timestamp horizon) {
+      this(shard, slot, row, horizon, Optional.empty());
+    }
+  }
 
   /// The stored outcome of a transaction was found corrupt: does a peer have it whole?
   record OutcomeFetch(ShardId shard, TxnId txn) implements StateMessage {}
@@ -191,7 +201,18 @@ public sealed interface StateMessage extends Message {
   /// @param watermark whatever began at or before this, and is not known, is to be forgotten
   /// @param slot the last slot that the peer has applied; 0 if its state is not whole, and from a
   ///   release that does not send it
+  /// @param configuration the sender's newest (rule N13); earlier releases omit it
   record OutcomeRepair(
-      ShardId shard, TxnId txn, Optional<TxnRecord> outcome, Timestamp watermark, long slot)
-      implements StateMessage {}
+      ShardId shard,
+      TxnId txn,
+      Optional<TxnRecord> outcome,
+      Timestamp watermark,
+      long slot,
+      Optional<Configuration> configuration)
+      implements StateMessage {
+    public OutcomeRepair(
+        ShardId shard, TxnId txn, Optional<TxnRecord> outcome, Timestamp watermark, long slot) {
+      this(shard, txn, outcome, watermark, slot, Optional.empty());
+    }
+  }
 }

@@ -4,12 +4,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import meridian.ledger.Ledger;
 import meridian.ledger.StateMessage;
+import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -52,9 +51,6 @@ public final class Damage {
   /// More answers do not wait for a flush. What is still damaged is asked for again.
   private static final int ANSWERS_MAX = 8;
 
-  /// Bounds the memory for past requests. Forgetting one instead could drop a slow peer's answers.
-  private static final int REQUEST_HASHES_MAX = 4_093;
-
   /// What a peer has sent in place of something damaged.
   interface Answer {
     /// What to write, given the tables on disk, if it helps.
@@ -74,9 +70,6 @@ public final class Damage {
   private final SortedMap<Key, Long> keysAsked = new TreeMap<>();
 
   private final SortedMap<TxnId, Long> outcomesAsked = new TreeMap<>();
-
-  /// Of each peer and record that was requested since the start or the last rebuild.
-  private final SortedSet<Integer> requestHashes = new TreeSet<>();
 
   private long timesMet;
   private long repairsStored;
@@ -122,20 +115,9 @@ public final class Damage {
     }
   }
 
-  /// Drops the answers that wait or are in transit. What is still damaged is asked for again.
+  /// Drops the answers that wait. What is still damaged is asked for again.
   void dropAnswers() {
     answers.clear();
-    requestHashes.clear();
-  }
-
-  /// Whether a peer may have been asked for a key or an outcome since the last rebuild. An answer
-  /// names no ballot, so nothing else tells its age (rule N13).
-  boolean mayHaveAsked(NodeId peer, Object what) {
-    return requestHashes.contains(hash(peer, what));
-  }
-
-  private static int hash(NodeId peer, Object what) {
-    return Math.floorMod(31 * what.hashCode() + peer.number(), REQUEST_HASHES_MAX);
   }
 
   /// Takes answers that were kept, until one helps.
@@ -173,10 +155,7 @@ public final class Damage {
     timesMet++;
     asked.values().removeIf(micros -> now.monotonicMicros() - micros > REPAIR_MICROS);
     if (asked.putIfAbsent(what, now.monotonicMicros()) == null) {
-      for (NodeId peer : others.get()) {
-        requestHashes.add(hash(peer, what));
-        out.send(peer, request);
-      }
+      others.get().forEach(replica -> out.send(replica, request));
     }
   }
 
@@ -252,11 +231,11 @@ public final class Damage {
   /// Sends a peer what this replica has of a key.
   ///
   /// @throws CorruptRecord if the tables are stored damaged; the next flush writes them anew
-  void onRepairFetch(StateMessage.RepairFetch m, NodeId from, Effects out) {
-    out.send(from, stored(m.key()));
+  void onRepairFetch(StateMessage.RepairFetch m, NodeId from, Configuration newest, Effects out) {
+    out.send(from, stored(m.key(), newest));
   }
 
-  private StateMessage.RepairRow stored(Key key) {
+  private StateMessage.RepairRow stored(Key key, Configuration newest) {
     try {
       KeyRange point = KeyRange.point(key);
       FlushedRead<StatePiece> read =
@@ -268,26 +247,32 @@ public final class Damage {
           piece.rows().isEmpty() ? new SnapshotRow(key, List.of()) : piece.rows().getFirst();
       Timestamp cutOff = piece.isLast() ? Timestamp.ZERO : row.versions().getLast().ts();
       long slot = flushed.isWhole() ? flushed.slot() : 0;
-      return new StateMessage.RepairRow(shard, slot, row, Timestamp.max(flushed.horizon(), cutOff));
+      return new StateMessage.RepairRow(
+          shard, slot, row, Timestamp.max(flushed.horizon(), cutOff), Optional.of(newest));
     } catch (CorruptRecord damagedHereToo) {
       // What is newer than the damage here may be what is damaged there; what is missing means
       // nothing.
       FlushedRead<SnapshotRow> read =
           FlushedRead.of(state, shard, () -> state.legible(shard, key, repairBytesMax));
-      return new StateMessage.RepairRow(shard, 0, read.result(), read.tables().horizon());
+      return new StateMessage.RepairRow(
+          shard, 0, read.result(), read.tables().horizon(), Optional.of(newest));
     }
   }
 
   /// Sends a peer what this replica knows of a transaction.
   ///
   /// @throws CorruptRecord if the outcome is stored damaged here too
-  void onOutcomeFetch(StateMessage.OutcomeFetch m, NodeId from, Ledger ledger, Effects out) {
+  void onOutcomeFetch(
+      StateMessage.OutcomeFetch m, NodeId from, Configuration newest, Ledger ledger, Effects out) {
     Optional<TxnRecord> outcome = ledger.versions().outcome(m.txn());
     long slot = ledger.isWhole() ? ledger.slot() : 0;
     // Not the watermark itself: an earlier release goes by this timestamp alone, and the watermark
     // passes transactions that are still undecided here.
     Timestamp settled = ledger.resolvedThrough();
-    out.send(from, new StateMessage.OutcomeRepair(shard, m.txn(), outcome, settled, slot));
+    out.send(
+        from,
+        new StateMessage.OutcomeRepair(
+            shard, m.txn(), outcome, settled, slot, Optional.of(newest)));
   }
 
   /// What must be written to replace damaged versions by what a peer has sent of their key, if that

@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import java.util.Optional;
 import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
@@ -11,8 +12,7 @@ final class LostHistory {
   private LostHistory() {}
 
   /// @param newest the last configuration that the receiver knows
-  /// @param damage of the receiver
-  static boolean mayBeIn(StateMessage message, NodeId from, Configuration newest, Damage damage) {
+  static boolean mayBeIn(StateMessage message, NodeId from, Configuration newest) {
     if (!newest.isAfterRebuild()) {
       return false;
     }
@@ -20,8 +20,8 @@ final class LostHistory {
     return switch (message) {
       case StateMessage.SnapshotOffer offer -> !isPeer || isLost(offer.ballot(), newest);
       case StateMessage.SnapshotChunk chunk -> !isPeer || isLost(chunk.ballot(), newest);
-      case StateMessage.RepairRow m -> !isPeer || !damage.mayHaveAsked(from, m.row().key());
-      case StateMessage.OutcomeRepair m -> !isPeer || !damage.mayHaveAsked(from, m.txn());
+      case StateMessage.RepairRow row -> !isPeer || isLost(row.configuration(), newest);
+      case StateMessage.OutcomeRepair m -> !isPeer || isLost(m.configuration(), newest);
       case StateMessage.SnapshotFetch m -> false;
       case StateMessage.RepairFetch m -> false;
       case StateMessage.OutcomeFetch m -> false;
@@ -29,11 +29,18 @@ final class LostHistory {
     };
   }
 
+  private static boolean isLost(Ballot ballot, Configuration newest) {
+    return isLost(ballot.configuration(), newest);
+  }
+
+  private static boolean isLost(Optional<Configuration> ofSender, Configuration newest) {
+    return ofSender.isPresent() && isLost(ofSender.get().number(), newest);
+  }
+
   /// The configuration before an ordinary change may still have a leader, even if the change is the
   /// thousandth and looks like a rebuild.
-  private static boolean isLost(Ballot ballot, Configuration newest) {
+  private static boolean isLost(int configuration, Configuration newest) {
     int oldestLive = newest.isRebuilt() ? newest.number() : newest.number() - 1;
-    return ballot.configuration() / Configuration.REBUILD_STEP
-        < oldestLive / Configuration.REBUILD_STEP;
+    return configuration / Configuration.REBUILD_STEP < oldestLive / Configuration.REBUILD_STEP;
   }
 }

@@ -249,7 +249,7 @@ public final class ShardReplica implements StateMachine {
   }
 
   void on(StateMessage message, NodeId from, Now now, Effects out) {
-    if (LostHistory.mayBeIn(message, from, group.configuration(), damage)) {
+    if (LostHistory.mayBeIn(message, from, group.configuration())) {
       return;
     }
     switch (message) {
@@ -266,11 +266,12 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.SnapshotChunk m when transfer.isLateRefusal(m, from) -> {}
       case StateMessage.SnapshotChunk m -> orRepair(() -> onChunk(m, now, out), now, out);
       case StateMessage.RepairFetch m ->
-          orRepair(() -> damage.onRepairFetch(m, from, out), now, out);
+          orRepair(() -> damage.onRepairFetch(m, from, group.configuration(), out), now, out);
       case StateMessage.Holding m -> {} // The control plane has asked for it.
       case StateMessage.RepairRow m -> onRepairRow(m, from, out);
       case StateMessage.OutcomeFetch m ->
-          orRepair(() -> damage.onOutcomeFetch(m, from, ledger(), out), now, out);
+          orRepair(
+              () -> damage.onOutcomeFetch(m, from, group.configuration(), ledger(), out), now, out);
       case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
     }
   }

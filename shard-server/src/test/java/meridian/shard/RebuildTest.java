@@ -212,6 +212,7 @@ class RebuildTest {
     bench.letters.clear();
     continueWithC();
     addB();
+    replica(C).damage().met(Key.utf8("k"), bench.now(), new Effects());
 
     bench.step(C, new Input.Deliver(A, Timestamp.ZERO, late));
 
@@ -242,7 +243,6 @@ class RebuildTest {
       bench.write(A, "k", 2, A, B);
     }
     bench.run(200_000, A, B);
-    replica(C).damage().met(Key.utf8("k"), bench.now(), new Effects());
     tell(B, new StateMessage.RepairFetch(SHARD, Key.utf8("k")));
     Message late = bench.letters.getLast().message();
     bench.letters.clear();
