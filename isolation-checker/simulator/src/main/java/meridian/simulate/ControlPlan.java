@@ -57,11 +57,13 @@ record ControlPlan(
     Set<Ingredient> mix = Ingredient.draw(chance.split("mix"));
     // Episodes lose servers, and only when the cluster can bear it.
     mix.remove(Ingredient.LOST_SERVER);
+    Tuning tuning = tuning(chance);
+    long farMicros = chance.pick(List.of(1_000L, 10_000L, 40_000L));
     return new ControlPlan(
         firstMap(servers, layout),
         layout,
-        tuning(chance),
-        chance.pick(List.of(1_000L, 10_000L, 40_000L)),
+        Swarm.memory(tuning, 2 * farMicros, chance.split("memory")),
+        farMicros,
         chance.percent(20),
         mix,
         chance.pick(Simulation.all()),

@@ -97,7 +97,7 @@ public final class Swarm {
 
   /// In some runs a few entries fill a node (rule M7). Small flushes shrink the retained log too,
   /// so that followers need the archive (rule M13).
-  private static Tuning memory(Tuning usual, long roundTripMicros, Chance chance) {
+  static Tuning memory(Tuning usual, long roundTripMicros, Chance chance) {
     if (!chance.percent(LITTLE_MEMORY_PERCENT)) {
       return usual;
     }
