@@ -281,11 +281,24 @@ public final class Planner {
                 .formatted(from.shard().id(), member));
       }
     }
-    return members.stream()
+    return withoutDraining(from.shard().id(), keys, members).stream()
         .sorted(
             Comparator.<NodeId, Boolean>comparing(node -> !isUp.test(node))
                 .thenComparingLong(this::firstOf))
         .toList();
+  }
+
+  /// Replaces draining servers where another can take the replica. Otherwise splits can add
+  /// replicas to a dead server faster than the steward moves them away (rule N10).
+  private List<NodeId> withoutDraining(ShardId from, KeyRange keys, List<NodeId> members) {
+    List<NodeId> next = members;
+    for (NodeId member : members) {
+      if (map.node(member).orElseThrow().state() == State.DRAINING) {
+        Shard heir = new Shard(new ShardMap.Shard(from, keys, 0, next), 0);
+        next = relieve(heir, member).map(Order::members).orElse(next);
+      }
+    }
+    return next;
   }
 
   /// At most how many bytes a shard has from a key on, as far as was reported.

@@ -342,4 +342,19 @@ class CutterTest {
     assertFalse(map.cuts().isChanging());
     assertTrue(map.cuts().automatic().contains(Key.utf8("t")));
   }
+
+  @Test
+  void aSplitGivesADrainingServerAReplicaOnlyIfNoOtherCanTakeIt() throws Refused {
+    map = map.with(map.node(new NodeId(3)).orElseThrow().in(State.DRAINING));
+    down.addAll(nodes(3, 4));
+    assertEquals(Set.copyOf(nodes(1, 2, 5)), foundersOfASplit());
+
+    // The only other server would put a majority into one region.
+    down.add(new NodeId(5));
+    assertEquals(Set.copyOf(nodes(1, 2, 3)), foundersOfASplit());
+  }
+
+  private Set<NodeId> foundersOfASplit() throws Refused {
+    return Set.copyOf(cutter().split(S1, Key.utf8("m")).shard(S2).orElseThrow().members());
+  }
 }
