@@ -8,11 +8,12 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.backup.RowParser.Parsed;
+import meridian.csv.CsvOptions;
 import meridian.csv.CsvReader;
 import meridian.csv.Formulas;
 import meridian.csv.MalformedCsvException;
@@ -60,22 +61,28 @@ final class Csv {
     private final List<String> columns;
     private long number;
 
-    Parser(InputStream from) throws IOException {
+    Parser(InputStream from, CsvOptions options) throws IOException {
       try {
-        in = new CsvReader(from);
+        in = new CsvReader(from, options, Parser::isHeader);
       } catch (MalformedCsvException notCsv) {
         throw refusal(notCsv);
       }
       columns = in.header().stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
-      if (!isNamedOnce(TextRow.KEY) || !isNamedOnce(TextRow.VALUE)) {
+      if (!isHeader(columns)) {
         throw new BackupException(
             Exit.DATA,
             "the first line does not name the columns key and value, once each: " + in.header());
       }
     }
 
-    private boolean isNamedOnce(String column) {
-      return Collections.frequency(columns, column) == 1;
+    private static boolean isHeader(List<String> names) {
+      return Stream.of(TextRow.KEY, TextRow.VALUE)
+          .allMatch(column -> names.stream().filter(column::equalsIgnoreCase).count() == 1);
+    }
+
+    @Override
+    public List<String> notices() {
+      return Stream.concat(in.titleNotice().stream(), in.totalNotice().stream()).toList();
     }
 
     @Override

@@ -1,11 +1,14 @@
 package meridian.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import meridian.client.Database;
+import meridian.csv.CsvOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -38,6 +41,24 @@ public final class ImportCommand extends TextCommand {
       defaultValue = "abort")
   private BadRows bad = BadRows.abort;
 
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description = "Of a CSV file that is not Unicode, such as windows-1252.")
+  private Optional<Charset> encoding = Optional.empty();
+
+  @Option(
+      names = "--separator",
+      paramLabel = "CHARACTER",
+      description = "Of a CSV file; otherwise the header's comma, semicolon or tab.")
+  private Optional<Character> separator = Optional.empty();
+
+  @Option(
+      names = "--header-line",
+      paramLabel = "NUMBER",
+      description = "Of a CSV file; the lines above it are skipped.")
+  private Optional<Integer> headerLine = Optional.empty();
+
   /// What to do with them.
   enum BadRows {
     abort,
@@ -48,24 +69,40 @@ public final class ImportCommand extends TextCommand {
     super("; run the same command again: rows that are in already are written once more");
   }
 
+  private CsvOptions csvOptions() {
+    try {
+      return new CsvOptions(encoding, separator, headerLine, Optional.empty());
+    } catch (IllegalArgumentException invalid) {
+      throw new BackupException(Exit.USAGE, String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  private RowParser parser(InputStream from) throws IOException {
+    TextFormat as = format(file);
+    return as == TextFormat.CSV ? new Csv.Parser(from, csvOptions()) : as.parser(from);
+  }
+
   @Override
   void run(PrintWriter err) throws IOException {
-    TextFormat as = format(file);
+    if (format(file) != TextFormat.CSV && !csvOptions().equals(CsvOptions.NONE)) {
+      throw new BackupException(
+          Exit.USAGE, "--encoding, --separator and --header-line need --format csv");
+    }
     boolean skipsBad = bad == BadRows.skip;
     // A pipe can be read only once.
     if (file.isPresent() && Files.isRegularFile(file.get()) && !skipsBad) {
-      try (RowParser rows = as.parser(Files.newInputStream(file.get()))) {
+      try (RowParser rows = parser(Files.newInputStream(file.get()))) {
         new ImportRun(rows, false, err).run("checked", row -> {});
       }
     }
-    try (RowParser rows =
-            as.parser(file.isPresent() ? Files.newInputStream(file.get()) : System.in);
+    try (RowParser rows = parser(file.isPresent() ? Files.newInputStream(file.get()) : System.in);
         Database database = open()) {
       var writer = new BatchWriter(database);
       try {
         new ImportRun(rows, skipsBad, err)
             .run("imported", row -> writer.put(row.key(), row.value().orElseThrow()));
       } finally {
+        rows.notices().forEach(err::println);
         writer.finish(); // of standard input, what came before a bad row is in
       }
     }

@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// Reads rows from text.
@@ -20,4 +21,9 @@ interface RowParser extends Closeable {
 
   /// The line at which that row begins.
   long number();
+
+  /// What the user should know about how the text so far was read.
+  default List<String> notices() {
+    return List.of();
+  }
 }

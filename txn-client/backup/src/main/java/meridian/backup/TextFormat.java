@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import meridian.csv.CsvOptions;
 
 /// How rows are written for other programs, and read from them.
 enum TextFormat {
@@ -33,7 +34,7 @@ enum TextFormat {
 
     @Override
     RowParser parser(InputStream from) throws IOException {
-      return new Csv.Parser(from);
+      return new Csv.Parser(from, CsvOptions.NONE);
     }
   };
 

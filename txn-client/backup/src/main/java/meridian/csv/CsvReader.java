@@ -11,10 +11,11 @@ import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
+import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Reads RFC 4180 records below a header line.
@@ -28,8 +29,8 @@ public final class CsvReader implements Closeable {
   private static final int HEADER_CHARS_MAX = 64_000;
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*+\"");
 
-  /// Tells Excel the separator.
-  private static final Pattern SEPARATOR_LINE = Pattern.compile("sep=(.)\\R");
+  private static final List<Optional<String>> CLOSING_FENCE = List.of(Optional.of(Preamble.FENCE));
+  private static final Pattern TOTAL = Pattern.compile("(?i)(grand )?totals?:?|sum:?");
 
   private final CsvParser parser;
   private final char separator;
@@ -40,7 +41,9 @@ public final class CsvReader implements Closeable {
   private final int width;
 
   /// The lines before those that the parser reads.
-  private final long linesSkipped;
+  private final Preamble preamble;
+
+  private Optional<Row> last = Optional.empty();
 
   private long line;
   private long recordChars;
@@ -57,34 +60,48 @@ public final class CsvReader implements Closeable {
     }
   }
 
-  /// Reads the header.
+  /// Reads the first line as the header.
   public CsvReader(InputStream from) throws IOException {
-    BufferedReader text = Decoding.of(from);
-    String start = peek(text);
-    Matcher told = SEPARATOR_LINE.matcher(start);
-    boolean isTold = told.lookingAt();
-    linesSkipped = isTold ? 1 : 0;
-    if (isTold) {
+    this(from, CsvOptions.NONE, names -> true);
+  }
+
+  /// Reads the header, and skips the titles above it.
+  ///
+  /// @param isHeader recognizes its names; if no line has them, the first one is the header
+  public CsvReader(InputStream from, CsvOptions options, Predicate<List<String>> isHeader)
+      throws IOException {
+    this(Decoding.of(from, options.encoding()), options, isHeader);
+  }
+
+  private CsvReader(BufferedReader text, CsvOptions options, Predicate<List<String>> isHeader)
+      throws IOException {
+    preamble = Preamble.of(peek(text).lines().toList(), options, isHeader);
+    for (int i = 0; i < preamble.lines().size(); i++) {
       var ignored = text.readLine();
     }
+    String start = peek(text);
     String names =
         QUOTED
-            .matcher(start.substring(isTold ? told.end() : 0))
+            .matcher(start)
             .replaceAll("name")
             .lines()
             .filter(one -> !one.isBlank())
             .findFirst()
             .orElse("");
-    separator = isTold ? told.group(1).charAt(0) : separatorOf(names);
+    separator = options.separator().or(preamble::separator).orElse(separatorOf(names));
     isHeaderQuoted = start.startsWith("\"");
     parser =
         CsvFactory.builder()
             .enable(CsvParser.Feature.EMPTY_UNQUOTED_STRING_AS_NULL)
+            .enable(CsvParser.Feature.ONLY_UNQUOTED_NULL_VALUES_AS_NULL)
             .configure(CsvParser.Feature.TRIM_SPACES, isPadded(names))
             .build()
             .createParser(new Bounded(text));
     parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
     List<String> all = readHeader();
+    if (options.nullText().isPresent()) {
+      parser.setSchema(parser.getSchema().withNullValue(options.nullText().get()));
+    }
     width = all.size();
     while (!all.isEmpty() && all.getLast().isEmpty()) {
       all.removeLast(); // a separator at the end of the line
@@ -106,9 +123,25 @@ public final class CsvReader implements Closeable {
     return start.toString();
   }
 
-  private static char separatorOf(String names) {
+  /// The fields of one line, as if it were the header; none if it is not CSV.
+  static List<String> cells(String line, Optional<Character> separator) throws IOException {
+    var options = new CsvOptions(Optional.empty(), separator, Optional.of(1), Optional.empty());
+    try (var csv = new CsvReader(new BufferedReader(new StringReader(line)), options, _ -> true)) {
+      return csv.header();
+    } catch (MalformedCsvException notCsv) {
+      return List.of();
+    }
+  }
+
+  static char separatorOf(String names) {
     return (char)
-        names.chars().filter(c -> c == ',' || c == ';' || c == '\t').findFirst().orElse(',');
+        QUOTED
+            .matcher(names)
+            .replaceAll("")
+            .chars()
+            .filter(c -> c == ',' || c == ';' || c == '\t')
+            .findFirst()
+            .orElse(',');
   }
 
   private boolean isPadded(String names) {
@@ -125,7 +158,8 @@ public final class CsvReader implements Closeable {
     var all = new ArrayList<String>();
     names.orElse(List.of()).forEach(name -> all.add(name.orElse("").strip()));
     if (!all.stream().allMatch(Decoding::isValid)) {
-      throw new MalformedCsvException(line, "the file is not text: save it as CSV in UTF-8");
+      throw new MalformedCsvException(
+          line, "the file is not text: save it as CSV in UTF-8, or name its --encoding");
     }
     return all;
   }
@@ -149,10 +183,38 @@ public final class CsvReader implements Closeable {
   /// @throws MalformedCsvException if quotes are misplaced
   public Optional<Row> next() throws IOException {
     Optional<List<Optional<String>>> fields = record();
-    while (header.size() > 1 && fields.isPresent() && isSpace(fields.get())) {
+    while (fields.isPresent() && isFiller(fields.get())) {
       fields = record();
     }
-    return fields.map(this::row);
+    Optional<Row> row = fields.map(this::row);
+    if (row.isPresent() && !row.get().isBlank()) {
+      last = row;
+    }
+    return row;
+  }
+
+  /// Tells of the text that was skipped above the header.
+  public Optional<String> titleNotice() {
+    return preamble.notice();
+  }
+
+  /// Warns if the last record looks like a spreadsheet's totals. Only the user knows whether it is.
+  public Optional<String> totalNotice() {
+    return last.filter(
+            row ->
+                row.fields().stream()
+                    .flatMap(Optional::stream)
+                    .limit(1)
+                    .anyMatch(TOTAL.asMatchPredicate()))
+        .map(
+            row ->
+                "notice: line %d looks like a row of totals, and was treated as any other row"
+                    .formatted(row.line()));
+  }
+
+  private boolean isFiller(List<Optional<String>> fields) {
+    return (header.size() > 1 && isSpace(fields))
+        || (fields.equals(CLOSING_FENCE) && preamble.opensFence());
   }
 
   private static boolean isSpace(List<Optional<String>> fields) {
@@ -166,7 +228,9 @@ public final class CsvReader implements Closeable {
     }
     Optional<String> problem = Optional.empty();
     if (!fields.stream().allMatch(field -> Decoding.isValid(field.orElse("")))) {
-      problem = Optional.of("it is not UTF-8: convert the file");
+      problem =
+          Optional.of(
+              "it is not UTF-8: convert the file, or add an option such as --encoding windows-1252");
     } else if (fields.size() != header.size() || count > width) {
       problem =
           Optional.of(
@@ -185,7 +249,7 @@ public final class CsvReader implements Closeable {
       if (parser.nextToken() != JsonToken.START_ARRAY) {
         return Optional.empty();
       }
-      line = linesSkipped + parser.currentLocation().getLineNr();
+      line = (long) preamble.lines().size() + parser.currentLocation().getLineNr();
       var fields = new ArrayList<Optional<String>>();
       for (JsonToken token = parser.nextToken();
           token != JsonToken.END_ARRAY && token != null;
@@ -207,7 +271,7 @@ public final class CsvReader implements Closeable {
     return message.startsWith("Unexpected character")
         ? ("text follows a closing quote in line %d: enclose the whole field in quotes, and double"
                 + " the quotes within it")
-            .formatted(linesSkipped + parser.currentLocation().getLineNr())
+            .formatted((long) preamble.lines().size() + parser.currentLocation().getLineNr())
         : message;
   }
 

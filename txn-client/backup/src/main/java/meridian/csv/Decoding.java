@@ -8,8 +8,9 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
-/// Decodes UTF-8, UTF-16 or UTF-32. An invalid byte spoils only its own field.
+/// Decodes UTF-8, UTF-16, UTF-32 or a named encoding. An invalid byte spoils only its own field.
 final class Decoding {
   /// Replaces invalid bytes. It is half of a surrogate pair, which no valid input decodes to.
   private static final char NOT_TEXT = Character.MIN_LOW_SURROGATE;
@@ -17,15 +18,17 @@ final class Decoding {
   private Decoding() {}
 
   /// The characters of a stream, without a byte order mark.
-  static BufferedReader of(InputStream from) throws IOException {
+  static BufferedReader of(InputStream from, Optional<Charset> encoding) throws IOException {
     var bytes = new BufferedInputStream(from);
     var text =
         new BufferedReader(
             new InputStreamReader(
                 bytes,
-                charset(bytes)
+                encoding
+                    .orElse(charset(bytes))
                     .newDecoder()
                     .onMalformedInput(CodingErrorAction.REPLACE)
+                    .onUnmappableCharacter(CodingErrorAction.REPLACE)
                     .replaceWith(String.valueOf(NOT_TEXT))));
     text.mark(1);
     if (text.read() != '\uFEFF') {

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,24 @@ class CsvReaderTest {
           List.of("a|b", "2:é|😀"),
           read(new ByteArrayInputStream("a;b\né;😀".getBytes(charset))),
           charset);
+    }
+  }
+
+  @Test
+  void titlesAreSkippedAndLinesKeepTheirNumbers() throws IOException {
+    byte[] text = "Café, 2024\r\n;\r\nkey;value\r\né;1\r\n".getBytes(StandardCharsets.ISO_8859_1);
+    var options =
+        new CsvOptions(
+            Optional.of(StandardCharsets.ISO_8859_1),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    try (var csv =
+        new CsvReader(new ByteArrayInputStream(text), options, names -> names.contains("key"))) {
+      assertEquals(
+          new CsvReader.Row(4, List.of(Optional.of("é"), Optional.of("1")), Optional.empty()),
+          csv.next().orElseThrow());
+      assertTrue(csv.titleNotice().orElseThrow().endsWith("skipped: Café, 2024"));
     }
   }
 

@@ -20,11 +20,9 @@ final class BulkInsert implements AutoCloseable {
   private final List<Fields> columns;
   private final PreparedStatement insert;
 
-  /// @param hasSemicolons whether the rows come from a file with that separator
-  BulkInsert(
-      Connection connection, String table, List<ColumnDefinition> targets, boolean hasSemicolons)
+  BulkInsert(Connection connection, String table, List<ColumnDefinition> targets)
       throws SQLException {
-    this.columns = targets.stream().map(column -> new Fields(column, hasSemicolons)).toList();
+    this.columns = targets.stream().map(Fields::new).toList();
     var names = new StringJoiner(", ");
     var values = new StringJoiner(", ");
     var arrays = new StringJoiner(", ");

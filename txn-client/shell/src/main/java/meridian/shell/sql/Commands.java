@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.csv.CsvOptions;
 import meridian.shell.ClusterCommands;
 import meridian.shell.Exit;
 import meridian.shell.ShellError;
@@ -42,8 +43,8 @@ final class Commands {
           new Command(
               ".import",
               "\\copy",
-              ".import [--skip] FILE TABLE",
-              "puts the rows of a CSV file into a table; --skip leaves bad ones out"),
+              ".import [OPTIONS] FILE TABLE",
+              "puts the rows of a CSV file into a table"),
           new Command(".dump", "", ".dump [TABLE]", "writes statements that make all of it again"),
           new Command(".check", "", ".check [TABLE]", "looks whether indexes fit their tables"),
           new Command(".timer", "\\timing", ".timer [on|off]", "says how long statements take"),
@@ -214,19 +215,25 @@ final class Commands {
   /// the other way.
   private void importFile(List<String> arguments) throws SQLException {
     var words = new ArrayList<>(arguments);
-    boolean skips = words.remove("--skip");
-    words.remove("--csv"); // sqlite3 has to be told
-    if (words.size() >= 3 && words.get(1).equalsIgnoreCase("to")) {
-      shell.exportFile(path(words.get(2)), words.getFirst());
+    ImportOptions options = ImportOptions.takeFrom(words);
+    if (words.size() == 2) {
+      shell.importFile(path(words.getFirst()), words.getLast(), options);
       return;
     }
-    boolean isAsPsql = words.size() >= 3 && words.get(1).equalsIgnoreCase("from");
-    if (!isAsPsql && words.size() != 2) {
-      throw usage(".import");
+    if (words.size() < 3 || !words.get(1).matches("(?i)from|to")) {
+      throw new ShellError(Exit.USAGE, usage(".import").getMessage() + "\n" + ImportOptions.HELP);
     }
-    Path file = path(words.get(isAsPsql ? 2 : 0));
-    String table = words.get(isAsPsql ? 0 : 1);
-    shell.importFile(file, table, skips);
+    CsvOptions csv = CopyOptions.parse(words.subList(3, words.size()), options.csv());
+    if (words.get(1).equalsIgnoreCase("from")) {
+      shell.importFile(path(words.get(2)), words.getFirst(), options.with(csv));
+    } else if (csv.encoding().isEmpty()
+        && csv.separator().orElse(',') == ','
+        && options.equals(ImportOptions.of(false))) {
+      shell.exportFile(path(words.get(2)), words.getFirst());
+    } else {
+      throw new ShellError(
+          Exit.USAGE, "\\copy writes only UTF-8 with commas: leave the options out");
+    }
   }
 
   private void dump(Optional<String> name) throws SQLException {
@@ -274,6 +281,7 @@ final class Commands {
     }
     shell.out().println("Everything else is SQL, up to a semicolon: SELECT 1;");
     print(Table.of(List.of("command", "or", "what it does"), rows));
+    shell.out().println(ImportOptions.HELP);
   }
 
   private void print(Table table) {

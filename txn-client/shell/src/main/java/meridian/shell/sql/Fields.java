@@ -14,10 +14,9 @@ import meridian.sql.catalog.ColumnDefinition;
 /// refuses the texts that H2 would misread.
 final class Fields {
   private static final Pattern NUMBER =
-      Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,4})?");
+      Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d+)([eE][+-]?\\d{1,4})?");
   private static final Pattern NOT_FINITE = Pattern.compile("NaN|[+-]?Infinity");
   private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
-  private static final Pattern THOUSANDS = Pattern.compile("[+-]?[1-9]\\d{0,2}\\.\\d{3}");
 
   /// Only a year of four digits shows in which order the parts are.
   private static final Pattern DATE =
@@ -55,17 +54,18 @@ final class Fields {
 
   private final ColumnDefinition column;
   private final Kind kind;
-  private final boolean mayGroupThousands;
 
-  /// @param hasSemicolons whether the file comes from a locale in which 1.234 may be an integer
-  Fields(ColumnDefinition column, boolean hasSemicolons) {
+  Fields(ColumnDefinition column) {
     this.column = column;
     this.kind = Kind.of(column);
-    // A column with three decimals or more expects such numbers, and loses nothing by them.
-    this.mayGroupThousands =
-        hasSemicolons
-            && (kind == Kind.INTEGER
-                || column.type().matches("(NUMERIC|DECIMAL)\\(\\d+(, [0-2])?\\)"));
+  }
+
+  static boolean isNumber(String text) {
+    return NUMBER.matcher(text).matches();
+  }
+
+  static boolean isDate(String text) {
+    return DATE.matcher(text).matches();
   }
 
   Kind kind() {
@@ -96,21 +96,15 @@ final class Fields {
     }
     BigDecimal number = new BigDecimal(number(text)).stripTrailingZeros();
     if (number.scale() > 0) {
-      throw invalid(text, "is not an integer", "22018");
+      throw invalid(column, text, "is not an integer", "22018");
     }
     return number.toPlainString();
   }
 
   private String number(String text) throws SQLException {
-    if (!NUMBER.matcher(text).matches()) {
+    if (!isNumber(text)) {
       throw invalid(
-          text,
-          "is not a number: write it like -1234.5, without a unit or thousands separators",
-          "22018");
-    }
-    if (mayGroupThousands && THOUSANDS.matcher(text).matches()) {
-      throw invalid(
-          text, "is ambiguous: the point may separate thousands; remove it, or round", "22018");
+          column, text, "is not a number: write it like -1234.5, without a unit", "22018");
     }
     return text;
   }
@@ -121,14 +115,14 @@ final class Fields {
       return date.group(2).equals("-") ? text : date.replaceFirst("$1-$3-$4$5");
     }
     if (!COMPACT_DATE.matcher(text).matches()) {
-      throw invalid(text, "is not an unambiguous date: write it like 2024-01-31", "22007");
+      throw invalid(column, text, "is not an unambiguous date: write it like 2024-01-31", "22007");
     }
     return text;
   }
 
   private String truth(String text) throws SQLException {
     if (!TRUTH.matcher(text).matches()) {
-      throw invalid(text, "is not a boolean: write true or false", "22018");
+      throw invalid(column, text, "is not a boolean: write true or false", "22018");
     }
     return text;
   }
@@ -141,12 +135,15 @@ final class Fields {
     }
     if (text.contains("\\")) {
       throw invalid(
-          text, "is ambiguous: write bytes as \\x and pairs of hexadecimal digits", "22P02");
+          column,
+          text,
+          "is ambiguous: write bytes as \\x and pairs of hexadecimal digits",
+          "22P02");
     }
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private SQLException invalid(String text, String why, String state) {
+  static SQLException invalid(ColumnDefinition column, String text, String why, String state) {
     String shown =
         text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
     return new SQLDataException(

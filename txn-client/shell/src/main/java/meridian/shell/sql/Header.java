@@ -11,7 +11,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.TableDefinition;
 
-/// Matches the names in the first line of a CSV file with the columns of a table.
+/// Matches the names in the header of a CSV file with the columns of a table.
 ///
 /// @param columns those that the file fills
 /// @param positions where the field of each stands in a record
@@ -31,7 +31,7 @@ record Header(List<ColumnDefinition> columns, List<Integer> positions, List<Stri
         (column.isEmpty() ? unknown : ignored).add(RowPrinter.harmless(name));
       } else if (columns.contains(column.get())) {
         throw new ShellError(
-            Exit.FAILED, "the first line of %s names column %s twice".formatted(file, name));
+            Exit.FAILED, "the header of %s names column %s twice".formatted(file, name));
       } else {
         columns.add(column.get());
         positions.add(i);
@@ -42,7 +42,7 @@ record Header(List<ColumnDefinition> columns, List<Integer> positions, List<Stri
     if (!unknown.isEmpty() && !isComplete) {
       throw new ShellError(
           Exit.FAILED,
-          "the first line of %s names a column '%s', and %s has %s%s"
+          "the header of %s names a column '%s', and %s has %s%s"
               .formatted(
                   file,
                   unknown.getFirst(),
@@ -51,11 +51,20 @@ record Header(List<ColumnDefinition> columns, List<Integer> positions, List<Stri
                       .map(ColumnDefinition::name)
                       .collect(Collectors.joining(", ")),
                   columns.isEmpty()
-                      ? "\nhint: the first line must be the header: remove titles above it"
+                      ? "\nhint: the file needs a header; --header-line and --separator say how to find it"
                       : ""));
     }
     ignored.addAll(unknown);
     return new Header(columns, positions, ignored);
+  }
+
+  /// Whether a line with these fields can be the header.
+  static boolean fits(List<String> names, Path file, TableDefinition table) {
+    try {
+      return !of(names, file, table).columns().isEmpty();
+    } catch (ShellError unfit) {
+      return false;
+    }
   }
 
   static boolean isGenerated(ColumnDefinition column) {

@@ -25,7 +25,7 @@ public final class Import {
   private final Connection connection;
   private final SqlSession session;
   private final PrintWriter err;
-  private final boolean skipsBadRows;
+  private final ImportOptions options;
   private final boolean isForPeople;
 
   private long imported;
@@ -35,13 +35,21 @@ public final class Import {
   private boolean isAllIn;
   private long reported;
 
+  /// How the rows of a file get into their table.
+  private record Target(BulkInsert insert, Header header, Notations notations) {}
+
   /// @param skipsBadRows whether a row that cannot be is named and left out, and the rest goes on
   public Import(Connection connection, PrintWriter err, boolean skipsBadRows, boolean isForPeople)
+      throws SQLException {
+    this(connection, err, ImportOptions.of(skipsBadRows), isForPeople);
+  }
+
+  Import(Connection connection, PrintWriter err, ImportOptions options, boolean isForPeople)
       throws SQLException {
     this.connection = connection;
     this.session = connection.unwrap(SqlSession.class);
     this.err = err;
-    this.skipsBadRows = skipsBadRows;
+    this.options = options;
     this.isForPeople = isForPeople;
   }
 
@@ -51,9 +59,11 @@ public final class Import {
       throw new ShellError(
           Exit.USAGE, "an import makes transactions of its own: COMMIT or ROLLBACK first");
     }
-    try (InputStream in = Files.newInputStream(file);
-        var csv = new CsvReader(in)) {
-      return run(csv, file, tableName);
+    try (InputStream in = Files.newInputStream(file)) {
+      TableDefinition table = Commands.table(session.catalog(), tableName);
+      try (var csv = new CsvReader(in, options.csv(), names -> Header.fits(names, file, table))) {
+        return run(csv, file, table);
+      }
     } catch (MalformedCsvException e) {
       throw new ShellError(
           Exit.FAILED,
@@ -75,44 +85,37 @@ public final class Import {
     }
   }
 
-  private String run(CsvReader csv, Path file, String tableName) throws IOException, SQLException {
+  private String run(CsvReader csv, Path file, TableDefinition table)
+      throws IOException, SQLException {
     if (csv.header().isEmpty()) {
       throw new ShellError(Exit.FAILED, file + " is empty");
     }
-    TableDefinition table = Commands.table(session.catalog(), tableName);
+    csv.titleNotice().ifPresent(err::println);
     Header header = Header.of(csv.header(), file, table);
     for (String name : header.ignored()) {
       err.println(
-          "notice: %s has no writable column '%s': it is skipped".formatted(tableName, name));
+          "notice: %s has no writable column '%s': it is skipped".formatted(table.name(), name));
     }
     var progress = new ImportProgress(session, table, file);
-    skip(csv, progress.rowsDone());
     begun = System.nanoTime();
     reported = begun;
-    try (var insert =
-        new BulkInsert(connection, tableName, header.columns(), csv.separator() == ';')) {
-      var batch = new ArrayList<CsvReader.Row>();
-      long chars = 0;
+    List<CsvReader.Row> batch = nextBatch(csv);
+    var notations = new Notations(header, batch, csv.separator(), options, err);
+    long done = progress.rowsDone();
+    reportResumption(done);
+    try (var insert = new BulkInsert(connection, table.name(), header.columns())) {
+      var target = new Target(insert, header, notations);
       boolean warnsOfEmpty = csv.isHeaderQuoted();
-      for (boolean isAtEnd = false; !isAtEnd; ) {
-        Optional<CsvReader.Row> row = csv.next();
-        isAtEnd = row.isEmpty();
-        row.ifPresent(batch::add);
-        if (warnsOfEmpty && row.isPresent() && row.get().fields().contains(Optional.of(""))) {
-          warnsOfEmpty = false;
-          err.println(
-              "notice: line %d: \"\" is an empty text; only an empty field without quotes is NULL"
-                  .formatted(row.get().line()));
-        }
-        chars += row.map(one -> BulkInsert.chars(one.fields())).orElse(0L);
-        if (batch.size() == BulkInsert.ROWS_MAX || chars > BulkInsert.CHARS_MAX || isAtEnd) {
-          chars = 0;
-          insert(insert, header, batch, progress);
-          batch.clear();
-          report();
-        }
+      for (; !batch.isEmpty(); batch = nextBatch(csv)) {
+        int skipped = (int) Math.min(done, batch.size());
+        done -= skipped;
+        List<CsvReader.Row> rows = batch.subList(skipped, batch.size());
+        warnsOfEmpty = warnsOfEmpty && !reportEmptyText(rows);
+        insert(target, rows, progress);
+        report();
       }
     }
+    csv.totalNotice().ifPresent(err::println);
     // If this fails, the store may have forgotten how far we came.
     isAllIn = true;
     progress.finish();
@@ -120,13 +123,37 @@ public final class Import {
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
   }
 
-  /// Passes over what an import that was interrupted has done.
-  private void skip(CsvReader csv, long done) throws IOException {
+  /// The rows of one transaction; none at the end.
+  private static List<CsvReader.Row> nextBatch(CsvReader csv) throws IOException {
+    var batch = new ArrayList<CsvReader.Row>();
+    long chars = 0;
+    while (batch.size() < BulkInsert.ROWS_MAX && chars <= BulkInsert.CHARS_MAX) {
+      Optional<CsvReader.Row> row = csv.next();
+      if (row.isEmpty()) {
+        break;
+      }
+      batch.add(row.get());
+      chars += BulkInsert.chars(row.get().fields());
+    }
+    return batch;
+  }
+
+  /// @return whether there is one
+  private boolean reportEmptyText(List<CsvReader.Row> rows) {
+    for (CsvReader.Row row : rows) {
+      if (row.fields().contains(Optional.of(""))) {
+        err.println(
+            "notice: line %d: \"\" is an empty text; only an empty field without quotes is NULL"
+                .formatted(row.line()));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void reportResumption(long done) {
     if (done == 0) {
       return;
-    }
-    for (long row = 0; row < done; row++) {
-      var ignored = csv.next();
     }
     err.println(
         "goes on after the first "
@@ -137,51 +164,49 @@ public final class Import {
 
   /// Inserts rows in one transaction; if one of them cannot be, the halves by themselves, until
   /// that row is alone.
-  private void insert(
-      BulkInsert insert, Header header, List<CsvReader.Row> rows, ImportProgress progress)
+  private void insert(Target target, List<CsvReader.Row> rows, ImportProgress progress)
       throws SQLException {
     if (rows.size() == 1) {
-      insertOne(insert, header, rows.getFirst(), progress);
+      insertOne(target, rows.getFirst(), progress);
     } else if (!rows.isEmpty()) {
       try {
-        progress.advance(() -> execute(insert, header, rows));
-        imported += withValues(header, rows).size();
+        progress.advance(() -> execute(target, rows));
+        imported += withValues(target.header(), rows).size();
       } catch (SQLException error) {
         if (BulkInsert.isOfStore(error)) {
           throw error;
         }
         int half = rows.size() / 2;
-        insert(insert, header, rows.subList(0, half), progress);
-        insert(insert, header, rows.subList(half, rows.size()), progress);
+        insert(target, rows.subList(0, half), progress);
+        insert(target, rows.subList(half, rows.size()), progress);
       }
     }
   }
 
   /// The transaction commits even if the row is refused. Only that shows that the row is bad, and
   /// not the replica that lacked its parent.
-  private void insertOne(
-      BulkInsert insert, Header header, CsvReader.Row row, ImportProgress progress)
+  private void insertOne(Target target, CsvReader.Row row, ImportProgress progress)
       throws SQLException {
     var refusal = new ArrayList<SQLException>(1);
     progress.advance(
         () -> {
           refusal.clear();
           try {
-            return execute(insert, header, List.of(row));
+            return execute(target, List.of(row));
           } catch (SQLException error) {
             if (BulkInsert.isOfStore(error)) {
               throw error;
             }
             refusal.add(error);
-            return skipsBadRows ? 1 : 0;
+            return options.skipsBadRows() ? 1 : 0;
           }
         });
     if (refusal.isEmpty()) {
-      imported += withValues(header, List.of(row)).size();
+      imported += withValues(target.header(), List.of(row)).size();
       return;
     }
     String what = "line " + row.line() + ": " + Trouble.of(refusal.getFirst()).text();
-    if (!skipsBadRows) {
+    if (!options.skipsBadRows()) {
       throw new ShellError(
           Exit.FAILED,
           what + "\nhint: what comes before it is in; .import --skip goes on without such rows");
@@ -191,16 +216,15 @@ public final class Import {
     bad++;
   }
 
-  private static int execute(BulkInsert insert, Header header, List<CsvReader.Row> rows)
-      throws SQLException {
+  private static int execute(Target target, List<CsvReader.Row> rows) throws SQLException {
     var fields = new ArrayList<List<Optional<String>>>();
-    for (CsvReader.Row row : withValues(header, rows)) {
+    for (CsvReader.Row row : withValues(target.header(), rows)) {
       if (row.problem().isPresent()) {
         throw new SQLException(row.problem().get(), "21S01");
       }
-      fields.add(header.select(row.fields()));
+      fields.add(target.notations().fields(row));
     }
-    insert.execute(fields);
+    target.insert().execute(fields);
     return rows.size();
   }
 

@@ -57,7 +57,7 @@ final class RowLoader {
     }
     SqlSession session = connection.unwrap(SqlSession.class);
     session.setBulkLoad(true);
-    try (var insert = new BulkInsert(connection, table.name(), columns, false)) {
+    try (var insert = new BulkInsert(connection, table.name(), columns)) {
       insert(insert, pending, failures);
       session.upkeep().steps().advance("loading " + table.name(), loaded);
     } finally {

@@ -259,8 +259,8 @@ final class SqlShell implements AutoCloseable {
     }
   }
 
-  void importFile(Path file, String table, boolean skipsBadRows) throws SQLException {
-    var work = new Import(connection, err, skipsBadRows, isForPeople);
+  void importFile(Path file, String table, ImportOptions options) throws SQLException {
+    var work = new Import(connection, err, options, isForPeople);
     String result = interruptibly(() -> work.run(file, table));
     (isForPeople ? terminal : err).println((isForPeople ? "\r" : "") + result);
     err.flush();

@@ -76,7 +76,7 @@ class CsvFilesTest {
             "id\n1.5\n", "line 2: '1.5' in column id is not an integer",
             "id,photo\n1,\\x0\n", "line 2: '\\x0' in column photo is ambiguous",
             "id,ID\n1,2\n", "names column ID twice",
-            "Report\nid\n1\n", "the first line must be the header")
+            "Report\nid\n1\n", "add --header-line 2")
         .forEach(
             (text, cause) -> {
               String said = assertDoesNotThrow(() -> sql.failure(importing(text)));

@@ -1,0 +1,181 @@
+package meridian.shell.sql;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.Month;
+import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.sql.catalog.ColumnDefinition;
+
+/// Dates as spreadsheets format them: `31.01.2024`, `1/31/2024 2:30 PM`, `31 Jan 2024`, `45322`.
+final class DateNotation implements Notation {
+  private static final Pattern PARTS =
+      Pattern.compile(
+          "(\\d{1,4}|\\p{Alpha}{3,9})(?:[-/ ]|\\. ?)(\\d\\d?|\\p{Alpha}{3,9})(?:[-/ ]|[.,] ?)"
+              + "(\\d{4}|\\d\\d?)(?:(?:,? |T)(\\d\\d?:.*))?");
+  private static final Pattern DAY = Pattern.compile("\\d\\d?");
+  private static final Pattern YEAR = Pattern.compile("\\d{2}|\\d{4}");
+  private static final Pattern MIDNIGHT = Pattern.compile("[ T]00?:00(:00(\\.0+)?)?$");
+  private static final Pattern SERIAL = Pattern.compile("\\d{1,6}([.,]\\d+)?");
+  private static final Pattern HALF_DAY =
+      Pattern.compile("(?i)(0?[1-9]|1[0-2])(:[\\d:.]+)\\p{Zs}?([AP])M");
+
+  /// Excel counts a 29 February 1900 and other spreadsheets do not, so they agree only from here.
+  private static final int FIRST_COMMON_SERIAL = 61;
+
+  /// The order of the parts, or the epoch of serial numbers.
+  enum Form {
+    DMY,
+    MDY,
+    YMD,
+    EXCEL,
+    EXCEL1904
+  }
+
+  private final ColumnDefinition column;
+  private final ImportOptions options;
+  private final Optional<Form> order;
+
+  /// @param sample the first values of the column
+  DateNotation(ColumnDefinition column, List<String> sample, ImportOptions options) {
+    this.column = column;
+    this.options = options;
+    List<Form> shown = sample.stream().flatMap(one -> shownOrder(one).stream()).distinct().toList();
+    order =
+        options
+            .dates()
+            .filter(form -> !isSerial(form))
+            .or(() -> shown.size() == 1 ? Optional.of(shown.getFirst()) : Optional.empty());
+  }
+
+  private static boolean isSerial(Form form) {
+    return form == Form.EXCEL || form == Form.EXCEL1904;
+  }
+
+  private static Optional<Form> shownOrder(String text) {
+    Matcher date = PARTS.matcher(text);
+    if (!date.matches() || date.group(3).length() < 4 || isName(date, 1) || isName(date, 2)) {
+      return Optional.empty();
+    }
+    boolean isDayFirst = Integer.parseInt(date.group(1)) > 12;
+    boolean isDaySecond = Integer.parseInt(date.group(2)) > 12;
+    return isDayFirst == isDaySecond
+        ? Optional.empty()
+        : Optional.of(isDayFirst ? Form.DMY : Form.MDY);
+  }
+
+  private static boolean isName(Matcher date, int part) {
+    return Character.isLetter(date.group(part).charAt(0));
+  }
+
+  @Override
+  public String standard(String text) throws SQLException {
+    String iso = iso(text);
+    // A spreadsheet has one type for both, and may write a date with a time of zero.
+    return column.type().equals("DATE") ? MIDNIGHT.matcher(iso).replaceFirst("") : iso;
+  }
+
+  private String iso(String text) throws SQLException {
+    Matcher date = PARTS.matcher(text);
+    if (!date.matches()) {
+      return SERIAL.matcher(text).matches() ? ofSerial(text) : text;
+    }
+    String time = date.group(4) == null ? "" : date.group(4);
+    if (Fields.isDate(text) && time(time).equals(time)) {
+      return text;
+    }
+    String parts = orderOf(date).name();
+    String year = date.group(parts.indexOf('Y') + 1);
+    String day = date.group(parts.indexOf('D') + 1);
+    int month = month(date.group(parts.indexOf('M') + 1));
+    if (month < 1 || month > 12 || !DAY.matcher(day).matches() || !YEAR.matcher(year).matches()) {
+      throw invalid(text, "is not a date in the order " + parts.toLowerCase(Locale.ROOT));
+    }
+    return String.format(
+            Locale.ROOT,
+            "%s-%02d-%02d %s",
+            year(year, text),
+            month,
+            Integer.parseInt(day),
+            time(time))
+        .strip();
+  }
+
+  private Form orderOf(Matcher date) throws SQLException {
+    if (isName(date, 1)) {
+      return Form.MDY;
+    }
+    if (date.group(1).length() == 4) {
+      return Form.YMD;
+    }
+    boolean endsWithYear = date.group(3).length() == 4;
+    if (endsWithYear && (isName(date, 2) || date.group(1).equals(date.group(2)))) {
+      return Form.DMY;
+    }
+    return order.orElseThrow(
+        () ->
+            invalid(
+                date.group(),
+                "is not an unambiguous date: add --dates dmy"
+                    + (endsWithYear ? " or --dates mdy" : ", mdy or ymd, and --first-year")));
+  }
+
+  /// 0 for an unknown name.
+  private static int month(String text) {
+    return Character.isDigit(text.charAt(0))
+        ? Integer.parseInt(text)
+        : Arrays.stream(Month.values())
+            .filter(month -> month.name().startsWith(text.toUpperCase(Locale.ROOT)))
+            .mapToInt(Month::getValue)
+            .findFirst()
+            .orElse(0);
+  }
+
+  private String year(String digits, String text) throws SQLException {
+    if (digits.length() == 4) {
+      return digits;
+    }
+    int first =
+        options
+            .firstYear()
+            .orElseThrow(
+                () -> invalid(text, "has no century: add --first-year 1950 for 1950 to 2049"));
+    return String.valueOf(first + Math.floorMod(Integer.parseInt(digits) - first, 100));
+  }
+
+  /// A time of day on the clock of 24 hours.
+  static String time(String text) {
+    Matcher time = HALF_DAY.matcher(text);
+    if (!time.matches()) {
+      return text;
+    }
+    int hour = Integer.parseInt(time.group(1)) % 12;
+    return (time.group(3).equalsIgnoreCase("P") ? hour + 12 : hour) + time.group(2);
+  }
+
+  private String ofSerial(String text) throws SQLException {
+    if (options.dates().filter(DateNotation::isSerial).isEmpty()) {
+      throw invalid(
+          text,
+          "is not a date: for a spreadsheet's serial numbers, add --dates excel or excel1904");
+    }
+    boolean isFrom1900 = options.dates().equals(Optional.of(Form.EXCEL));
+    double days = Double.parseDouble(text.replace(',', '.'));
+    if (isFrom1900 && days < FIRST_COMMON_SERIAL) {
+      throw invalid(text, "is before March 1900, where spreadsheets differ: write it as a date");
+    }
+    LocalDate epoch = isFrom1900 ? LocalDate.of(1899, 12, 30) : LocalDate.of(1904, 1, 1);
+    Duration since = Duration.ofMillis(Math.round(days * Duration.ofDays(1).toMillis()));
+    return epoch.atStartOfDay().plus(since).format(DateTimeFormatter.ISO_LOCAL_DATE_TIME);
+  }
+
+  private SQLException invalid(String text, String why) {
+    return Fields.invalid(column, text, why, "22007");
+  }
+}

@@ -1,0 +1,90 @@
+package meridian.shell.sql;
+
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.csv.CsvOptions;
+import meridian.shell.Exit;
+import meridian.shell.ShellError;
+
+/// The options of `.import`.
+///
+/// @param skipsBadRows whether a refused row is reported and left out
+/// @param firstYear of the hundred that a year of two digits can mean
+record ImportOptions(
+    boolean skipsBadRows,
+    CsvOptions csv,
+    Optional<NumberNotation.Mark> decimal,
+    Optional<DateNotation.Form> dates,
+    Optional<Integer> firstYear) {
+  static final String HELP =
+      """
+      options of .import:
+        --skip                 leaves bad rows out
+        --decimal point|comma  the decimal mark; the other one separates thousands
+        --dates FORM           dmy, mdy or ymd; excel or excel1904 for serial numbers
+        --first-year YEAR      the earliest year that two digits can mean
+        --null TEXT            a text that means NULL, such as NA
+        --encoding NAME        such as windows-1252
+        --separator CHARACTER  such as |
+        --header-line NUMBER   skips the lines above it\
+      """;
+
+  static ImportOptions of(boolean skipsBadRows) {
+    return new ImportOptions(
+        skipsBadRows, CsvOptions.NONE, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /// Removes the options from the words of a command.
+  static ImportOptions takeFrom(List<String> words) {
+    words.remove("--csv"); // sqlite3 has to be told
+    try {
+      return new ImportOptions(
+          words.remove("--skip"),
+          new CsvOptions(
+              take(words, "--encoding", Charset::forName),
+              take(words, "--separator", text -> matching(text, ".").charAt(0)),
+              take(words, "--header-line", Integer::valueOf),
+              take(words, "--null", text -> text)),
+          take(words, "--decimal", text -> NumberNotation.Mark.valueOf(upper(text))),
+          take(words, "--dates", text -> DateNotation.Form.valueOf(upper(text))),
+          take(words, "--first-year", text -> Integer.valueOf(matching(text, "[1-9]\\d{3}"))));
+    } catch (IllegalArgumentException invalid) {
+      throw new ShellError(Exit.USAGE, invalid.getMessage() + "\n" + HELP);
+    }
+  }
+
+  ImportOptions with(CsvOptions other) {
+    return new ImportOptions(skipsBadRows, other, decimal, dates, firstYear);
+  }
+
+  private static <T> Optional<T> take(List<String> words, String name, Function<String, T> parse) {
+    int at = words.indexOf(name);
+    if (at < 0) {
+      return Optional.empty();
+    }
+    if (at + 1 == words.size()) {
+      throw new IllegalArgumentException(name + " needs a value");
+    }
+    String value = words.get(at + 1);
+    words.subList(at, at + 2).clear();
+    try {
+      return Optional.of(parse.apply(value));
+    } catch (IllegalArgumentException invalid) {
+      throw new IllegalArgumentException("%s cannot be '%s'".formatted(name, value), invalid);
+    }
+  }
+
+  private static String matching(String text, String pattern) {
+    if (!text.matches(pattern)) {
+      throw new IllegalArgumentException(text);
+    }
+    return text;
+  }
+
+  private static String upper(String text) {
+    return text.toUpperCase(Locale.ROOT);
+  }
+}

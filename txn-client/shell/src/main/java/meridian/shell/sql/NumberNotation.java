@@ -1,0 +1,184 @@
+package meridian.shell.sql;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import meridian.sql.catalog.ColumnDefinition;
+
+/// Numbers as spreadsheets format them: `1.234,5`, `$1,234.50`, `(12)`.
+final class NumberNotation implements Notation {
+  private static final Pattern CURRENCY = Pattern.compile("\\p{Sc}");
+  private static final Pattern OUTER_CURRENCY =
+      Pattern.compile("(?<=^[-+(]?)\\p{Sc} ?| ?\\p{Sc}(?=[-)]?$)");
+  private static final Pattern MISSING = Pattern.compile("(?i)#?N/?A|NULL|\\\\N|-");
+  private static final Pattern SPACE = Pattern.compile("\\p{Zs}");
+
+  /// A decimal mark.
+  enum Mark {
+    POINT('.', ','),
+    COMMA(',', '.');
+
+    private final char decimal;
+    private final char thousands;
+    private final Pattern number;
+
+    Mark(char decimal, char thousands) {
+      this.decimal = decimal;
+      this.thousands = thousands;
+      number =
+          Pattern.compile(
+              ("[+-]?(?:(?:\\d++(?:[%1$c]\\d*+)?|[%1$c]\\d++)(?:[eE][+-]?\\d++)?"
+                      + "|[1-9]\\d{0,2}([%2$c '’])\\d{3}(?:\\1\\d{3}){0,20}(?:[%1$c]\\d++)?)")
+                  .formatted(decimal, thousands));
+    }
+
+    private static List<Mark> fitting(String text) {
+      return Arrays.stream(values()).filter(mark -> mark.number.matcher(text).matches()).toList();
+    }
+
+    private boolean groups(String text) {
+      return text.indexOf(thousands) >= 0;
+    }
+
+    private String read(String text) {
+      var plain = new StringBuilder();
+      for (int i = 0; i < text.length(); i++) {
+        char c = text.charAt(i);
+        if (c != thousands && " '’".indexOf(c) < 0) {
+          plain.append(c == decimal ? '.' : c);
+        }
+      }
+      return plain.toString();
+    }
+  }
+
+  /// What the values that have only one reading show.
+  ///
+  /// @param groups whether one of them has a point or a comma between thousands
+  record Evidence(Set<Mark> marks, boolean groups) {
+    static Evidence of(List<String> sample) {
+      var marks = EnumSet.noneOf(Mark.class);
+      boolean groups = false;
+      for (String text : sample) {
+        if (!isDigits(text)) {
+          String number = bare(text);
+          List<Mark> fitting = Mark.fitting(number);
+          if (fitting.size() == 1) {
+            marks.addAll(fitting);
+            groups |= fitting.getFirst().groups(number);
+          }
+        }
+      }
+      return new Evidence(marks, groups);
+    }
+  }
+
+  private final ColumnDefinition column;
+  private final boolean isTold;
+  private final Mark mark;
+  private final Set<String> currencies;
+
+  /// Whether the mark in `1.234` or `1,234` is known to be decimal, or to separate thousands.
+  private final boolean trustsDecimals;
+
+  private final boolean trustsGroups;
+
+  /// @param sample the first values of the column
+  /// @param file what all numeric columns show
+  /// @param hasSemicolons whether the file comes from a locale in which 1.234 may be an integer
+  NumberNotation(
+      ColumnDefinition column,
+      List<String> sample,
+      Evidence file,
+      boolean hasSemicolons,
+      Optional<Mark> told) {
+    this.column = column;
+    boolean isInteger = Fields.Kind.of(column) == Fields.Kind.INTEGER;
+    // Fractions may differ by column, such as coordinates beside local prices.
+    Evidence evidence = isInteger && file.marks().size() == 1 ? file : Evidence.of(sample);
+    boolean isShown = evidence.marks().size() == 1;
+    isTold = told.isPresent();
+    mark = told.orElse(isShown ? evidence.marks().iterator().next() : Mark.POINT);
+    // A column with three decimals or more expects such numbers, and loses nothing by them.
+    boolean isSuspect =
+        hasSemicolons
+            && (isInteger || column.type().matches("(NUMERIC|DECIMAL)\\(\\d+(, [0-2])?\\)"));
+    trustsDecimals =
+        isTold
+            || (mark == Mark.COMMA
+                ? !isInteger
+                : !isSuspect && (isShown || !file.marks().contains(Mark.COMMA)));
+    // One mistyped 3,45 must not multiply every 1.234 by a thousand.
+    trustsGroups = isTold || (isShown && evidence.groups());
+    currencies =
+        CURRENCY
+            .matcher(String.join("", sample))
+            .results()
+            .map(MatchResult::group)
+            .collect(Collectors.toSet());
+  }
+
+  @Override
+  public String standard(String text) throws SQLException {
+    if (isDigits(text) || (mark == Mark.POINT && trustsDecimals && Fields.isNumber(text))) {
+      return text;
+    }
+    String number = bare(text);
+    List<Mark> fitting = Mark.fitting(number);
+    if (fitting.isEmpty()) {
+      if (MISSING.matcher(text).matches()) {
+        throw invalid(text, "is not a number: if it means NULL, add --null " + text);
+      }
+      return text;
+    }
+    var currency = CURRENCY.matcher(text);
+    if (currency.find() && !currencies.equals(Set.of(currency.group()))) {
+      throw invalid(text, "differs in its currency from other values: convert them to one");
+    }
+    if (!fitting.contains(mark)) {
+      throw invalid(
+          text,
+          isTold
+              ? "has another decimal mark than --decimal says"
+              : "has another decimal mark than other values: add --decimal comma or point");
+    }
+    boolean isTrusted =
+        mark.groups(number) ? trustsGroups : trustsDecimals || number.indexOf(mark.decimal) < 0;
+    if (fitting.size() > 1 && !isTrusted) {
+      throw invalid(
+          text,
+          "is ambiguous: add --decimal point for %s, or --decimal comma for %s"
+              .formatted(Mark.POINT.read(number), Mark.COMMA.read(number)));
+    }
+    return mark.read(number);
+  }
+
+  private static boolean isDigits(String text) {
+    return text.chars().allMatch(c -> c >= '0' && c <= '9');
+  }
+
+  /// In ASCII, without a currency symbol, and with the sign first.
+  private static String bare(String text) {
+    var ascii = new StringBuilder();
+    SPACE
+        .matcher(text.replace('−', '-'))
+        .replaceAll(" ")
+        .chars()
+        .forEach(c -> ascii.append((char) (c >= '！' && c <= '～' ? c - '！' + '!' : c)));
+    String number = OUTER_CURRENCY.matcher(ascii.toString().strip()).replaceFirst("").strip();
+    if (number.startsWith("(") && number.endsWith(")")) {
+      return "-" + number.substring(1, number.length() - 1).strip();
+    }
+    return number.endsWith("-") ? "-" + number.substring(0, number.length() - 1) : number;
+  }
+
+  private SQLException invalid(String text, String why) {
+    return Fields.invalid(column, text, why, "22018");
+  }
+}
