@@ -402,7 +402,7 @@ final class Calls {
     var texts = new ArrayList<Term>();
     for (Term one : arguments) {
       boolean isFloat =
-          mayPrintFloat(one, columns)
+          (mayPrintFloat(one, columns) || ConstantFloats.matches(one.nodes()))
               && !columns.definesTable()
               && !Node.at(one.nodes(), 0).is("MERIDIAN_TEXT");
       boolean isBoolean = one.type() == SqlType.BOOLEAN;

@@ -17,6 +17,7 @@ final class ColumnTypes {
   private final Function<String, List<Dialect.Column>> columnsOf;
   private final Set<String> seen = new HashSet<>();
 
+  private boolean mentionsArray;
   private boolean mentionsInterval;
   private boolean mentionsRecursion;
   private boolean mentionsTime;
@@ -49,6 +50,11 @@ final class ColumnTypes {
   boolean mentionsZone() {
     collectOnce();
     return mentionsZone && !definesTable;
+  }
+
+  boolean mentionsArray() {
+    collectOnce();
+    return mentionsArray;
   }
 
   boolean mentionsInterval() {
@@ -85,6 +91,7 @@ final class ColumnTypes {
   private void collect(List<Node> level) {
     for (int i = 0; i < level.size(); i++) {
       Node node = level.get(i);
+      mentionsArray |= node.is("ARRAY") || node.is("ARRAY_AGG") || node.is("[");
       mentionsTime |= node.isAny(TIMES) && !Node.at(level, i + 1).is("ZONE");
       mentionsInterval |=
           node.is("INTERVAL") || (node.kind() == Node.Kind.STRING && Node.at(level, i - 1).is("+"));

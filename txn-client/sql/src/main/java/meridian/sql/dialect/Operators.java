@@ -143,6 +143,10 @@ final class Operators extends Arithmetic {
       List<Term> pair = Casts.alike(List.of(out.removeLast(), in.get(at++)));
       emit(SqlType.BINARY, "# || #", pair.getFirst().nodes(), pair.getLast().nodes());
     } else {
+      if (!columns.definesTable() && !columns.mentionsArray()) {
+        convertConstant(out.subList(out.size() - operandLength(out.reversed()), out.size()), false);
+        convertConstant(in.subList(at, at + operandLength(in.subList(at, in.size()))), true);
+      }
       if (!last(2).isAny(ARITHMETIC) && needsText(last(1))) {
         out.add(Casts.text(out.removeLast().nodes()));
       }
@@ -150,6 +154,27 @@ final class Operators extends Arithmetic {
       if (!next(1).isAny(ARITHMETIC) && needsText(next(0))) {
         out.add(Casts.text(in.get(at++).nodes()));
       }
+    }
+  }
+
+  /// How many of the first terms are arithmetic, with their signs.
+  private static int operandLength(List<Term> terms) {
+    int end = 0;
+    while (end < terms.size()
+        && (terms.get(end).isAny(ARITHMETIC)
+            || (isOperand(terms.get(end)) && (end == 0 || terms.get(end - 1).isAny(ARITHMETIC))))) {
+      end++;
+    }
+    return end;
+  }
+
+  /// @param isAhead whether the operand has yet to be translated
+  private void convertConstant(List<Term> operand, boolean isAhead) throws SQLException {
+    if (ConstantFloats.matches(Term.nodes(operand))) {
+      Term text =
+          Casts.text(Term.nodes(isAhead ? run(new ArrayList<>(operand), columns) : operand));
+      operand.clear();
+      operand.add(text);
     }
   }
 

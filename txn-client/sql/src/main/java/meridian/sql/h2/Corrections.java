@@ -24,6 +24,7 @@ import org.h2.command.query.SelectUnion;
 import org.h2.command.query.TableValueConstructor;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
+import org.h2.expression.OperationN;
 import org.h2.expression.Parameter;
 import org.h2.expression.analysis.DataAnalysisOperation;
 import org.h2.expression.condition.CompareLike;
@@ -142,9 +143,13 @@ final class Corrections implements DatabaseEventListener {
         }
         case TableFilter table -> ConstructedRows.refuseUntyped(table, statement);
         case Query query when corrected.add(query) -> correct(query);
-        case CastSpecification cast when corrected.add(cast) ->
-            ArrayElements.readTexts(cast, engine.session());
+        case CastSpecification cast when corrected.add(cast) -> {
+          ArrayElements.readTexts(cast, engine.session());
+          JoinedTexts.correct(cast);
+        }
         case IntervalOperation sum when DateSums.dropsTime(sum) -> dateSums.add(sum);
+        case OperationN join when JoinedTexts.isJoin(join) && corrected.add(join) ->
+            JoinedTexts.correct(join, engine.session());
         case Comparison comparison -> compareJsonValues(comparison);
         case ConditionInQuery search when corrected.add(search) -> searches.add(search);
         case DataAnalysisOperation function when corrected.add(function) ->

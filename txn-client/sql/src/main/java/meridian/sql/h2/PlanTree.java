@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
+import org.h2.mode.ModeFunction;
 import org.h2.table.TableFilter;
 
 /// The queries, table references and expressions within a prepared statement. H2's own visitors
@@ -54,6 +55,7 @@ final class PlanTree {
         && type != Parameter.class
         && (type == TableFilter.class
             || type == MappedValue.class
+            || ModeFunction.class.isAssignableFrom(type)
             || name.startsWith("org.h2.expression.")
             || name.startsWith("org.h2.command."));
   }

@@ -113,10 +113,14 @@ public final class TextFunctions {
 
   /// A truth value or a float as a text; any other value as it is.
   static Value asText(Value value) {
-    return switch (value.getValueType()) {
-      case Value.BOOLEAN, Value.DECFLOAT, Value.REAL, Value.DOUBLE ->
-          ValueVarchar.get(written(value));
-      default -> value;
+    return hasOwnText(value.getValueType()) ? ValueVarchar.get(written(value)) : value;
+  }
+
+  /// Whether H2 writes the values of a type otherwise than PostgreSQL.
+  static boolean hasOwnText(int type) {
+    return switch (type) {
+      case Value.BOOLEAN, Value.DECFLOAT, Value.REAL, Value.DOUBLE -> true;
+      default -> false;
     };
   }
 

@@ -8,6 +8,7 @@ import meridian.sql.catalog.Guards;
 import meridian.sql.dialect.Literals;
 import meridian.sql.dialect.Zones;
 import org.h2.engine.SessionLocal;
+import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
 import org.h2.message.DbException;
 import org.h2.result.Row;
@@ -32,6 +33,9 @@ final class TextInput {
   static void convert(Column[] columns, Row row, SessionLocal session) {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
+      if (value == null && hasConvertedDefault(columns[i])) {
+        value = columns[i].getDefaultExpression().getValue(session);
+      }
       if (value != null) {
         ComputedScales.check(value, columns[i]);
         value = assigned(value, columns[i]);
@@ -50,6 +54,15 @@ final class TextInput {
         }
       }
     }
+  }
+
+  /// Whether H2 would make its own text of a default, as in `varchar(5) DEFAULT false`.
+  private static boolean hasConvertedDefault(Column column) {
+    Expression given = column.getDefaultExpression();
+    return given != null
+        && !column.isGenerated()
+        && DataType.isCharacterStringType(column.getType().getValueType())
+        && TextFunctions.hasOwnText(given.getType().getValueType());
   }
 
   static Value assigned(Value value, Column column) {
@@ -118,7 +131,8 @@ final class TextInput {
         throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
       }
     } else if (value instanceof ValueArray array
-        && DataType.isCharacterStringType(array.getComponentType().getValueType())) {
+        && (DataType.isCharacterStringType(array.getComponentType().getValueType())
+            || DataType.isCharacterStringType(element.getValueType()))) {
       elements = Stream.of(array.getList());
     } else {
       return value;
@@ -127,7 +141,9 @@ final class TextInput {
         switch (element.getValueType()) {
           case Value.BINARY, Value.VARBINARY -> text -> bytes(text.getString());
           case Value.JSON -> text -> ValueJson.fromJson(text.getString());
-          default -> text -> text;
+          case Value.TIMESTAMP ->
+              text -> ValueVarchar.get(DateFunctions.withoutOffset(text.getString()));
+          default -> TextFunctions::asText;
         };
     return ValueArray.get(
         elements

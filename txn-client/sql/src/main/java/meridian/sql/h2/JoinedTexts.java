@@ -1,0 +1,78 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import org.h2.engine.SessionLocal;
+import org.h2.expression.ConcatenationOperation;
+import org.h2.expression.Expression;
+import org.h2.expression.Operation1_2;
+import org.h2.expression.OperationN;
+import org.h2.expression.Parameter;
+import org.h2.expression.function.CastSpecification;
+import org.h2.expression.function.ConcatFunction;
+import org.h2.expression.function.NamedExpression;
+import org.h2.value.DataType;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
+import org.h2.value.ValueArray;
+import org.h2.value.ValueVarchar;
+
+/// Gives the operands of `||`, `concat` and `array_to_string` the texts of PostgreSQL. H2 writes
+/// `7.0`, `1E+2` and `TRUE`, and only its plan knows the type of every computed operand.
+final class JoinedTexts {
+  private static final Field OPERANDS = H2Release.field(OperationN.class, "args");
+  private static final Field CAST_OPERAND = H2Release.field(Operation1_2.class, "left");
+
+  private JoinedTexts() {}
+
+  static boolean isJoin(OperationN operation) {
+    boolean joins =
+        operation instanceof ConcatenationOperation
+            || operation instanceof ConcatFunction
+            || (operation instanceof NamedExpression call
+                && call.getName().equals("ARRAY_TO_STRING"));
+    return joins
+        && operation.getType() != null
+        && DataType.isCharacterStringType(operation.getType().getValueType());
+  }
+
+  static void correct(OperationN join, SessionLocal session) {
+    Expression[] operands = H2Release.<Expression[]>read(OPERANDS, join).orElseThrow();
+    for (int i = 0; i < operands.length; i++) {
+      Expression operand = operands[i];
+      TypeInfo type = operand.getType();
+      if (operand instanceof Parameter || !DataType.isCharacterStringType(type.getValueType())) {
+        operands[i] =
+            new MappedValue(
+                operand,
+                type,
+                join instanceof ConcatenationOperation
+                    ? TextFunctions::asText
+                    : value -> output(value, session));
+      }
+    }
+  }
+
+  /// H2 replaces `number || ''` by a cast.
+  static void correct(CastSpecification cast) {
+    Expression operand = cast.getSubexpression(0);
+    TypeInfo type = operand.getType();
+    if (cast.getType().getValueType() == Value.VARCHAR
+        && type != null
+        && DataType.isNumericType(type.getValueType())) {
+      H2Release.write(CAST_OPERAND, cast, new MappedValue(operand, type, TextFunctions::asText));
+    }
+  }
+
+  /// The operator casts a value, but the functions print it, which abbreviates a truth value.
+  private static Value output(Value value, SessionLocal session) {
+    if (value instanceof ValueArray array) {
+      return ValueArray.get(
+          Arrays.stream(array.getList()).map(one -> output(one, session)).toArray(Value[]::new),
+          session);
+    }
+    return value.getValueType() == Value.BOOLEAN
+        ? ValueVarchar.get(value.getBoolean() ? "t" : "f")
+        : TextFunctions.asText(value);
+  }
+}
