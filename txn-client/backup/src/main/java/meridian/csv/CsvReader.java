@@ -230,7 +230,7 @@ public final class CsvReader implements Closeable {
     if (!fields.stream().allMatch(field -> Decoding.isValid(field.orElse("")))) {
       problem =
           Optional.of(
-              "it is not UTF-8: convert the file, or add an option such as --encoding windows-1252");
+              "it is not UTF-8: convert the file, or add an option like --encoding windows-1252");
     } else if (fields.size() != header.size() || count > width) {
       problem =
           Optional.of(

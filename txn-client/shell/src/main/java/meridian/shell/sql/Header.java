@@ -51,7 +51,7 @@ record Header(List<ColumnDefinition> columns, List<Integer> positions, List<Stri
                       .map(ColumnDefinition::name)
                       .collect(Collectors.joining(", ")),
                   columns.isEmpty()
-                      ? "\nhint: the file needs a header; --header-line and --separator say how to find it"
+                      ? "\nhint: the file needs a header; see --header-line and --separator"
                       : ""));
     }
     ignored.addAll(unknown);

@@ -23,7 +23,8 @@ class SpreadsheetFilesTest {
   void create() throws Exception {
     sql = new TestShell(false);
     sql.run(
-        "create table t(id serial primary key, i int, n numeric, d date, ts timestamp, tm time, s text)");
+        "create table t(id serial primary key, i int, n numeric, d date,"
+            + " ts timestamp, tm time, s text)");
   }
 
   @AfterEach

@@ -8,13 +8,13 @@ import java.util.Set;
 final class ConstantFloats {
   private static final Set<String> FLOATS =
       Set.of(
-          ("NUMERIC DECIMAL DEC DECFLOAT REAL DOUBLE FLOAT FLOAT4 FLOAT8 SQRT POWER EXP LN LOG LOG10"
-                  + " DEGREES RADIANS PI SIN COS TAN ASIN ACOS ATAN ATAN2")
+          ("NUMERIC DECIMAL DEC DECFLOAT REAL DOUBLE FLOAT FLOAT4 FLOAT8 SQRT POWER EXP LN LOG"
+                  + " LOG10 DEGREES RADIANS PI SIN COS TAN ASIN ACOS ATAN ATAN2")
               .split(" "));
   private static final Set<String> OTHER_PARTS =
       Set.of(
-          ("( , + - * / % :: CAST AS PRECISION INT INTEGER BIGINT ROUND TRUNC CEIL CEILING FLOOR ABS"
-                  + " MOD COALESCE NULLIF GREATEST LEAST NULL")
+          ("( , + - * / % :: CAST AS PRECISION INT INTEGER BIGINT ROUND TRUNC CEIL CEILING FLOOR"
+                  + " ABS MOD COALESCE NULLIF GREATEST LEAST NULL")
               .split(" "));
 
   private ConstantFloats() {}
