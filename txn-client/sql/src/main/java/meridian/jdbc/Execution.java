@@ -28,6 +28,8 @@ record Execution(
 
   private static final int PAGES_MANY = 50;
 
+  private static final String BEFORE_ACTIONS = "meridian: before the actions";
+
   /// What one statement has returned.
   ///
   /// @param count -1 if there are rows
@@ -69,6 +71,9 @@ record Execution(
   }
 
   Result one(H2Statement statement, Parameters values, boolean mayStream) throws SQLException {
+    if (!statement.actions().isEmpty()) {
+      return atomically(statement.actions(), values);
+    }
     Plan plan = statement.plan(values);
     if (!plan.kind().isForH2()) {
       return result(control(statement, plan));
@@ -90,6 +95,29 @@ record Execution(
     var rows = new Rows(session, handler);
     Outcome outcome = session.stream(rows, plan, work);
     return new Result(Optional.of(rows.of(outcome.rows().orElseThrow(), true)), -1, outcome.keys());
+  }
+
+  /// Runs the actions of one statement. If one fails, an open transaction keeps none of them.
+  private Result atomically(List<H2Statement> actions, Parameters values) throws SQLException {
+    boolean isNested = session.isInTransaction();
+    if (isNested) {
+      session.savepoint(BEFORE_ACTIONS);
+    }
+    try {
+      return all(actions, values, false).getLast();
+    } catch (SQLException | RuntimeException failed) {
+      if (isNested) {
+        session.rollbackTo(BEFORE_ACTIONS);
+      }
+      throw failed;
+    } finally {
+      if (isNested) {
+        session.releaseSavepoint(BEFORE_ACTIONS);
+      }
+      for (H2Statement action : actions) {
+        action.close();
+      }
+    }
   }
 
   /// Runs a batch as one statement: none of it happens if a part fails.

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import meridian.sql.SqlSession;
+import meridian.sql.dialect.AlterActions;
 import meridian.sql.dialect.H2Text;
 import meridian.sql.dialect.Literals;
 import meridian.sql.h2.Plan;
@@ -17,6 +18,7 @@ import meridian.sql.h2.TypedParameters;
 import org.h2.jdbc.JdbcResultSet;
 import org.h2.value.Value;
 import org.h2.value.ValueVarchar;
+import org.jspecify.annotations.Nullable;
 
 /// One statement of the user as H2 runs it. H2's text depends on the definitions and on the types
 /// of the parameters, so it is prepared again whenever these change it.
@@ -26,6 +28,8 @@ final class H2Statement implements AutoCloseable {
 
   /// The statement whose settings apply, such as the most rows.
   private final Statement settings;
+
+  private @Nullable List<H2Statement> actions;
 
   private Optional<Plan> plan = Optional.empty();
   private Optional<Prepared> prepared = Optional.empty();
@@ -57,6 +61,17 @@ final class H2Statement implements AutoCloseable {
     this.session = session;
     this.sql = sql;
     this.settings = settings;
+  }
+
+  /// The parts of an ALTER TABLE with several actions; none for any other statement.
+  List<H2Statement> actions() throws SQLException {
+    if (actions == null) {
+      actions =
+          AlterActions.of(sql).stream()
+              .map(one -> new H2Statement(session, one, settings))
+              .toList();
+    }
+    return actions;
   }
 
   String sql() {

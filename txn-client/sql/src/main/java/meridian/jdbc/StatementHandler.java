@@ -74,7 +74,8 @@ final class StatementHandler implements InvocationHandler {
   void prepare(String text, Object generatedKeys) throws SQLException {
     setText(text);
     keysWanted = generatedKeys;
-    if (statements.size() == 1) { // a later one of several may need what an earlier one creates
+    // A later one of several statements or actions may need what an earlier one creates.
+    if (statements.size() == 1 && statements.getFirst().actions().isEmpty()) {
       try {
         connection.cancellable(() -> statements.getFirst().plan(parameters));
       } catch (SQLException refused) {

@@ -45,7 +45,7 @@ class EverydayTest extends Cases {
         "0A000",
         "subquery",
         "update a set id = b.n from b join b c on c.n = b.n where b.id = a.id");
-    fails("0A000", "one statement for each", "alter table b add x int, add y int");
+    fails("0A000", "one statement for each", "alter table b rename to x, add y int");
     fails("0A000", "EXTRACT", "select to_char(interval '1 hour', 'HH24')");
     fails("0A000", "weeks", "select to_date('2024-10', 'IYYY-IW')");
     fails("0A000", "main", "set search_path to other");

@@ -138,7 +138,7 @@ final class Clauses {
           && !Node.at(part, 1).is("TABLE")
           && part.size() > 1) {
         throw Node.unsupported(
-            "ALTER TABLE with several actions", "write one statement for each, in one transaction");
+            "this combination of actions in ALTER TABLE", "write one statement for each");
       }
     }
     return Node.everywhere(statement, Clauses::columns);
