@@ -38,6 +38,9 @@ final class PostgresDump implements Source {
       Masked.pattern(
           "(?:CREATE|ALTER|DROP) DATABASE .*|SET search_path ?= ?public(?:, ?pg_catalog)?");
 
+  /// An action that has a meaning must not be skipped with one that has none.
+  private static final Pattern SEVERAL_ACTIONS = Masked.pattern("ALTER TABLE .*,.*");
+
   private static final Pattern MEANINGLESS =
       Masked.pattern(
           "ALTER .* OWNER TO <name>|ALTER SEQUENCE <name> OWNED BY .*|SET statement_timeout = 0"
@@ -137,7 +140,7 @@ final class PostgresDump implements Source {
   @Override
   public Translation translate(Masked statement) throws SQLException {
     String text = unqualified(statement);
-    if (recognizes(text) || MEANINGLESS.matcher(text).matches()) {
+    if (recognizes(text) || isMeaningless(text)) {
       checkSetting(statement, text);
       isOfPgDump |= EMPTY_SEARCH_PATH.matcher(text).matches();
       return Translation.skip(statement.restore(text), NO_MEANING);
@@ -161,6 +164,14 @@ final class PostgresDump implements Source {
     }
     Matcher identity = ADD_IDENTITY.matcher(text);
     return identity.matches() ? addIdentity(statement, identity) : Translation.of(statement, text);
+  }
+
+  private static boolean isMeaningless(String text) {
+    return MEANINGLESS.matcher(text).matches()
+        && (!SEVERAL_ACTIONS.matcher(text).matches()
+            || Stream.of(text.split(",", -1))
+                .allMatch(
+                    action -> MEANINGLESS.matcher("ALTER TABLE t " + action.strip()).matches()));
   }
 
   /// Refuses the settings that would change what the literals of the script mean.

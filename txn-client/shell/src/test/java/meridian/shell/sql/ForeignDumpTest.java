@@ -51,6 +51,13 @@ class ForeignDumpTest {
   }
 
   @Test
+  void anActionIsNotSkippedWithAChangeOfOwner() throws IOException {
+    sql.run(POSTGRES + "create table t(a int); alter table only public.t add b int, add c int;");
+    sql.run(POSTGRES + "alter table t alter c set statistics 9, owner to ada;");
+    sql.failure(POSTGRES + "alter table t add unique (c), owner to ada;");
+  }
+
+  @Test
   void theOldSpellingOfCurrentDateIsUnderstood() throws IOException {
     sql.run(POSTGRES + "CREATE TABLE t (id int, d date DEFAULT ('now'::text)::date NOT NULL);");
     assertTrue(sql.run(".schema t").contains("DEFAULT CURRENT_DATE"));
