@@ -6,9 +6,12 @@ import java.time.LocalDate;
 import java.time.Month;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.ColumnDefinition;
@@ -42,32 +45,48 @@ final class DateNotation implements Notation {
   private final ImportOptions options;
   private final Optional<Form> order;
 
+  /// Those of the dates that show the order. 1/13/2024 says nothing about 01.02.2024.
+  private final Set<Character> separators = new HashSet<>();
+
   /// @param sample the first values of the column
   DateNotation(ColumnDefinition column, List<String> sample, ImportOptions options) {
     this.column = column;
     this.options = options;
-    List<Form> shown = sample.stream().flatMap(one -> shownOrder(one).stream()).distinct().toList();
-    order =
-        options
-            .dates()
-            .filter(form -> !isSerial(form))
-            .or(() -> shown.size() == 1 ? Optional.of(shown.getFirst()) : Optional.empty());
+    var shown = EnumSet.noneOf(Form.class);
+    for (String text : sample) {
+      Matcher date = PARTS.matcher(text);
+      Optional<Form> form = date.matches() ? shownOrder(date) : Optional.empty();
+      if (form.isPresent()) {
+        shown.add(form.get());
+        separators.add(separator(date));
+      }
+    }
+    order = shown.size() == 1 ? shown.stream().findFirst() : Optional.empty();
+  }
+
+  private static char separator(Matcher date) {
+    return date.group().charAt(date.end(1));
   }
 
   private static boolean isSerial(Form form) {
     return form == Form.EXCEL || form == Form.EXCEL1904;
   }
 
-  private static Optional<Form> shownOrder(String text) {
-    Matcher date = PARTS.matcher(text);
-    if (!date.matches() || date.group(3).length() < 4 || isName(date, 1) || isName(date, 2)) {
+  private static Optional<Form> shownOrder(Matcher date) {
+    if (date.group(3).length() < 4 || isName(date, 1) || isName(date, 2)) {
       return Optional.empty();
     }
-    boolean isDayFirst = Integer.parseInt(date.group(1)) > 12;
-    boolean isDaySecond = Integer.parseInt(date.group(2)) > 12;
+    int first = Integer.parseInt(date.group(1));
+    int second = Integer.parseInt(date.group(2));
+    boolean isDayFirst = exists(first, second);
+    boolean isDaySecond = exists(second, first);
     return isDayFirst == isDaySecond
         ? Optional.empty()
         : Optional.of(isDayFirst ? Form.DMY : Form.MDY);
+  }
+
+  private static boolean exists(int day, int month) {
+    return month >= 1 && month <= 12 && day >= 1 && day <= Month.of(month).maxLength();
   }
 
   private static boolean isName(Matcher date, int part) {
@@ -118,12 +137,16 @@ final class DateNotation implements Notation {
     if (endsWithYear && (isName(date, 2) || date.group(1).equals(date.group(2)))) {
       return Form.DMY;
     }
-    return order.orElseThrow(
-        () ->
-            invalid(
-                date.group(),
-                "is not an unambiguous date: add --dates dmy"
-                    + (endsWithYear ? " or --dates mdy" : ", mdy or ymd, and --first-year")));
+    return options
+        .dates()
+        .filter(form -> !isSerial(form))
+        .or(() -> order.filter(_ -> separators.contains(separator(date))))
+        .orElseThrow(
+            () ->
+                invalid(
+                    date.group(),
+                    "is not an unambiguous date: add --dates dmy"
+                        + (endsWithYear ? " or --dates mdy" : ", mdy or ymd, and --first-year")));
   }
 
   /// 0 for an unknown name.

@@ -16,6 +16,7 @@ import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.h2.SchemaText;
 
 /// Puts the rows of a CSV file into a table, some thousands a transaction. Each transaction notes
 /// how far it has come, so that an import that was interrupted goes on there, without a row twice.
@@ -96,7 +97,8 @@ public final class Import {
       err.println(
           "notice: %s has no writable column '%s': it is skipped".formatted(table.name(), name));
     }
-    var progress = new ImportProgress(session, table, file);
+    var progress = new ImportProgress(session, table, file, options);
+    checkOptions(progress, file, table);
     begun = System.nanoTime();
     reported = begun;
     List<CsvReader.Row> batch = nextBatch(csv);
@@ -123,8 +125,38 @@ public final class Import {
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
   }
 
+  /// An option that is added after an error may show that the rows before it were misread.
+  private void checkOptions(ImportProgress progress, Path file, TableDefinition table)
+      throws IOException, SQLException {
+    Optional<ImportOptions> earlier = progress.otherOptions();
+    if (earlier.isEmpty()) {
+      return;
+    }
+    if (isEmpty(table)) {
+      progress.finish();
+      return;
+    }
+    Optional<String> difference =
+        Rereading.difference(file, table, earlier.get(), options, progress.rowsDone());
+    if (difference.isPresent()) {
+      throw new ShellError(
+          Exit.FAILED,
+          ("the first %d rows were imported with other options: %s\nhint: delete those rows,"
+                  + " then repeat this; if the table has other rows, use a copy of the file")
+              .formatted(progress.rowsDone(), RowPrinter.harmless(difference.get())));
+    }
+  }
+
+  private boolean isEmpty(TableDefinition table) throws SQLException {
+    String query = "SELECT 1 FROM " + SchemaText.name(table.name()) + " LIMIT 1";
+    try (var statement = connection.createStatement();
+        var rows = statement.executeQuery(query)) {
+      return !rows.next();
+    }
+  }
+
   /// The rows of one transaction; none at the end.
-  private static List<CsvReader.Row> nextBatch(CsvReader csv) throws IOException {
+  static List<CsvReader.Row> nextBatch(CsvReader csv) throws IOException {
     var batch = new ArrayList<CsvReader.Row>();
     long chars = 0;
     while (batch.size() < BulkInsert.ROWS_MAX && chars <= BulkInsert.CHARS_MAX) {

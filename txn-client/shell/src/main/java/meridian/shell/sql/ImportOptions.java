@@ -1,9 +1,14 @@
 package meridian.shell.sql;
 
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import meridian.csv.CsvOptions;
 import meridian.shell.Exit;
@@ -53,6 +58,31 @@ record ImportOptions(
           take(words, "--first-year", text -> Integer.valueOf(matching(text, "[1-9]\\d{3}"))));
     } catch (IllegalArgumentException invalid) {
       throw new ShellError(Exit.USAGE, invalid.getMessage() + "\n" + HELP);
+    }
+  }
+
+  /// The options that decide how values are read, as one word; empty if there are none.
+  String encoded() {
+    var words = new StringJoiner(",");
+    put(words, "--encoding", csv.encoding());
+    put(words, "--separator", csv.separator());
+    put(words, "--header-line", csv.headerLine());
+    put(words, "--null", csv.nullText());
+    put(words, "--decimal", decimal);
+    put(words, "--dates", dates);
+    put(words, "--first-year", firstYear);
+    return words.toString();
+  }
+
+  static ImportOptions decode(String encoded) {
+    var words = new ArrayList<>(List.of(encoded.split(",", -1)));
+    words.replaceAll(word -> URLDecoder.decode(word, StandardCharsets.UTF_8));
+    return takeFrom(words);
+  }
+
+  private static void put(StringJoiner words, String name, Optional<?> value) {
+    if (value.isPresent()) {
+      words.add(name).add(URLEncoder.encode(value.get().toString(), StandardCharsets.UTF_8));
     }
   }
 

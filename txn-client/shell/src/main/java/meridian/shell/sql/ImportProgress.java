@@ -2,6 +2,7 @@ package meridian.shell.sql;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -27,6 +28,9 @@ final class ImportProgress {
   /// Tells a file that has changed.
   private final String version;
 
+  private final String options;
+
+  /// The rows, the options, and the version's two words. Earlier releases leave out the options.
   private Optional<String> noted;
 
   /// What happens in a transaction.
@@ -35,12 +39,13 @@ final class ImportProgress {
     int run() throws SQLException;
   }
 
-  ImportProgress(SqlSession session, TableDefinition table, Path file)
+  ImportProgress(SqlSession session, TableDefinition table, Path file, ImportOptions options)
       throws IOException, SQLException {
     this.session = session;
     this.file = file;
+    this.options = options.encoded();
     // By its number: another table of the same name has none of these rows.
-    this.name = table.number() + " " + file.toRealPath();
+    this.name = table.number() + " " + realPath(file);
     this.version = " " + Files.size(file) + " " + Files.getLastModifiedTime(file).toMillis();
     this.noted = session.note(name);
     if (noted.isPresent() && !noted.get().endsWith(version)) {
@@ -49,6 +54,23 @@ final class ImportProgress {
           "%s has changed since %d of its rows were imported: import the rest under another name"
               .formatted(file, rowsDone()));
     }
+  }
+
+  private static Path realPath(Path file) throws IOException {
+    try {
+      return file.toRealPath();
+    } catch (NoSuchFileException unnamed) { // it is open, so it exists
+      throw new ShellError(Exit.IO, file + " is a pipe without a name: save it as a file first");
+    }
+  }
+
+  /// The options that the rows so far were read with, unless they are the present ones.
+  Optional<ImportOptions> otherOptions() {
+    return noted
+        .map(text -> text.split(" ", -1))
+        .map(words -> words.length == 4 ? words[1] : "")
+        .filter(earlier -> !earlier.equals(options))
+        .map(ImportOptions::decode);
   }
 
   long rowsDone() {
@@ -60,11 +82,11 @@ final class ImportProgress {
     commit(
         () -> {
           long done = rowsDone() + work.run();
-          return done == 0 ? Optional.empty() : Optional.of(done + version);
+          return done == 0 ? Optional.empty() : Optional.of(done + " " + options + version);
         });
   }
 
-  /// The file is at its end.
+  /// Forgets the position, so that the next rows are the first of the file.
   void finish() throws SQLException {
     commit(Optional::empty);
   }

@@ -88,6 +88,15 @@ final class Notations {
     return fields;
   }
 
+  /// The field of one of the header's columns, without a notice.
+  Optional<String> field(CsvReader.Row row, int column) throws SQLException {
+    Optional<String> field = row.fields().get(header.positions().get(column));
+    Notation notation = byColumn.get(column);
+    return notation == null || field.isEmpty()
+        ? field
+        : Optional.of(notation.standard(field.get().strip()));
+  }
+
   /// They may be data or a slip, and are invisible in a spreadsheet.
   private void reportSpaces(long line, List<Optional<String>> fields) {
     for (int at : texts) {

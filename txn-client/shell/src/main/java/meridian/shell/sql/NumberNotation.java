@@ -14,8 +14,11 @@ import meridian.sql.catalog.ColumnDefinition;
 /// Numbers as spreadsheets format them: `1.234,5`, `$1,234.50`, `(12)`.
 final class NumberNotation implements Notation {
   private static final Pattern CURRENCY = Pattern.compile("\\p{Sc}");
+
+  /// Cents are left out, because 50¢ may stand for 0.50.
   private static final Pattern OUTER_CURRENCY =
-      Pattern.compile("(?<=^[-+(]?)\\p{Sc} ?| ?\\p{Sc}(?=[-)]?$)");
+      Pattern.compile("(?<=^[-+(]?)[\\p{Sc}&&[^¢￠]] ?| ?[\\p{Sc}&&[^¢￠]](?=[-)]?$)");
+
   private static final Pattern MISSING = Pattern.compile("(?i)#?N/?A|NULL|\\\\N|-");
   private static final Pattern SPACE = Pattern.compile("\\p{Zs}");
 
@@ -139,7 +142,11 @@ final class NumberNotation implements Notation {
     }
     var currency = CURRENCY.matcher(text);
     if (currency.find() && !currencies.equals(Set.of(currency.group()))) {
-      throw invalid(text, "differs in its currency from other values: convert them to one");
+      throw invalid(
+          text,
+          currencies.isEmpty()
+              ? "has a currency symbol, and the first rows have none: remove it"
+              : "differs in its currency from other values: convert them to one");
     }
     if (!fitting.contains(mark)) {
       throw invalid(
@@ -175,7 +182,9 @@ final class NumberNotation implements Notation {
     if (number.startsWith("(") && number.endsWith(")")) {
       return "-" + number.substring(1, number.length() - 1).strip();
     }
-    return number.endsWith("-") ? "-" + number.substring(0, number.length() - 1) : number;
+    // In a price such as 12,- or 12.- the dash stands for zero cents.
+    boolean endsWithSign = number.endsWith("-") && !number.endsWith(",-") && !number.endsWith(".-");
+    return endsWithSign ? "-" + number.substring(0, number.length() - 1) : number;
   }
 
   private SQLException invalid(String text, String why) {

@@ -122,6 +122,38 @@ class SpreadsheetFilesTest {
   }
 
   @Test
+  void aResumedImportRefusesOptionsThatChangeItsEarlierRows() throws IOException {
+    String command = command("n;s~" + "1.234;~".repeat(BulkInsert.ROWS_MAX) + "1.234,5;", "");
+    sql.failure(command);
+    sql.failure(command + " --decimal comma");
+    said("line 2, column n was read as '1.234', and would now be '1234'");
+
+    command = command("i,s~1,NA~NA,a~2,", "");
+    sql.failure(command);
+    sql.failure(command + " --null NA");
+    said("would now be NULL");
+    stores("1~a~2", "delete from t;\n" + command + " --null NA");
+
+    command = command("d,i~1/2/2024,1~1/3/2024,NA", "");
+    sql.failure(command + " --dates dmy");
+    sql.failure(command + " --dates mdy --null NA");
+    stores("1 2024-02-01~2024-03-01", command + " --dates dmy --null NA");
+  }
+
+  @Test
+  void aDashForZeroCentsIsNoSign() throws IOException {
+    for (String prices : new String[] {"1,50;~12,-", "1.50;~€ 12.-", "1.50;~50¢"}) {
+      refuses("is not a number", "n;s~" + prices + ";", "");
+    }
+  }
+
+  @Test
+  void onlyAValidDateWithTheSameSeparatorShowsTheOrder() throws IOException {
+    refuses("--dates dmy", "d~01.02.2024~1/13/2024", "");
+    refuses("--dates dmy", "d~01/02/2024~01/99/2024", "");
+  }
+
+  @Test
   void missingValuesAndEncodingsHaveOptions() throws IOException {
     refuses("--null NA", "i,n~1,NA", "");
     gives("1~2 NA~3", "i,n,s~1,NA,NA~2,,\"NA\"~3,,", "--null NA");

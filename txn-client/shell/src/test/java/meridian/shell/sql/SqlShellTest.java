@@ -303,8 +303,8 @@ class SqlShellTest {
   void anImportThatAnotherHasOvertakenStops(@TempDir Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve("n.csv"), "id\n");
     var city = (TableDefinition) Commands.named(shell.session().catalog(), "city");
-    var late = new ImportProgress(shell.session(), city, file);
-    new ImportProgress(shell.session(), city, file).advance(() -> 5);
+    var late = new ImportProgress(shell.session(), city, file, ImportOptions.of(false));
+    new ImportProgress(shell.session(), city, file, ImportOptions.of(false)).advance(() -> 5);
     assertThrows(ShellError.class, () -> late.advance(() -> shell.run("delete from city")));
     assertTrue(run("select count(*) n from city").endsWith("3\n"));
   }
