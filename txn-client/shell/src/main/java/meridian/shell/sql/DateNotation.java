@@ -32,6 +32,8 @@ final class DateNotation implements Notation {
   /// Excel counts a 29 February 1900 and other spreadsheets do not, so they agree only from here.
   private static final int FIRST_COMMON_SERIAL = 61;
 
+  private static final int ISO_DATE_CHARS = 10;
+
   /// The order of the parts, or the epoch of serial numbers.
   enum Form {
     DMY,
@@ -95,9 +97,23 @@ final class DateNotation implements Notation {
 
   @Override
   public String standard(String text) throws SQLException {
+    if (isPlain(text)) {
+      return text;
+    }
     String iso = iso(text);
     // A spreadsheet has one type for both, and may write a date with a time of zero.
     return column.type().equals("DATE") ? MIDNIGHT.matcher(iso).replaceFirst("") : iso;
+  }
+
+  /// Spares the usual 2024-01-31 and 2024-01-31 14:30:00 the patterns, which slow an import down.
+  private boolean isPlain(String text) {
+    return text.length() >= ISO_DATE_CHARS
+        && text.indexOf('-') == 4
+        && text.charAt(7) == '-'
+        && Character.isDigit(text.charAt(0))
+        && Character.isDigit(text.charAt(text.length() - 1))
+        && (text.length() == ISO_DATE_CHARS
+            || (text.charAt(ISO_DATE_CHARS) != ',' && !column.type().equals("DATE")));
   }
 
   private String iso(String text) throws SQLException {
