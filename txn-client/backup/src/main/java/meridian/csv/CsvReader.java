@@ -110,7 +110,8 @@ public final class CsvReader implements Closeable {
   }
 
   private static String peek(BufferedReader text) throws IOException {
-    text.mark(HEADER_CHARS_MAX);
+    // After readLine, the LF of a CRLF is still to be skipped, and counts against the limit.
+    text.mark(HEADER_CHARS_MAX + 1);
     var start = new StringBuilder();
     while (start.length() < HEADER_CHARS_MAX) {
       int next = text.read();

@@ -37,6 +37,25 @@ class CsvReaderTest {
   }
 
   @Test
+  void aLongFileMayHaveLinesAboveItsHeader() throws IOException {
+    for (String end : List.of("\r\n", "\n", "\r")) {
+      for (String above : List.of("Prices", "sep=;", "")) {
+        // The lengths lie around the 64,000 characters that the reader looks ahead.
+        for (int length = 63_980; length < 64_010; length++) {
+          String value = "x".repeat(length);
+          String file = String.join(end, above, "a;b", "1;" + value, "");
+          var in = new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8));
+          try (var csv = new CsvReader(in, CsvOptions.NONE, names -> names.contains("a"))) {
+            CsvReader.Row row = csv.next().orElseThrow();
+            assertEquals(3, row.line());
+            assertEquals(value, row.fields().getLast().orElseThrow());
+          }
+        }
+      }
+    }
+  }
+
+  @Test
   void keepsSpacesLineBreaksAndTheDifferenceBetweenNullAndEmpty() throws IOException {
     assertEquals(
         List.of("a|b", "2: x|y ", "4:one\r\ntwo|", "7:-|5\" disk", "8:#|-"),
