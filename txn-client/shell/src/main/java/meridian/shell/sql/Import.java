@@ -98,6 +98,10 @@ public final class Import {
           "notice: %s has no writable column '%s': it is skipped".formatted(table.name(), name));
     }
     var progress = new ImportProgress(session, table, file, options);
+    if (progress.restartIf(() -> isEmpty(table))) {
+      err.println("notice: " + table.name() + " is empty: the import starts at the first row");
+    }
+    progress.refuseChangedFile();
     checkOptions(progress, file, table);
     begun = System.nanoTime();
     reported = begun;
@@ -130,10 +134,6 @@ public final class Import {
       throws IOException, SQLException {
     Optional<ImportOptions> earlier = progress.otherOptions();
     if (earlier.isEmpty()) {
-      return;
-    }
-    if (isEmpty(table)) {
-      progress.finish();
       return;
     }
     Optional<String> difference =

@@ -48,6 +48,21 @@ final class ImportProgress {
     this.name = table.number() + " " + realPath(file);
     this.version = " " + Files.size(file) + " " + Files.getLastModifiedTime(file).toMillis();
     this.noted = session.note(name);
+  }
+
+  /// Forgets a position whose rows have been deleted.
+  ///
+  /// @return whether it did
+  boolean restartIf(SqlSession.Work<Boolean> isTableEmpty) throws SQLException {
+    if (noted.isEmpty() || !isTableEmpty.run()) {
+      return false;
+    }
+    // After SET READS the first answer may be stale. The commit validates the second.
+    commit(() -> isTableEmpty.run() ? Optional.empty() : noted);
+    return noted.isEmpty();
+  }
+
+  void refuseChangedFile() {
     if (noted.isPresent() && !noted.get().endsWith(version)) {
       throw new ShellError(
           Exit.FAILED,

@@ -142,6 +142,13 @@ class SpreadsheetFilesTest {
   }
 
   @Test
+  void anImportIntoAnEmptiedTableStartsAtTheFirstRow() throws IOException {
+    String command = command("i~1~x~3", "");
+    sql.failure(command);
+    stores("1~3", "truncate t;\n" + command + " --skip");
+  }
+
+  @Test
   void aDashForZeroCentsIsNoSign() throws IOException {
     for (String prices : new String[] {"1,50;~12,-", "1.50;~€ 12.-", "1.50;~50¢"}) {
       refuses("is not a number", "n;s~" + prices + ";", "");
