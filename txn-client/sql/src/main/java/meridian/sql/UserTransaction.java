@@ -122,6 +122,7 @@ final class UserTransaction implements AutoCloseable {
     isReadOnly = onlyReads;
     try {
       open = Optional.of(beginAtStore());
+      engine.time().begin();
     } catch (MeridianException failed) {
       throw known.translated(failed);
     }
@@ -185,6 +186,7 @@ final class UserTransaction implements AutoCloseable {
     OpenTransaction ending = open.orElseThrow();
     open = Optional.empty();
     savepoints.clear();
+    engine.time().end();
     return ending;
   }
 

@@ -90,6 +90,7 @@ final class Corrections implements DatabaseEventListener {
         && engine.session().getCurrentCommand() instanceof CommandContainer command) {
       failure = Optional.empty();
       try {
+        engine.time().apply();
         recursions.reset();
         switch (H2Release.read(PREPARED, command).orElseThrow()) {
           case Query query -> apply(query);

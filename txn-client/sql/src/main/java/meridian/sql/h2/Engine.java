@@ -54,6 +54,7 @@ public final class Engine implements AutoCloseable {
   private final Sequences sequences = new Sequences();
 
   private final Corrections corrections = new Corrections(this);
+  private final TransactionTime time = new TransactionTime(this);
   private final Steps steps = new Steps();
   private final ExistingRows existingRows = new ExistingRows();
   private Catalog catalog = Catalog.EMPTY;
@@ -353,6 +354,10 @@ public final class Engine implements AutoCloseable {
 
   public Sequences sequences() {
     return sequences;
+  }
+
+  public TransactionTime time() {
+    return time;
   }
 
   public Steps steps() {

@@ -1,0 +1,38 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.time.Instant;
+import java.util.Optional;
+import org.h2.engine.SessionLocal;
+import org.h2.util.DateTimeUtils;
+
+/// Keeps `now()` and `current_timestamp` at the start of the user's transaction. H2 reads the clock
+/// for each of its own transactions, and those end with every statement.
+public final class TransactionTime {
+  private static final Field CURRENT = H2Release.field(SessionLocal.class, "currentTimestamp");
+
+  private final Engine engine;
+  private Optional<Instant> start = Optional.empty();
+
+  TransactionTime(Engine engine) {
+    this.engine = engine;
+  }
+
+  public void begin() {
+    start = Optional.of(Instant.now());
+  }
+
+  public void end() {
+    start = Optional.empty();
+    H2Release.write(CURRENT, engine.session(), null);
+  }
+
+  /// Sets H2's time, which lasts until H2 commits.
+  void apply() {
+    if (start.isPresent()) {
+      SessionLocal session = engine.session();
+      H2Release.write(
+          CURRENT, session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), start.get()));
+    }
+  }
+}
