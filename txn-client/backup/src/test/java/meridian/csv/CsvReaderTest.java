@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,25 @@ class CsvReaderTest {
   }
 
   @Test
+  void aLongFileMayHaveLinesAboveItsHeader() throws IOException {
+    for (String end : List.of("\r\n", "\n", "\r")) {
+      for (String above : List.of("Prices", "sep=;", "")) {
+        // The lengths lie around the 64,000 characters that the reader looks ahead.
+        for (int length = 63_980; length < 64_010; length++) {
+          String value = "x".repeat(length);
+          String file = String.join(end, above, "a;b", "1;" + value, "");
+          var in = new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8));
+          try (var csv = new CsvReader(in, CsvOptions.NONE, names -> names.contains("a"))) {
+            CsvReader.Row row = csv.next().orElseThrow();
+            assertEquals(3, row.line());
+            assertEquals(value, row.fields().getLast().orElseThrow());
+          }
+        }
+      }
+    }
+  }
+
+  @Test
   void keepsSpacesLineBreaksAndTheDifferenceBetweenNullAndEmpty() throws IOException {
     assertEquals(
         List.of("a|b", "2: x|y ", "4:one\r\ntwo|", "7:-|5\" disk", "8:#|-"),
@@ -54,6 +74,24 @@ class CsvReaderTest {
           List.of("a|b", "2:é|😀"),
           read(new ByteArrayInputStream("a;b\né;😀".getBytes(charset))),
           charset);
+    }
+  }
+
+  @Test
+  void titlesAreSkippedAndLinesKeepTheirNumbers() throws IOException {
+    byte[] text = "Café, 2024\r\n;\r\nkey;value\r\né;1\r\n".getBytes(StandardCharsets.ISO_8859_1);
+    var options =
+        new CsvOptions(
+            Optional.of(StandardCharsets.ISO_8859_1),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    try (var csv =
+        new CsvReader(new ByteArrayInputStream(text), options, names -> names.contains("key"))) {
+      assertEquals(
+          new CsvReader.Row(4, List.of(Optional.of("é"), Optional.of("1")), Optional.empty()),
+          csv.next().orElseThrow());
+      assertTrue(csv.titleNotice().orElseThrow().endsWith("skipped: Café, 2024"));
     }
   }
 
