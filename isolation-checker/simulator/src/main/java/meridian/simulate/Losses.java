@@ -1,11 +1,15 @@
 package meridian.simulate;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.ShardId;
 import meridian.model.TxnId;
+import meridian.model.TxnPart;
 
 /// What rebuilds have lost, and so what the checks must allow (rules N9, N11, N12).
 ///
@@ -13,7 +17,16 @@ import meridian.model.TxnId;
 /// waiting for that shard's vote, is *affected*: it may be lost or half applied. Its keys are
 /// *torn*, and clients may have seen values of them that are gone. Everything else is checked as in
 /// any run, and later reads of torn keys must show what the remaining logs say.
+///
+/// A rebuild also chooses entries that only a deposed leader had (rule N21). Such a transaction is
+/// affected if the lost members had ceded some of its keys, since the heir may have aborted it.
 final class Losses {
+  /// Keys that a lost entry has ceded.
+  ///
+  /// @param last the ballot that created the last chosen entry before the rebuild
+  private record Cession(ShardId from, KeyRange keys, Ballot last) {}
+
+  private final Set<Cession> cessions = new LinkedHashSet<>();
   private final Set<TxnId> affected = new TreeSet<>();
   private final Set<KeyRange> torn = new LinkedHashSet<>();
   private final Set<KeyRange> unknown = new LinkedHashSet<>();
@@ -36,6 +49,18 @@ final class Losses {
   void forget(KeyRange keys) {
     torn.add(keys);
     unknown.add(keys);
+  }
+
+  void loseCession(ShardId from, KeyRange keys, Ballot last) {
+    cessions.add(new Cession(from, keys, last));
+  }
+
+  /// The keys of a part that a lost cession has taken, if its entry is a deposed leader's.
+  List<KeyRange> movedKeys(TxnPart part, Ballot origin) {
+    return cessions.stream()
+        .filter(lost -> lost.from().equals(part.shard()) && lost.last().isAbove(origin))
+        .flatMap(lost -> part.keys().filter(lost.keys()::overlaps).map(lost.keys()::intersect))
+        .toList();
   }
 
   boolean isAffected(TxnId txn) {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
+import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.LogEntry;
@@ -159,6 +160,9 @@ public final class Outcomes implements Observer {
   /// How far each shard has forgotten (rule G3).
   private final SortedMap<ShardId, Timestamp> watermarks = new TreeMap<>();
 
+  /// The ballot that created each shard's last chosen entry.
+  private final SortedMap<ShardId, Ballot> origins = new TreeMap<>();
+
   Outcomes(FastQuorums.Members members, Losses losses) {
     this.fastVotes = new FastQuorums(members);
     this.losses = losses;
@@ -174,6 +178,17 @@ public final class Outcomes implements Observer {
         watermarks.merge(shard, collect.watermark(), Timestamp::max);
       }
     }
+    Ballot last = origins.getOrDefault(shard, Ballot.ZERO);
+    for (Command command : lost) {
+      if (command instanceof Command.Remap remap && remap.map().cessions().plan().isEmpty()) {
+        remap
+            .map()
+            .cessions()
+            .last()
+            .filter(made -> made.from().equals(shard))
+            .ifPresent(made -> losses.loseCession(shard, made.keys(), last));
+      }
+    }
     Set<Txn> affected = new LinkedHashSet<>();
     lost.forEach(command -> subject(command).map(this::txn).ifPresent(affected::add));
     txns.values().stream().filter(txn -> txn.awaitsVote(shard)).forEach(affected::add);
@@ -186,6 +201,16 @@ public final class Outcomes implements Observer {
         .filter(part -> part.shard().equals(shard))
         .flatMap(TxnPart::keys)
         .toList();
+  }
+
+  /// A deposed leader's vote on keys that have moved is chosen, and their heir lacks its writes.
+  private void exemptIfMoved(TxnPart part, Ballot origin) {
+    List<KeyRange> moved = losses.movedKeys(part, origin);
+    if (!moved.isEmpty()) {
+      moved.forEach(losses::forget);
+      losses.affect(part.txn());
+      txn(part.txn()).parts.forEach(this::exempt);
+    }
   }
 
   private void exempt(TxnPart part) {
@@ -216,6 +241,12 @@ public final class Outcomes implements Observer {
 
   /// Takes note of an entry that was just chosen.
   void chosen(ShardId shard, LogEntry entry) {
+    origins.put(shard, entry.origin());
+    if (entry.command() instanceof Command.Prepare prepare) {
+      exemptIfMoved(prepare.part(), entry.origin());
+    } else if (entry.command() instanceof Command.OnePhase onePhase) {
+      exemptIfMoved(onePhase.part(), entry.origin());
+    }
     if (subject(entry.command()).filter(losses::isAffected).isPresent()) {
       return;
     }
