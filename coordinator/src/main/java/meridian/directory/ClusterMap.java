@@ -86,7 +86,16 @@ public record ClusterMap(
             .map(Shard::shard)
             .filter(shard -> !shard.id().equals(ShardId.DIRECTORY))
             .toList();
-    return ShardMap.of(changes + 1, all, cuts.cessions());
+    return ShardMap.of(changes + 1, all, cuts.cessions().withFence(fence()));
+  }
+
+  /// Shuts out the leaders that the ceding shard had before its last rebuild (rule N23).
+  private int fence() {
+    return cuts.cessions()
+        .plan()
+        .flatMap(plan -> shard(plan.from()))
+        .map(from -> Rebuilds.generation(from.configuration()) * Rebuilds.STEP)
+        .orElse(0);
   }
 
   /// The number of each shard's configuration.

@@ -18,6 +18,8 @@ public record Cuts(Cessions cessions, SortedSet<Key> automatic, Optional<Key> me
   public static final Cuts FIRST = new Cuts(Cessions.NONE, new TreeSet<>(), Optional.empty());
 
   public Cuts {
+    // The map derives the fence, so that a plan equals itself whichever log has supplied it.
+    cessions = cessions.withFence(0);
     automatic = Collections.unmodifiableSortedSet(new TreeSet<>(automatic));
   }
 

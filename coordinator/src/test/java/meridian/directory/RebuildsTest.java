@@ -79,6 +79,16 @@ class RebuildsTest {
     assertEquals(made, Rebuilds.withReport(map, S3, survivors, made).cuts().cessions());
   }
 
+  /// N23.
+  @Test
+  void aPlansFenceFollowsTheCedingShardsConfiguration() throws Refused {
+    ClusterMap before = planned(Maps.ofServers(4));
+    ShardId from = before.cuts().cessions().plan().orElseThrow().from();
+    ClusterMap map = before.with(from, configuration(2_001, 3));
+    assertEquals(2_000, map.shardMap().cessions().plan().orElseThrow().fence());
+    assertEquals(map, MapJson.withCuts(map, MapJson.cuts(map)));
+  }
+
   private static Withdrawal terms(ClusterMap map) {
     return map.cuts().cessions().plan().orElseThrow().withdrawal();
   }

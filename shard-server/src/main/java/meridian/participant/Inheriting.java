@@ -47,10 +47,12 @@ final class Inheriting {
         voter.append(m.piece(), out);
       }
       case ParticipantMessage.KeysCeded m -> {
-        // Any other is only acknowledged. A live sender repeats it until the directory has it.
         if (isAwaited(m, m.map().cessions().count() - 1)) {
           voter.append(new Command.TsLimit(m.floor()), out);
           voter.append(new Command.Remap(m.map()), out);
+        } else if (lacksCession(m.map().cessions())) {
+          // A sender of an earlier release would not repeat it after an acknowledgement (rule N23).
+          return false;
         }
       }
     }
@@ -70,8 +72,21 @@ final class Inheriting {
             .plan()
             .filter(
                 plan -> plan.from().equals(request.from()) && plan.heir().equals(request.shard()))
-            .filter(plan -> rebuildOf(request).orElse(plan.fence()) >= plan.fence())
-            .isPresent();
+            .filter(plan -> !isFenced(request, plan))
+            .isPresent()
+        // A rebuild of this shard may have lost the entry with the fence.
+        && group.recordedMap().cessions().plan().filter(plan -> isFenced(request, plan)).isEmpty();
+  }
+
+  private static boolean isFenced(ParticipantMessage.ToHeir request, Cessions.Plan plan) {
+    return plan.from().equals(request.from())
+        && rebuildOf(request).orElse(plan.fence()) < plan.fence();
+  }
+
+  /// A withdrawal does not count: it needs no entry in a log that lacks its plan.
+  private boolean lacksCession(Cessions told) {
+    return voter.tail().ownership().cessions().count() < told.count()
+        && told.last().filter(Cessions.Made::isWithdrawal).isEmpty();
   }
 
   /// A rebuilt shard takes the answer to a piece as proof that its lost leaders cannot end the

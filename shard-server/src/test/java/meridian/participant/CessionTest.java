@@ -375,18 +375,21 @@ class CessionTest {
   // ---- the shard as an heir
 
   private ShardMap awaitKeys() {
+    ShardMap planned = plannedMerge();
+    begin(planned);
+    return planned;
+  }
+
+  private static ShardMap plannedMerge() {
     ShardMap first = LAYOUT.map();
     ShardMap.Shard own = first.shards().getFirst();
     ShardMap.Shard left =
         ShardMap.Shard.heir(HEIR, List.of(PEER)).with(KeyRange.of(Key.EMPTY, KEYS.start()));
     var plan = new Cessions.Plan(left.id(), SHARD, left.range(), List.of());
-    ShardMap planned =
-        ShardMap.of(
-            2,
-            List.of(left, own.with(KEYS), first.shards().getLast()),
-            new Cessions(0, List.of(), Optional.of(plan)));
-    begin(planned);
-    return planned;
+    return ShardMap.of(
+        2,
+        List.of(left, own.with(KEYS), first.shards().getLast()),
+        new Cessions(0, List.of(), Optional.of(plan)));
   }
 
   private void offer(String key, long millis) {
@@ -456,6 +459,41 @@ class CessionTest {
     assertFalse(acceptsPiece(7));
     assertFalse(inherits(planned, HEIR, ballotIn(7)));
     assertTrue(inherits(planned, HEIR, ballotIn(1_003)));
+  }
+
+  /// N23: a rebuild of the heir may have lost the entry with the fence.
+  @Test
+  void theDirectorysFenceNeedsNoEntry() {
+    ShardMap planned = awaitKeys();
+    bench.learn(ShardMap.of(3, planned.all(), planned.cessions().withFence(1_000)));
+    assertFalse(inherits(planned, HEIR, ballotIn(7)));
+    assertTrue(inherits(planned, HEIR, ballotIn(1_000)));
+  }
+
+  private boolean acknowledges(ShardMap end) {
+    bench.from(PEER, new KeysCeded(SHARD, HEIR, 2, end, Timestamp.ZERO));
+    bench.chooseAll();
+    return bench.take(HeirReply.class).getLast().isDone();
+  }
+
+  /// N23: a rebuilt heir may get the cession just before it logs its lost plan again.
+  @Test
+  void anHeirAcknowledgesNoCessionThatItLacks() {
+    ShardMap made = plannedMerge().ceded(Timestamp.ZERO);
+    assertFalse(acknowledges(made));
+    awaitKeys();
+    assertTrue(acknowledges(made));
+    assertTrue(acknowledges(made), "a repetition");
+  }
+
+  /// N23, H11: the heir may never log the plan, or only afterwards from an old map.
+  @Test
+  void anHeirAcknowledgesTheWithdrawalOfAPlanThatItLacks() {
+    ShardMap withdrawn = plannedMerge().withdrawn();
+    assertTrue(acknowledges(withdrawn));
+    awaitKeys();
+    begin(withdrawn);
+    assertEquals(withdrawn.cessions(), bench.ledger().ownership().cessions());
   }
 
   /// N23: the rebuilt shard's next leader may run an earlier release.

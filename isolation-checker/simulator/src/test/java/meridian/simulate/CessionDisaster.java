@@ -11,8 +11,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.directory.ClusterMap;
@@ -30,7 +30,7 @@ import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.sim.Chance;
 
-/// Two of three founders are lost at one step of a split or merge of s1, and the operator rebuilds.
+/// Most founders are lost at one step of a split or merge of s1, and the operator rebuilds.
 final class CessionDisaster {
   static final ShardId S1 = new ShardId(1);
   static final ShardId S2 = new ShardId(2);
@@ -87,7 +87,19 @@ final class CessionDisaster {
     /// A second split follows the cession before the loss.
     SECOND_CESSION,
     /// No piece arrives before the cancellation has taken effect.
-    STALLED_COPY
+    STALLED_COPY,
+    /// There are five founders, not three.
+    FIVE_REPLICAS,
+    /// Of five founders, a second one survives.
+    TWO_SURVIVORS,
+    /// The second survivor is cut off together with the first.
+    BOTH_LAG,
+    /// The second survivor is lost after the rebuilds, and the operator rebuilds again.
+    SECOND_DISASTER,
+    /// That happens as soon as the heir answers.
+    SECOND_DISASTER_EARLY,
+    /// A merge that no survivor knows is planned again. Late messages precede its first piece.
+    SAME_MERGE
   }
 
   /// @param spared the shards that are on another server
@@ -96,7 +108,7 @@ final class CessionDisaster {
   record Schedule(List<ShardId> spared, Lag lag, Step cut, Step loss, Set<Twist> twists) {
     static Schedule draw(long seed) {
       Chance chance = new Chance(seed).split("schedule");
-      Set<Twist> twists = EnumSet.allOf(Twist.class);
+      Set<Twist> twists = EnumSet.range(Twist.MERGE, Twist.STALLED_COPY);
       twists.removeIf(twist -> chance.percent(RARE.contains(twist) ? 75 : 50));
       List<ShardId> spared = new ArrayList<>();
       if (chance.flip()) {
@@ -108,12 +120,17 @@ final class CessionDisaster {
       List<Step> all = List.of(Step.values());
       List<Step> two = List.of(chance.pick(all), chance.pick(all));
       Lag lag = chance.pick(List.of(Lag.values()));
+      // Drawn last, so that a seed keeps the rest of its schedule.
+      EnumSet.range(Twist.FIVE_REPLICAS, Twist.SAME_MERGE).stream()
+          .filter(any -> chance.flip())
+          .forEach(twists::add);
       return new Schedule(spared, lag, Collections.min(two), Collections.max(two), twists);
     }
 
     void play() {
       try {
         StalledChangeTest.play(
+            twists.contains(Twist.FIVE_REPLICAS) ? 5 : 3,
             (cluster, operator) -> new CessionDisaster(cluster, operator, this).play());
       } catch (NeedsBackup documented) {
         assertTrue(
@@ -134,6 +151,7 @@ final class CessionDisaster {
   private final ShardId heir;
   private final NodeId other;
   private final NodeId survivor;
+  private final Optional<NodeId> secondSurvivor;
   private final List<NodeId> lost;
   private final List<Message> late = new ArrayList<>();
   private final List<Message> lateMaps = new ArrayList<>();
@@ -158,7 +176,12 @@ final class CessionDisaster {
             .orElseThrow();
     this.other = joined.getFirst();
     this.survivor = kept;
-    this.lost = founders.stream().filter(id -> !id.equals(kept)).toList();
+    this.lost = new ArrayList<>(founders);
+    lost.remove(kept);
+    this.secondSurvivor =
+        has(Twist.FIVE_REPLICAS) && has(Twist.TWO_SURVIVORS)
+            ? Optional.of(lost.removeLast())
+            : Optional.empty();
   }
 
   private boolean has(Twist twist) {
@@ -183,6 +206,11 @@ final class CessionDisaster {
     cedeUntilTheLoss();
     increments.requireFromNowOn();
     recover();
+    if (has(Twist.SAME_MERGE)
+        && has(Twist.MERGE)
+        && operator.map().cuts().cessions().count() == 0) {
+      mergeAgain();
+    }
     // The checks cannot tell two heirs of one number apart, which a lost split allows.
     if (has(Twist.NEXT_SPLIT)
         && !operator.map().shardMap().nextId().equals(heir)
@@ -273,7 +301,10 @@ final class CessionDisaster {
   }
 
   private boolean isOnSurvivorsSide(NodeId node) {
-    return schedule.lag() == Lag.ALL_NODES ? !lost.contains(node) : node.equals(survivor);
+    return schedule.lag() == Lag.ALL_NODES
+        ? !lost.contains(node)
+        : node.equals(survivor)
+            || (has(Twist.BOTH_LAG) && secondSurvivor.equals(Optional.of(node)));
   }
 
   private boolean isCutOff(Message message) {
@@ -318,6 +349,9 @@ final class CessionDisaster {
               if (m instanceof ParticipantMessage.HeirReply r && r.isDone() && !hasHeirAnswered) {
                 hasHeirAnswered = true;
                 cluster.world().after(1_000, () -> deliverLate(late));
+                if (has(Twist.SECOND_DISASTER_EARLY)) {
+                  cluster.world().after(30_000, this::loseSecondSurvivor);
+                }
               }
               if (m instanceof ParticipantMessage.KeysCeded) {
                 return List.of(has(Twist.LATE_MESSAGES) ? 6 * SECONDS / 5 : 0);
@@ -329,6 +363,8 @@ final class CessionDisaster {
       restartAtEnd();
     }
     rebuild(ShardId.DIRECTORY);
+    operator.await("all reports", this::rebuildAll);
+    loseSecondSurvivor();
     operator.await("all reports", this::rebuildAll);
     restartIf(Twist.RESTART_AFTER);
     if (has(Twist.MOVE)) {
@@ -344,10 +380,18 @@ final class CessionDisaster {
     lost.forEach(id -> operator.set(id, ClusterMap.State.RETIRED));
   }
 
+  private void loseSecondSurvivor() {
+    if (has(Twist.SECOND_DISASTER) && secondSurvivor.filter(id -> !lost.contains(id)).isPresent()) {
+      lost.add(secondSurvivor.orElseThrow());
+      cluster.remove(lost.getLast());
+    }
+  }
+
   private boolean rebuildAll() {
     List<ShardId> all = List.copyOf(operator.map().shards().keySet());
     (has(Twist.HEIR_FIRST) ? all.reversed() : all).forEach(this::rebuild);
-    return Rebuilds.awaited(operator.map()).isEmpty();
+    ClusterMap map = operator.map();
+    return Rebuilds.awaited(map).isEmpty() && !hasLostMember(map, ShardId.DIRECTORY);
   }
 
   private void rebuild(ShardId id) {
@@ -367,8 +411,26 @@ final class CessionDisaster {
     }
     operator.repeat(
         "the rebuild of " + id,
-        server -> server.admin().rebuild(id),
-        map -> map.shard(id).stream().allMatch(one -> Collections.disjoint(one.members(), lost)));
+        // A second disaster may have stopped the directory again.
+        server ->
+            server
+                .admin()
+                .rebuild(hasLostMember(operator.map(), ShardId.DIRECTORY) ? ShardId.DIRECTORY : id),
+        map -> !hasLostMember(map, id) || !toReplace().isEmpty());
+    toReplace().forEach(operator::joinInPlaceOf);
+  }
+
+  /// The second rebuild of the directory awaits the servers that the first has given up.
+  private List<NodeId> toReplace() {
+    ClusterMap map = operator.map();
+    return Rebuilds.awaitedServers(map).stream()
+        .filter(
+            id -> lost.contains(id) && map.node(id).orElseThrow().state() == ClusterMap.State.IN)
+        .toList();
+  }
+
+  private boolean hasLostMember(ClusterMap map, ShardId id) {
+    return map.shard(id).filter(one -> !Collections.disjoint(one.members(), lost)).isPresent();
   }
 
   private boolean lacksReplica(ShardId id) {
@@ -405,6 +467,8 @@ final class CessionDisaster {
   private void restartIf(Twist twist) {
     if (has(twist)) {
       operator.restart(List.of(survivor));
+      // Until it has connected, a rebuild would take it for lost and keep only the second survivor.
+      secondSurvivor.ifPresent(any -> operator.pause(2 * SECONDS));
     }
   }
 
@@ -413,9 +477,26 @@ final class CessionDisaster {
       for (Message message : messages.reversed()) {
         // Nodes no longer admit the real sender.
         var input = new Input.Deliver(other, Timestamp.ZERO, message);
-        Stream.of(survivor, other).forEach(to -> cluster.world().machine(to).arrive(input));
+        cluster.servers().forEach(to -> cluster.world().machine(to).arrive(input));
       }
     }
+  }
+
+  private void mergeAgain() {
+    // Only pieces between two servers can be delayed.
+    move(operator, S2, List.of(other));
+    cluster
+        .world()
+        .network()
+        .tamper(
+            (from, to, m) -> List.of(m instanceof ParticipantMessage.CopyKeys ? SECONDS / 2 : 0));
+    operator.insist("the same merge", this::plan);
+    operator.await(
+        "the end of that merge",
+        () -> {
+          deliverLate(late);
+          return !operator.map().cuts().isChanging();
+        });
   }
 
   private void splitAgain() {

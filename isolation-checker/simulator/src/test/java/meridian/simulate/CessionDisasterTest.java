@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /// A majority is lost at some step of a split or merge (rules N11, N21 to N23).
 class CessionDisasterTest {
-  /// `-Dmeridian.disasters=500` plays more schedules, in about a second each. The simulator's
-  /// checks reject about 1 in 150 for a loss that RECOVERY.md allows: a deposed survivor commits,
-  /// on keys that have moved, a transaction that the heir has aborted.
+  /// `-Dmeridian.disasters=500` plays more schedules, in one to three seconds each.
   @Test
   void randomSchedulesLoseAndRepeatNoWrite() {
     assertAll(
@@ -43,6 +41,40 @@ class CessionDisasterTest {
   @Test
   void aRestartRightAfterAWithdrawalFindsTheHeir() {
     play(List.of(DIRECTORY, S2), Lag.CEDING, Step.START, Step.PIECE_SENT, Twist.RESTART_AT_END);
+  }
+
+  @Test
+  void aLostLeaderCompletesNoMergeThatIsPlannedAgain() {
+    play(
+        List.of(),
+        Lag.ALL_NODES,
+        Step.START,
+        Step.END_SENT,
+        MERGE,
+        LATE_MESSAGES,
+        Twist.SAME_MERGE);
+  }
+
+  /// N21: the heir has aborted it, and only the client's retry takes effect there.
+  @Test
+  void aDeposedSurvivorCommitsATransactionOnMovedKeys() {
+    play(List.of(S2), Lag.CEDING, Step.PIECE_SENT, Step.END_RECORDED, MERGE, Twist.SURVIVOR_LEADS);
+  }
+
+  @Test
+  void oneOfTwoSurvivorsIsLostWhileTheyWithdrawAMerge() {
+    play(
+        List.of(S2),
+        Lag.CEDING,
+        Step.START,
+        Step.END_SENT,
+        MERGE,
+        LATE_MESSAGES,
+        Twist.FIVE_REPLICAS,
+        Twist.TWO_SURVIVORS,
+        Twist.BOTH_LAG,
+        Twist.SECOND_DISASTER,
+        Twist.SECOND_DISASTER_EARLY);
   }
 
   private static void play(List<ShardId> spared, Lag lag, Step cut, Step loss, Twist... twists) {

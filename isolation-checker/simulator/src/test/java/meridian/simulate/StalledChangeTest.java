@@ -209,8 +209,13 @@ class StalledChangeTest {
   }
 
   static void play(BiConsumer<ControlCluster, Operator> schedule) {
+    play(3, schedule);
+  }
+
+  static void play(int founders, BiConsumer<ControlCluster, Operator> schedule) {
     ControlCluster cluster =
-        new ControlCluster(1, ControlPlan.of(3, 3, Tuning.DEFAULT, 10_000), Trace.silent());
+        new ControlCluster(
+            1, ControlPlan.of(founders, founders, Tuning.DEFAULT, 10_000), Trace.silent());
     try {
       Operator operator = new Operator(cluster, 25 * SECONDS);
       operator.awaitSetup();

@@ -32,8 +32,8 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan, int wi
   /// A shard is to cede its last keys, or all of them, to its heir.
   ///
   /// @param founders the first members of an heir that is new; nobody where it has keys already
-  /// @param fence in the heir's log: the lowest configuration of the ceding shard whose requests
-  ///   the heir takes (rule N23)
+  /// @param fence the lowest configuration of the ceding shard whose requests the heir takes (rule
+  ///   N23)
   public record Plan(
       ShardId from,
       ShardId heir,
@@ -111,10 +111,12 @@ public record Cessions(int count, List<Made> recent, Optional<Plan> plan, int wi
         .orElse(this);
   }
 
-  /// The same with another fence in its plan.
+  /// The same with another fence in its plan, if there is one.
   public Cessions withFence(int fence) {
-    Plan p = plan.orElseThrow();
-    return planning(new Plan(p.from(), p.heir(), p.keys(), p.founders(), p.withdrawal(), fence));
+    return plan.map(
+            p -> new Plan(p.from(), p.heir(), p.keys(), p.founders(), p.withdrawal(), fence))
+        .map(this::planning)
+        .orElse(this);
   }
 
   /// Rises with each plan, and again when that is carried out or withdrawn.
