@@ -3,9 +3,13 @@ package meridian.participant;
 import meridian.ledger.ProgramEffects;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
+import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.program.Inputs;
+import meridian.storage.CorruptRecord;
+import meridian.storage.Version;
 
 /// Adapts a decision to the log of a rebuilt shard (rule N12). The shard may have lost the vote
 /// that the decision was based on, and voted again. It may also have lost the decision itself,
@@ -31,6 +35,29 @@ final class LostVotes {
       // of the first vote, and their results would overwrite what was committed since.
       return part.hasPrograms() ? ABORT : new Decision.Commit(voted);
     }
-    return ProgramEffects.canRun(part, commit.inputs()) ? commit : ABORT;
+    return ProgramEffects.canRun(part, commit.inputs())
+            && !hasOtherValues(part, commit.inputs(), tail)
+        ? commit
+        : ABORT;
+  }
+
+  /// Whether the inputs are those of a lost vote, although this log's vote is no later. A deposed
+  /// leader may have voted after other writes than its successor, and the results would overwrite
+  /// them. Keys that have moved do not count: their values here may be deleted.
+  private static boolean hasOtherValues(TxnPart part, Inputs inputs, Tail tail) {
+    return part.reads().stream()
+        .filter(read -> !tail.ownership().lacks(read.range()))
+        .map(read -> read.range().start())
+        .filter(inputs.values()::containsKey)
+        .anyMatch(key -> differs(key, inputs, tail));
+  }
+
+  private static boolean differs(Key key, Inputs inputs, Tail tail) {
+    try {
+      return !tail.latest(key).flatMap(Version::value).equals(inputs.values().get(key));
+    } catch (CorruptRecord damaged) {
+      // An abort could tear a transaction that the rebuild has not touched.
+      return false;
+    }
   }
 }

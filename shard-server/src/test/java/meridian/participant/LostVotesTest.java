@@ -129,6 +129,20 @@ class LostVotesTest {
     assertEquals("70", a());
   }
 
+  /// The survivor was a deposed leader. Its successor voted later, and before the write of 70.
+  @Test
+  void aBatchOverwritesNoValueThatItHasNotRead() {
+    bench.written("a", "70");
+    TxnPart part = batch();
+    bench.prepare(part);
+    bench.chooseAll();
+    Decision lost = new Decision.Commit(bench.ts(part.txn()).next(), inputs("5"));
+    rebuild();
+    hearsFromElsewhere(part, lost);
+    assertInstanceOf(Decision.Abort.class, outcome(part));
+    assertEquals("70", a());
+  }
+
   @Test
   void aBatchDoesNotRunWithoutItsInputs() {
     bench.written("a", "5");
