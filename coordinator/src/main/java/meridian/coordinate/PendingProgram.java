@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
@@ -93,7 +94,16 @@ final class PendingProgram {
 
   /// Whether a map still has its keys in the shards that it names.
   boolean fits(ShardMap map) {
-    return map.cessions().count() == 0 || participants(call, map).equals(code.participants());
+    return map.cessions().count() == 0
+        || (participants(call, map).equals(code.participants()) && !hasMoved(map));
+  }
+
+  /// A rebuilt shard may repeat a lost cession with a later cutoff, so the same shards do not show
+  /// that the heir may run the program (rules H6, N11).
+  private boolean hasMoved(ShardMap map) {
+    return !map.cessions().areBefore(txn().begin())
+        && call.footprint().keys().stream()
+            .anyMatch(key -> map.hasMovedSince(KeyRange.point(key), txn().begin()));
   }
 
   /// The shards that have the keys of a program.

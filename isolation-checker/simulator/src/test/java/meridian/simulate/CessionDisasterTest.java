@@ -77,6 +77,26 @@ class CessionDisasterTest {
         Twist.SECOND_DISASTER_EARLY);
   }
 
+  /// N11: the program waits at a coordinator that admitted it by the lost cession.
+  @Test
+  void aWaitingProgramObeysTheCutoffOfARepeatedSplit() {
+    play(
+        List.of(S2),
+        Lag.BOTH,
+        Step.START,
+        Step.END_SENT,
+        Twist.SURVIVOR_LEADS,
+        Twist.LOST_OUTCOMES,
+        Twist.LINGERING,
+        Twist.IRREVOCABLE,
+        Twist.WORKLOAD,
+        Twist.RESTART_AT_END,
+        Twist.FIVE_REPLICAS,
+        Twist.TWO_SURVIVORS,
+        Twist.BOTH_LAG,
+        Twist.SECOND_DISASTER_EARLY);
+  }
+
   private static void play(List<ShardId> spared, Lag lag, Step cut, Step loss, Twist... twists) {
     new Schedule(spared, lag, cut, loss, Set.of(twists)).play();
   }
