@@ -144,9 +144,11 @@ final class Script {
     }
     Translation translation = from.translate(statement);
     translation.notice().ifPresent(notice -> shell.notice(where + notice));
-    for (String text : translation.statements()) {
-      if (goesOn()) {
-        note(shell.statement(text, where));
+    for (String translated : translation.statements()) {
+      for (String text : ReferencedIndexes.withConstraint(translated, shell.session())) {
+        if (goesOn()) {
+          note(shell.statement(text, where));
+        }
       }
     }
   }

@@ -58,6 +58,25 @@ class ForeignDumpTest {
   }
 
   @Test
+  void aForeignKeyMayReferenceAUniqueIndex() throws IOException {
+    sql.run(
+        """
+        PRAGMA foreign_keys=OFF;
+        BEGIN TRANSACTION;
+        CREATE TABLE p(a int, b int, c int);
+        CREATE TABLE t(a int REFERENCES p(a), b int, c int);
+        CREATE UNIQUE INDEX pa ON p(a);
+        CREATE UNIQUE INDEX pbc ON p(b, c);
+        COMMIT;
+        """);
+    String add = POSTGRES + "ALTER TABLE ONLY public.t ADD FOREIGN KEY ";
+    sql.run(add + "(c, b) REFERENCES public.p(c, b);");
+    assertTrue(sql.failure(add + "(c) REFERENCES public.p(c);").contains("90057"));
+    assertTrue(sql.failure("insert into t(a) values (1)").contains("23506"));
+    assertTrue(sql.failure("insert into t(b, c) values (1, 2)").contains("23506"));
+  }
+
+  @Test
   void theOldSpellingOfCurrentDateIsUnderstood() throws IOException {
     sql.run(POSTGRES + "CREATE TABLE t (id int, d date DEFAULT ('now'::text)::date NOT NULL);");
     assertTrue(sql.run(".schema t").contains("DEFAULT CURRENT_DATE"));

@@ -1,0 +1,55 @@
+package meridian.shell.sql;
+
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.TableDefinition;
+
+/// In PostgreSQL and SQLite a foreign key may reference a unique index. Here it needs a constraint.
+final class ReferencedIndexes {
+  private static final Pattern FOREIGN_KEY =
+      Masked.pattern(
+          "ALTER TABLE <name> ADD (?:CONSTRAINT <name> ?)?FOREIGN KEY ?\\([^()]*\\)"
+              + " ?REFERENCES ?(<name>) ?\\(([^()]*)\\).*");
+
+  private ReferencedIndexes() {}
+
+  /// A statement of a dump, preceded by the UNIQUE constraint that it needs, if any.
+  static List<String> withConstraint(String sql, SqlSession session) throws SQLException {
+    var statement = new Masked(sql, false);
+    Matcher key = FOREIGN_KEY.matcher(statement.text());
+    if (key.matches()
+        && session.catalog().named(statement.value(key.group(1))).orElse(null)
+            instanceof TableDefinition parent) {
+      var places = new HashSet<Integer>();
+      for (String name : Masked.split(key.group(2))) {
+        parent.columnNamed(statement.value(name)).ifPresent(column -> places.add(column.place()));
+      }
+      if (hasIndex(parent, places) && !hasConstraint(parent, places)) {
+        String unique = "ALTER TABLE %s ADD UNIQUE (%s)".formatted(key.group(1), key.group(2));
+        return List.of(statement.restore(unique), sql);
+      }
+    }
+    return List.of(sql);
+  }
+
+  private static boolean hasIndex(TableDefinition table, Set<Integer> places) {
+    return table.indexes().stream()
+        .filter(index -> index.kind() != IndexDefinition.Kind.PLAIN)
+        .anyMatch(index -> places.equals(Set.copyOf(index.places())));
+  }
+
+  private static boolean hasConstraint(TableDefinition table, Set<Integer> places) {
+    return table.constraints().stream()
+        .anyMatch(
+            one ->
+                one instanceof ConstraintDefinition.Unique key
+                    && places.equals(Set.copyOf(key.places())));
+  }
+}
