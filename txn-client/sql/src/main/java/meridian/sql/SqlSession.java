@@ -19,6 +19,7 @@ import meridian.sql.dialect.Grant;
 import meridian.sql.dialect.Words;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.LastNumbers;
 import meridian.sql.h2.Plan;
 import meridian.sql.h2.Plan.Kind;
 import org.h2.value.ValueNull;
@@ -190,15 +191,33 @@ public final class SqlSession implements AutoCloseable {
     if (plan.kind() == Kind.SETTING) {
       return work.run();
     }
+    Work<T> repeatable = repeatable(work);
     try {
-      return run(plan, timeout, work);
+      return run(plan, timeout, repeatable);
     } catch (SQLException failed) {
       // The grants of a replaced table have left its old keys, which this session may still use.
       if (!"42501".equals(failed.getSQLState()) || !refresh()) {
         throw failed;
       }
-      return run(plan, timeout, work);
+      return run(plan, timeout, repeatable);
     }
+  }
+
+  /// Starts each run of a statement or a batch from the same state of the session.
+  private <T> Work<T> repeatable(Work<T> work) {
+    var numbers = new LastNumbers(engine);
+    return () -> {
+      numbers.restore();
+      if (transaction.isOpen()) {
+        return work.run();
+      }
+      engine.time().begin(); // a batch is one transaction too
+      try {
+        return work.run();
+      } finally {
+        engine.time().end();
+      }
+    };
   }
 
   private <T> T run(Plan plan, Duration timeout, Work<T> work) throws SQLException {

@@ -32,6 +32,16 @@ class TransactionTimeTest extends Cases {
   }
 
   @Test
+  void aBatchHasOneTime() throws SQLException {
+    try (var batch = c.createStatement()) {
+      batch.addBatch("update t set seen = now() where id = 1");
+      batch.addBatch("update t set seen = now() where id = 2");
+      batch.executeBatch();
+    }
+    gives("1", "select count(distinct seen) from t");
+  }
+
+  @Test
   void schemaChangesUseThatTime() throws SQLException {
     run("begin", "alter table t add a timestamp default now(), add b timestamp default now()");
     run("create table u as select now() n");

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.h2.engine.SessionLocal;
 import org.h2.util.DateTimeUtils;
 
-/// Keeps `now()` and `current_timestamp` at the start of the user's transaction. H2 reads the clock
-/// for each of its own transactions, and those end with every statement.
+/// Keeps `now()` and `current_timestamp` at the start of the transaction. H2 reads the clock for
+/// each of its own transactions, and those end with every statement.
 public final class TransactionTime {
   private static final Field CURRENT = H2Release.field(SessionLocal.class, "currentTimestamp");
 

@@ -1,0 +1,39 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.h2.engine.SessionLocal;
+import org.h2.schema.Sequence;
+import org.h2.value.Value;
+
+/// The results of `lastval` and `currval` before a statement. The statement may run several times,
+/// and must not see the numbers that a discarded run has drawn.
+public final class LastNumbers {
+  private static final Field CURRENT = H2Release.field(SessionLocal.class, "currentValueFor");
+
+  private final SessionLocal session;
+  private final Value last;
+  private final Map<Sequence, Value> saved = new HashMap<>();
+
+  public LastNumbers(Engine engine) {
+    session = engine.session();
+    last = session.getLastIdentity();
+    current().ifPresent(saved::putAll);
+  }
+
+  public void restore() {
+    session.setLastIdentity(last);
+    current()
+        .ifPresent(
+            values -> {
+              values.clear();
+              values.putAll(saved);
+            });
+  }
+
+  private Optional<Map<Sequence, Value>> current() {
+    return H2Release.read(CURRENT, session);
+  }
+}
