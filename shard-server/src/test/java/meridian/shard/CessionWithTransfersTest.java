@@ -8,11 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.StateMessage;
 import meridian.log.Decision;
 import meridian.model.Cessions;
 import meridian.model.Key;
@@ -25,9 +29,11 @@ import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.storage.Version;
+import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
 
-/// A split and then a merge, while replicas fall behind the log, restart and meet damage.
+/// A split and then a merge, while replicas fall behind the log, restart and meet damage. Clients
+/// read at all replicas, and messages of transfers and repairs arrive again much later.
 class CessionWithTransfersTest {
   private static final ShardId HEIR = new ShardId(2);
   private static final Key CUT = Key.utf8("m");
@@ -40,6 +46,9 @@ class CessionWithTransfersTest {
     }
   }
 
+  /// @param least how many additions were known to be committed when the read began
+  private record Read(Key key, Timestamp at, long least) {}
+
   private static final class Schedule {
     private final TransferBench bench = new TransferBench(TransferBench.FORGETFUL);
     private final Random random;
@@ -51,6 +60,7 @@ class CessionWithTransfersTest {
     private final Map<Key, Long> sent = new TreeMap<>();
 
     private final Map<Key, Long> committed = new TreeMap<>();
+    private final List<Read> reads = new ArrayList<>();
     private ShardMap map = TransferBench.LAYOUT.map();
 
     Schedule(int seed) {
@@ -64,6 +74,7 @@ class CessionWithTransfersTest {
       cede(new Cessions.Plan(SHARD, HEIR, KeyRange.from(CUT), ALL));
       cede(new Cessions.Plan(SHARD, HEIR, KeyRange.of(Key.EMPTY, CUT), List.of()));
       assertFalse(bench.fetches().isEmpty() || committed.isEmpty());
+      assertReads();
     }
 
     private void cede(Cessions.Plan plan) {
@@ -96,6 +107,8 @@ class CessionWithTransfersTest {
         for (int step = random.nextInt(60); step > 0; step--) {
           bench.run(50_000, up);
           add(anyKey(), up);
+          repeatOldState();
+          ALL.forEach(node -> read(anyKey(), node));
         }
       }
       bench.lost = _ -> false;
@@ -118,6 +131,52 @@ class CessionWithTransfersTest {
           }
         }
       }
+    }
+
+    private void repeatOldState() {
+      var old = bench.delivered.get(random.nextInt(bench.delivered.size()));
+      if (old.message() instanceof StateMessage) {
+        bench.letters.add(old);
+      }
+    }
+
+    /// Asks both shards, as coordinators with different maps would.
+    private void read(Key key, NodeId node) {
+      long second = bench.now().wallMicros() / 1_000_000 - random.nextInt(2);
+      for (Timestamp at : List.of(Timestamp.ZERO, Timestamp.ofMicros(second * 1_000_000))) {
+        var mode = at.equals(Timestamp.ZERO) ? Reading.Mode.STRICT : Reading.Mode.NEAREST;
+        var ranges = List.of(Reading.Range.point(key));
+        for (ShardId shard : List.of(SHARD, HEIR)) {
+          int generation = map.find(shard).map(ShardMap.Shard::generation).orElse(0);
+          var request =
+              new ParticipantMessage.ReadRequest(
+                  shard, generation, reads.size(), ranges, mode, at, false);
+          bench.step(node, new Input.Deliver(new NodeId(70_000), Timestamp.ZERO, request));
+        }
+        reads.add(new Read(key, at, committed.getOrDefault(key, 0L)));
+      }
+    }
+
+    private void assertReads() {
+      Map<String, Long> snapshots = new TreeMap<>();
+      int strict = 0;
+      for (TransferBench.Letter letter : bench.delivered) {
+        if (letter.message() instanceof CoordinatorMessage.ReadReply reply) {
+          Read read = reads.get((int) reply.id());
+          long sum =
+              reply.pages().getFirst().rows().stream()
+                  .mapToLong(row -> row.value().asNumber().orElseThrow())
+                  .sum();
+          if (reply.strong()) {
+            strict++;
+            assertTrue(sum >= read.least(), read + " shows " + sum);
+          } else if (!read.at().equals(Timestamp.ZERO)) {
+            long first = snapshots.computeIfAbsent(read.key() + " " + read.at(), _ -> sum);
+            assertEquals(first, sum, read.toString());
+          }
+        }
+      }
+      assertTrue(strict > 0 && !snapshots.isEmpty(), "too few reads were answered");
     }
 
     private void assertAgreement(ShardId shard) {
