@@ -371,7 +371,6 @@ public final class Replica {
   public void wholeFrom(long slot) {
     wholeFromSlot = slot;
     election.shown(slot);
-    leader.ifPresent(leading -> leading.shown(slot));
   }
 
   /// A snapshot has brought the state up to a slot.

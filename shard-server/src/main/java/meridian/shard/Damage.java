@@ -280,24 +280,29 @@ public final class Damage {
   ///
   /// @param flushed the tables on disk
   Optional<StateFlush> repair(StateMessage.RepairRow m, Tables flushed) {
+    return repair(m, flushed, Long.MAX_VALUE);
+  }
+
+  /// @param slotMax an answer from a later slot only replaces damaged versions by their copies
+  Optional<StateFlush> repair(StateMessage.RepairRow m, Tables flushed, long slotMax) {
     List<Version> versions = m.row().versions();
     List<SnapshotRow> rows = versions.isEmpty() ? List.of() : List.of(m.row());
-    boolean hasFlushedAsMuch = m.slot() >= slotShown(flushed);
-    if (rows.isEmpty() && !hasFlushedAsMuch) {
+    // An earlier release may name the slot of the flush before the one that it has read.
+    long peerSlot = versions.stream().mapToLong(Version::slot).reduce(m.slot(), Math::max);
+    boolean takesRow = m.slot() >= slotShown(flushed) && peerSlot <= slotMax;
+    if (rows.isEmpty() && !takesRow) {
       return Optional.empty();
     }
     // The peer may have collected what is not collected here yet.
     Tables tables = flushed.withHorizon(m.horizon());
-    if (hasFlushedAsMuch) {
-      // The key is about to show the peer's slot, like a piece of a snapshot. An earlier release
-      // may name the slot of the flush before the one that it has read.
-      long newest = versions.stream().mapToLong(Version::slot).max().orElse(0);
-      tables = tables.withWholeFrom(Math.max(m.slot(), newest));
+    if (takesRow) {
+      // The key is about to show the peer's slot, like a piece of a snapshot.
+      tables = tables.withWholeFrom(peerSlot);
     }
     // Whoever has flushed as much and does not have a version has collected it. Whoever has not may
     // have some that were collected here, and with them what a deletion hid.
     return Optional.of(
-        hasFlushedAsMuch
+        takesRow
             ? repair(tables, rows, List.of(m.row().key()), List.of())
             : repair(tables, List.of(), List.of(), rows));
   }

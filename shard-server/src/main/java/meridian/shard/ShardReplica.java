@@ -305,7 +305,14 @@ public final class ShardReplica implements StateMachine {
       out.send(
           from, new StateMessage.SnapshotFetch(owned.id(), replica.ballot(), slotShown, start));
     }
-    answered(tables -> damage.repair(m, tables), out);
+    replica.leader().ifPresent(leading -> leading.shown(m.slot()));
+    answered(tables -> damage.repair(m, tables, repairSlotMax()), out);
+  }
+
+  /// A leader votes and answers waiting reads from its state and its log. It may be deposed without
+  /// knowing, so its state must show nothing that a successor has written (rule M3).
+  private long repairSlotMax() {
+    return replica.leader().isPresent() ? replica.acceptor().chosenThrough() : Long.MAX_VALUE;
   }
 
   /// A large message from another server is arriving (rule P10).

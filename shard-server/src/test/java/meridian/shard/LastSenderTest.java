@@ -6,7 +6,6 @@ import static meridian.shard.TransferBench.C;
 import static meridian.shard.TransferBench.SHARD;
 import static meridian.shard.TransferBench.among;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
@@ -47,6 +46,10 @@ class LastSenderTest {
   void aLeaderAppliesTheSlotsThatARepairHasShown() {
     putBAhead();
     repairAFromB();
+    bench.lost = letter -> letter.message() instanceof StateMessage;
+    bench.run(200_000, A, C);
+    assertEquals(bench.slot(B), bench.slot(A));
+    bench.lost = _ -> false;
 
     assertCommitsWithoutB();
   }
@@ -124,7 +127,6 @@ class LastSenderTest {
   private void repairAFromB() {
     tell(A, B, new StateMessage.RepairFetch(SHARD, Key.utf8("a")));
     bench.deliver(letter -> letter.message() instanceof StateMessage.RepairRow);
-    assertFalse(replica(A).ledger().isWhole());
   }
 
   private void assertCommitsWithoutB() {

@@ -172,6 +172,7 @@ class RebuildTest {
     bench.run(3_000_000, B, C);
     bench.write(bench.leads(B) ? B : C, "k", 2, B, C);
     bench.run(500_000, B, C);
+    bench.restart(A); // A leader would take no later slot in any case (rule M3).
     var fetch = new StateMessage.RepairFetch(SHARD, Key.utf8("k"));
     bench.step(B, new Input.Deliver(A, Timestamp.ZERO, fetch));
   }
@@ -212,6 +213,7 @@ class RebuildTest {
     bench.letters.clear();
     continueWithC();
     addB();
+    bench.restart(C); // A leader would take no later slot in any case (rule M3).
     replica(C).damage().met(Key.utf8("k"), bench.now(), new Effects());
 
     bench.step(C, new Input.Deliver(A, Timestamp.ZERO, late));
@@ -248,6 +250,7 @@ class RebuildTest {
     bench.letters.clear();
     continueWithC();
     addB();
+    bench.restart(C); // A leader would take no later slot in any case (rule M3).
 
     bench.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
 

@@ -1,0 +1,130 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.StateMessage;
+import meridian.model.Cessions;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.node.Input;
+import meridian.participant.Settings;
+import meridian.paxos.FastPath;
+import meridian.paxos.Timing;
+import meridian.shard.TransferBench.Letter;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+/// A leader asks for a repair and pauses. The answer shows what its successor has done (rule M3).
+class DeposedRepairTest {
+  private static final NodeId COORDINATOR = new NodeId(70_000);
+  private static final Key KEY = Key.utf8("z");
+
+  private final TransferBench bench =
+      new TransferBench(
+          new Tuning(
+              Timing.WIDE_AREA, Settings.DEFAULT, 1 << 20, 1, 1, 0, 500, FastPath.always(3)));
+
+  DeposedRepairTest() {
+    bench.run(3_000_000, A, B, C);
+    bench.write(A, "z", 1, A, B, C);
+    bench.run(200_000, A, B, C);
+    assertTrue(bench.machines.get(A).disk.corruptVersion(SHARD, KEY, new Random(1)));
+  }
+
+  /// The successor cedes the key and deletes its own copy. No client has deleted it.
+  @Test
+  void aWaitingReadDoesNotMissACededKey() {
+    var ranges = List.of(Reading.Range.point(KEY));
+    tell(A, new ParticipantMessage.ReadRequest(SHARD, 0, 1, ranges, Reading.Mode.STRICT));
+    bench.deliver(letter -> letter.from().equals(A));
+    List<Letter> confirmations = bench.letters.stream().filter(l -> l.from().equals(C)).toList();
+    var plan = new Cessions.Plan(SHARD, new ShardId(2), KeyRange.from(KEY), List.of(B, C));
+    var map = TransferBench.LAYOUT.map().planning(plan);
+    var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
+    List.of(B, C).forEach(node -> bench.step(node, mapped));
+    bench.run(4_000_000, B, C);
+    assertFalse(bench.machines.get(B).replica().shard().range().contains(KEY));
+
+    repair();
+    bench.letters.addAll(confirmations);
+    bench.deliver(letter -> letter.to().equals(A));
+
+    var reply = sent(CoordinatorMessage.ReadReply.class).findFirst().orElseThrow();
+    assertTrue(reply.strong());
+    assertEquals(1, reply.pages().getFirst().rows().size());
+  }
+
+  /// The successor does not adopt an addition to a value that is no number. A fast YES would
+  /// complete the electors' votes, and the coordinator would report a commit that no log has.
+  @Test
+  void noFastVoteRestsOnALaterValue() {
+    Timestamp ts = Timestamp.ofMicros(bench.now().wallMicros());
+    TxnPart part =
+        TxnPart.of(
+            new TxnId(ts, 2, 1, 0),
+            SHARD,
+            ts.plusMillis(1_500),
+            ts.plusMillis(10_000),
+            COORDINATOR,
+            List.of(SHARD),
+            List.of(),
+            List.of(new Write.Add(KEY, 1)));
+    var prepare = new ParticipantMessage.PrepareTxn(part, true);
+    List.of(B, C).forEach(node -> tell(node, prepare));
+    assertTrue(choices().anyMatch(CoordinatorMessage.Choice.Tentative.class::isInstance));
+    bench.run(1_200_000, B, C);
+    bench.write(bench.leads(B) ? B : C, new Write.Put(KEY, Value.number(5)), B, C);
+    bench.run(200_000, B, C);
+    var successor = bench.machines.get(B).replica().ledger();
+    assertEquals(Optional.of(Value.number(5)), successor.latest(KEY).orElseThrow().value());
+    assertTrue(successor.prepared().isEmpty());
+
+    repair();
+    tell(A, prepare);
+
+    var yes = choices().filter(CoordinatorMessage.Choice.Yes.class::isInstance).toList();
+    assertEquals(List.of(), yes);
+  }
+
+  private void repair() {
+    bench.step(B, new Input.Deliver(A, Timestamp.ZERO, new StateMessage.RepairFetch(SHARD, KEY)));
+    bench.deliver(letter -> letter.message() instanceof StateMessage.RepairRow);
+    assertTrue(bench.leads(A));
+    bench.letters.clear();
+  }
+
+  private Stream<CoordinatorMessage.Choice> choices() {
+    return sent(CoordinatorMessage.Voted.class)
+        .flatMap(voted -> voted.votes().stream())
+        .map(CoordinatorMessage.Vote::choice);
+  }
+
+  private <T> Stream<T> sent(Class<T> kind) {
+    return bench.letters.stream().map(Letter::message).filter(kind::isInstance).map(kind::cast);
+  }
+
+  private void tell(NodeId to, Message message) {
+    bench.step(to, new Input.Deliver(COORDINATOR, Timestamp.ZERO, message));
+  }
+}
