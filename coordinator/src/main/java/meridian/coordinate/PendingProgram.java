@@ -94,7 +94,7 @@ final class PendingProgram {
 
   /// Whether a map still has its keys in the shards that it names.
   boolean fits(ShardMap map) {
-    return map.cessions().count() == 0
+    return Router.hasNeverCeded(map)
         || (participants(call, map).equals(code.participants()) && !hasMoved(map));
   }
 

@@ -119,6 +119,12 @@ public final class Router {
     }
   }
 
+  /// Whether every earlier map had the same owners. A rebuilt directory may have lost all its
+  /// cessions (rule N11).
+  static boolean hasNeverCeded(ShardMap map) {
+    return map.cessions().count() == 0 && map.epoch() < Configuration.REBUILD_COUNTER_STEP;
+  }
+
   /// What a vote must say of its participants to count for these (rule H8).
   Participants division(List<ShardId> participants) {
     return first.division(participants);

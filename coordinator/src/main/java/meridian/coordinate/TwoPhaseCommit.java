@@ -161,7 +161,7 @@ final class TwoPhaseCommit {
   List<ShardId> owners(ShardMap map) {
     boolean isCertain =
         !participants().isEmpty()
-            && (map.cessions().count() == 0
+            && (Router.hasNeverCeded(map)
                 || participants().contains(ShardId.DIRECTORY)
                 || !parts.values().stream().allMatch(TxnPart::isOfClient));
     Stream<Key> keys =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -14,6 +15,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
 import meridian.log.Ballot;
+import meridian.log.Configuration;
 import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -182,6 +184,13 @@ final class CoordinatorBench {
   void from(NodeId node, Message message) {
     ClockRule rule = node.isServer() ? ruleOfServers : ClockRule.UNCHANGED;
     step(new Input.Deliver(node, new Stamp(clock(), clock(), rule), message));
+  }
+
+  /// The directory was rebuilt, and has lost every cession.
+  void loseCessions() {
+    var map = new ShardMap(Configuration.REBUILD_COUNTER_STEP + 1, LAYOUT.map().shards());
+    var rebuilt = Map.of(ShardId.DIRECTORY, Configuration.REBUILD_STEP);
+    step(new Input.Mapped(map, LAYOUT.directory(), Optional.empty(), Optional.empty(), rebuilt));
   }
 
   void pass(long passing) {

@@ -45,9 +45,12 @@ class MovedKeysTest {
   private final CoordinatorBench bench = new CoordinatorBench();
 
   private void hearOfCession(Timestamp cutoff) {
+    hearOfCession(LAYOUT.map().epoch(), cutoff);
+  }
+
+  private void hearOfCession(long epoch, Timestamp cutoff) {
     ShardMap map =
-        LAYOUT
-            .map()
+        new ShardMap(epoch, LAYOUT.map().shards())
             .planning(
                 new Cessions.Plan(LOW, HEIR, KeyRange.of(key("d"), key("h")), List.of(B, C, A)))
             .ceded(cutoff);
@@ -122,6 +125,42 @@ class MovedKeysTest {
         new TxnStatus.Settled(new Decision.Abort(AbortReason.of(AbortReason.Kind.TOO_OLD, ""))));
     bench.pass(100_000);
     assertEquals(List.of(), bench.take(PrepareTxn.class));
+    assertEquals(List.of(LOW), asked());
+  }
+
+  /// N11: its record would name a shard that has not run it.
+  @Test
+  void aProgramThatNamesALostHeirGoesInNoOtherBatch() {
+    assertProgramIsResolvedAfter(bench::loseCessions);
+  }
+
+  /// N11: an heir of an earlier release would run it.
+  @Test
+  void aProgramObeysALaterCutoffOfTheSameCession() {
+    assertProgramIsResolvedAfter(() -> hearOfCession(2, bench.clock()));
+  }
+
+  private void assertProgramIsResolvedAfter(Runnable rebuild) {
+    hearOfCession(bench.clock().minusMillis(1));
+    ProgramCall call = ProgramCall.of(Program.parse("add \"e\" -1\nadd \"z\" 1"), Map.of());
+    bench.from(CLIENT, new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, 3_000_000));
+    TxnId batch = bench.take(PrepareTxn.class).getFirst().part().txn();
+    rebuild.run();
+    bench.status(
+        HIGH,
+        batch,
+        new TxnStatus.Settled(new Decision.Abort(AbortReason.of(AbortReason.Kind.TOO_OLD, ""))));
+    bench.pass(100_000);
+    assertEquals(List.of(), bench.take(PrepareTxn.class));
+    assertEquals(List.of(LOW), asked());
+  }
+
+  /// N11: the heir of the lost merge would abort what the owner has committed.
+  @Test
+  void aTokenIsNotBelievedAfterTheOnlyCessionIsLost() {
+    bench.loseCessions();
+    var token = new Outcome.Token(bench.txn(), List.of(MIDDLE), key("e"));
+    bench.from(CLIENT, new ClientMessage.Resolve(1, token, 1_000_000));
     assertEquals(List.of(LOW), asked());
   }
 
