@@ -1,12 +1,16 @@
 package meridian.ledger;
 
 import java.util.Optional;
+import meridian.model.BatchedProgram;
 import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.wire.BadMessage;
+import meridian.wire.ProgramCodec;
 
 /// Which keys a shard owns by its own log: what the last `Remap` there says.
 ///
@@ -30,6 +34,30 @@ public record Ownership(ShardId shard, Optional<KeyRange> keys, Optional<ShardMa
   /// The same of what a part reads and writes.
   public boolean lacks(TxnPart part) {
     return keys.isPresent() && part.keys().anyMatch(this::lacks);
+  }
+
+  /// Whether another shard owned some keys of a part when its transaction, or one of its programs,
+  /// began (rule H6). Strict reads do not count, since no other shard answers for their ids.
+  public boolean hasMovedSinceBegin(TxnPart part) {
+    if (cessions().areBefore(part.txn().begin())) {
+      return false;
+    }
+    return part.isOfClient()
+        ? part.keys().anyMatch(range -> hasMovedSince(range, part.txn()))
+        : part.programs().stream().anyMatch(this::hasMovedSinceBegin);
+  }
+
+  private boolean hasMovedSinceBegin(BatchedProgram program) {
+    try {
+      return ProgramCodec.decode(program.code()).footprint().keys().stream()
+          .anyMatch(key -> hasMovedSince(KeyRange.point(key), program.txn()));
+    } catch (BadMessage unreadable) {
+      return false; // Validation refuses it.
+    }
+  }
+
+  private boolean hasMovedSince(KeyRange range, TxnId txn) {
+    return !lacks(range) && map.orElseThrow().hasMovedSince(range, txn.begin());
   }
 
   /// Where the keys lie that the shard may have ceded: after those that it has. It never gets any

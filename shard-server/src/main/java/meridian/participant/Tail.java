@@ -35,6 +35,10 @@ final class Tail {
   /// The newest version that the unapplied part of the log gives a key.
   private final NavigableMap<Key, Version> writes = new TreeMap<>();
 
+  /// The newest unapplied copy of each inherited key. A new leader's log may go on with
+  /// transactions on those keys (rule H2).
+  private final NavigableMap<Key, Version> copies = new TreeMap<>();
+
   /// Programs that were run in the unapplied part of the log, with the slot that ran them.
   private final NavigableMap<TxnId, Long> ranPrograms = new TreeMap<>();
 
@@ -133,9 +137,18 @@ final class Tail {
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
       case Command.Remap r -> ownership = Ownership.of(ledger.shard(), Optional.of(r.map()));
-      case Command.Import i -> {} // A leader votes on these keys only once they are applied.
+      case Command.Import i -> {
+        for (Command.Import.Row row : i.rows()) {
+          copies.merge(row.key(), new Version(row.ts(), entry.slot(), row.value()), Tail::newer);
+        }
+      }
     }
     return Optional.empty();
+  }
+
+  /// A copy replaces only an older version (rule H3).
+  private static Version newer(Version held, Version copy) {
+    return copy.ts().isAfter(held.ts()) ? copy : held;
   }
 
   private void write(TxnPart part, Decision.Commit commit, long slot) {
@@ -184,6 +197,10 @@ final class Tail {
       if (last != null && last.slot() <= entry.slot()) {
         entries.remove(step.txn());
         ending.ifPresent(table -> table.remove(step.txn()));
+      }
+    } else if (entry.command() instanceof Command.Import piece) {
+      for (Command.Import.Row row : piece.rows()) {
+        copies.remove(row.key(), new Version(row.ts(), entry.slot(), row.value()));
       }
     }
   }
@@ -257,7 +274,13 @@ final class Tail {
   Optional<Version> latest(Key key) {
     ensureTold(key);
     Version pending = writes.get(key);
-    return pending != null ? Optional.of(pending) : ledger.latest(key);
+    return pending != null ? Optional.of(pending) : appliedOrCopied(key);
+  }
+
+  private Optional<Version> appliedOrCopied(Key key) {
+    Optional<Version> applied = ledger.latest(key);
+    Version copy = copies.get(key);
+    return copy == null ? applied : Optional.of(newer(applied.orElse(copy), copy));
   }
 
   /// The newest version of a key in the whole log, if it is from this timestamp or later.

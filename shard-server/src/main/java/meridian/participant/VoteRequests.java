@@ -84,8 +84,9 @@ final class VoteRequests {
       return;
     }
     Optional<AbortReason> foreign = foreign(part);
+    boolean predatesKeys = ledger.ownership().hasMovedSinceBegin(part);
     if (leadership.active().isEmpty()) {
-      if (m.fast() && elector.mayVote() && foreign.isEmpty()) {
+      if (m.fast() && elector.mayVote() && foreign.isEmpty() && !predatesKeys) {
         elector.vote(part, from, group.withoutRoom().isEmpty(), clock, out);
       } else {
         out.send(
@@ -109,6 +110,10 @@ final class VoteRequests {
     }
     if (foreign.isPresent()) {
       leading.refuse(part, foreign.get(), out);
+      return;
+    }
+    if (predatesKeys) {
+      leaveToFormerOwner(leading, part, from, out);
       return;
     }
     List<NodeId> full = group.withoutRoom();
@@ -144,6 +149,16 @@ final class VoteRequests {
       }
     }
     busy(part, from, "its keys are moving between shards", out);
+  }
+
+  /// The coordinator went by a cession that a rebuilt shard has repeated with a later cutoff. That
+  /// shard may have committed a client's transaction, so only a batch gets a NO (rules H7, N11).
+  private void leaveToFormerOwner(Voter leading, TxnPart part, NodeId from, Effects out) {
+    if (part.isOfClient()) {
+      busy(part, from, "another shard had its keys when it began", out);
+    } else {
+      leading.refuse(part, Voter.MOVING, out);
+    }
   }
 
   /// What a part reads or writes that is not this shard's (rule L9): its coordinator goes by
