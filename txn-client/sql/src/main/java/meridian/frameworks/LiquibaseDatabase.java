@@ -1,9 +1,12 @@
 package meridian.frameworks;
 
 import liquibase.CatalogAndSchema;
+import liquibase.Scope;
 import liquibase.database.DatabaseConnection;
 import liquibase.database.core.H2Database;
 import liquibase.exception.DatabaseException;
+import liquibase.executor.ExecutorService;
+import liquibase.statement.core.GetViewDefinitionStatement;
 import liquibase.structure.DatabaseObject;
 import meridian.jdbc.MeridianDriver;
 import meridian.sql.h2.Engine;
@@ -55,13 +58,41 @@ public final class LiquibaseDatabase extends H2Database {
     return true;
   }
 
+  /// With ORIGINAL_CASE, Liquibase's cache of metadata misses names in another letter case.
   @Override
   public CatalogAndSchema.CatalogAndSchemaCase getSchemaAndCatalogCase() {
-    return CatalogAndSchema.CatalogAndSchemaCase.ORIGINAL_CASE;
+    return CatalogAndSchema.CatalogAndSchemaCase.LOWER_CASE;
   }
 
   @Override
   public String correctObjectName(String name, Class<? extends DatabaseObject> type) {
     return name;
+  }
+
+  /// H2's adapter uses CONCAT, which skips NULL.
+  @Override
+  public String getConcatSql(String... values) {
+    return String.join(" || ", values);
+  }
+
+  /// H2's adapter ignores the generation type.
+  @Override
+  protected String getAutoIncrementClause(
+      @Nullable String generationType, @Nullable Boolean defaultOnNull) {
+    return "ALWAYS".equalsIgnoreCase(generationType)
+        ? "GENERATED ALWAYS AS IDENTITY"
+        : getAutoIncrementClause();
+  }
+
+  /// H2's adapter cuts off a first line that is no SELECT, and a literal at a comment's marker.
+  @Override
+  public String getViewDefinition(CatalogAndSchema schema, String name) throws DatabaseException {
+    CatalogAndSchema actual = schema.customize(this);
+    var query =
+        new GetViewDefinitionStatement(actual.getCatalogName(), actual.getSchemaName(), name);
+    return Scope.getCurrentScope()
+        .getSingleton(ExecutorService.class)
+        .getExecutor("jdbc", this)
+        .queryForObject(query, String.class);
   }
 }

@@ -10,6 +10,8 @@ import java.sql.SQLException;
 import java.util.Map;
 import liquibase.Scope;
 import liquibase.command.CommandScope;
+import liquibase.database.jvm.JdbcConnection;
+import liquibase.exception.LiquibaseException;
 import liquibase.resource.DirectoryResourceAccessor;
 import meridian.sql.Local;
 import org.flywaydb.core.Flyway;
@@ -118,6 +120,86 @@ class MigrationsTest extends Served {
     Local.each(c, "insert into city(hash) values (X'01')");
     assertEquals("7;7", Local.rows(c, "select size from city where hash = X'01'"));
     assertEquals("2", Local.rows(c, "select count(distinct id) from city"));
+  }
+
+  @Test
+  void liquibaseUpsertsKeepProtectedColumnsAndTexts() throws Exception {
+    Local.each(
+        c,
+        "create table t(a int, b int, secret text, note text)",
+        "insert into t values (1, 1, 'mine', ''), (1, null, 'yours', '')");
+    String note = "a, b\ninsert into t values (1)";
+    Files.writeString(
+        scripts.resolve("t.csv"),
+        "a,b,secret,note\n1,1,new,x\n1,NULL,new,y\n2,1,new,\"" + note + "\"\n");
+    change(
+        """
+        changes:
+        - loadUpdateData:
+            tableName: t
+            file: t.csv
+            primaryKey: A, b
+            columns: [column: {name: secret, type: STRING, allowUpdate: false}]
+        """);
+    assertEquals(
+        "yours y;mine x;new " + note, Local.rows(c, "select secret, note from t order by a, b"));
+    change("changes: [loadUpdateData: {tableName: t, file: t.csv, primaryKey: 'a,b'}]");
+    assertEquals(
+        "new y;new x;new " + note, Local.rows(c, "select secret, note from t order by a, b"));
+  }
+
+  @Test
+  void liquibaseKeepsTimeZonesPrecisionsAndGenerationTypes() throws Exception {
+    change(
+        """
+        changes:
+        - createTable:
+            tableName: t
+            columns:
+            - column: {name: id, type: int, autoIncrement: true, generationType: ALWAYS}
+            - column: {name: a, type: timestamptz}
+            - column: {name: b, type: TIMESTAMPTZ(3)}
+            - column: {name: d, type: time(0)}
+        """);
+    Local.each(
+        c,
+        "insert into t(a, d) values ('2024-01-01 10:00:00.1234+02', '10:00:00.1')",
+        "update t set b = a");
+    assertEquals("2024-01-01 10:00:00.123+02 10:00:00", Local.rows(c, "select b, d from t"));
+    assertThrows(SQLException.class, () -> Local.each(c, "insert into t(id) values (9)"));
+    String zoned =
+        "changes: [addColumn: {tableName: t, columns: [column: {name: z, type: timetz}]}]";
+    assertThrows(LiquibaseException.class, () -> change(zoned));
+  }
+
+  @Test
+  void liquibaseFindsForeignKeysInAnyCaseAndMergesNulls() throws Exception {
+    Local.each(
+        c,
+        "create table t(id int primary key, p int constraint up references t, a text, b int)",
+        "insert into t values (1, 1, 'a', 2), (2, 1, null, null)");
+    change(
+        """
+        preConditions: [foreignKeyConstraintExists: {foreignKeyName: UP, foreignKeyTableName: T}]
+        changes:
+        - mergeColumns: {tableName: t, column1Name: a, column2Name: b, joinString: '-',
+            finalColumnName: ab, finalColumnType: text}
+        """);
+    assertEquals("a-2;null", Local.rows(c, "select ab from t order by id"));
+  }
+
+  @Test
+  void liquibaseReadsWholeViews() throws Exception {
+    Local.each(c, "create view v as select 'image/*' a union select 'text' order by 1");
+    var database = new LiquibaseDatabase();
+    database.setConnection(new JdbcConnection(c));
+    String query = database.getViewDefinition(database.getDefaultSchema(), "v");
+    assertEquals("image/*;text", Local.rows(c, query));
+  }
+
+  private void change(String body) throws Exception {
+    String set = "id: " + body.hashCode() + "\nauthor: test\n" + body;
+    liquibase("databaseChangeLog:\n- changeSet:\n" + set.indent(4), new CommandScope("update"));
   }
 
   private void liquibase(String changelog, CommandScope command) throws Exception {
