@@ -2,6 +2,7 @@ package meridian.simulate;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
@@ -19,23 +20,41 @@ final class Bank implements Workload {
   private static final long TOTAL = ACCOUNTS * BALANCE;
   private static final long AMOUNT_MAX = 20;
 
-  /// How many transactions in a hundred are programs on two accounts with close keys.
-  private final int closeProgramsPercent;
+  private static final int FOCUS_PERCENT = 90;
+
+  /// Draws most of the transactions, if the run aims at one rule.
+  private final Optional<Function<Chance, Script>> focus;
 
   private long audits;
   private Optional<String> complaint = Optional.empty();
 
   Bank() {
-    this(0);
+    this(Optional.empty());
   }
 
-  private Bank(int closeProgramsPercent) {
-    this.closeProgramsPercent = closeProgramsPercent;
+  private Bank(Optional<Function<Chance, Script>> focus) {
+    this.focus = focus;
   }
 
   /// Mostly programs that have one shard until a split separates their accounts (rule Q6).
   static Bank ofPrograms() {
-    return new Bank(90);
+    return new Bank(Optional.of(Bank::closeProgram));
+  }
+
+  /// Mostly additions and programs on two accounts (rule H2).
+  static Bank ofCounters() {
+    return new Bank(Optional.of(Bank::additionOrProgram));
+  }
+
+  private static Script closeProgram(Chance chance) {
+    int first = (int) chance.between(0, ACCOUNTS - 2);
+    return program(first, first + 1, chance.between(1, AMOUNT_MAX));
+  }
+
+  /// These two accounts begin with `k` and `z`, so they are in different shards at first.
+  private static Script additionOrProgram(Chance chance) {
+    long amount = chance.between(1, AMOUNT_MAX);
+    return chance.flip() ? blindTransfer(2, 5, amount) : program(2, 5, amount);
   }
 
   @Override
@@ -60,9 +79,8 @@ final class Bank implements Workload {
 
   @Override
   public Script next(Chance chance) {
-    if (closeProgramsPercent > 0 && chance.percent(closeProgramsPercent)) {
-      int first = (int) chance.between(0, ACCOUNTS - 2);
-      return program(first, first + 1, chance.between(1, AMOUNT_MAX));
+    if (focus.isPresent() && chance.percent(FOCUS_PERCENT)) {
+      return focus.get().apply(chance);
     }
     if (chance.percent(25)) {
       return audit();

@@ -37,6 +37,8 @@ enum Ingredient {
   BROKEN_STREAMS(50),
   /// A client resends a program through a coordinator that has missed a split.
   FAILOVERS(35),
+  /// All servers restart during the first commit on keys that have moved.
+  HEIR_RESTARTS(20),
   /// Clients have short timeouts, stop waiting, and ask for outcomes by token.
   IMPATIENT_CLIENTS(35);
 
@@ -65,6 +67,9 @@ enum Ingredient {
     }
     if (!mix.containsAll(List.of(SPLITS, STALE_MAPS))) {
       mix.remove(FAILOVERS);
+    }
+    if (!mix.contains(SPLITS) || mix.contains(FAILOVERS)) {
+      mix.remove(HEIR_RESTARTS);
     }
     return mix;
   }

@@ -167,19 +167,22 @@ public final class Simulation {
     this.changes = new Changes(world, plan, oracles.chosenLog(), troubles::withholdsMapsFrom);
   }
 
-  /// The other workloads rarely send a program across a split that a coordinator has missed.
+  /// The other workloads rarely send a program across a split that a coordinator has missed, or
+  /// right after an addition to its keys.
   private Workload oneOf(List<Workload> all, Chance chance) {
-    return plan.has(Ingredient.FAILOVERS) && options.workload().equals(Options.ALL)
-        ? Bank.ofPrograms()
-        : chance.pick(all);
+    boolean isFree = options.workload().equals(Options.ALL);
+    if (isFree && plan.has(Ingredient.FAILOVERS)) {
+      return Bank.ofPrograms();
+    }
+    return isFree && plan.has(Ingredient.HEIR_RESTARTS) ? Bank.ofCounters() : chance.pick(all);
   }
 
   private static Set<Ingredient> mix(Options options, Chance chance) {
     Set<Ingredient> mix = Ingredient.draw(chance.split("mix"));
     if (!options.isSwarm()) {
       mix.add(Ingredient.RANDOM_FAULTS);
-      // Failovers need a workload of their own.
-      mix.remove(Ingredient.FAILOVERS);
+      // These need workloads of their own.
+      mix.removeAll(List.of(Ingredient.FAILOVERS, Ingredient.HEIR_RESTARTS));
     }
     if (options.reshards()) {
       mix.addAll(List.of(Ingredient.SPLITS, Ingredient.MERGES));

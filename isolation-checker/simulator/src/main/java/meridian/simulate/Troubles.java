@@ -48,6 +48,9 @@ final class Troubles {
     if (plan.has(Ingredient.FAILOVERS)) {
       world.observe(new Failovers(world, plan, interference, cluster::mapAt));
     }
+    if (plan.has(Ingredient.HEIR_RESTARTS)) {
+      world.observe(new HeirRestarts(world, plan, nemesis, interference));
+    }
     if (!plan.isSwarm()) {
       nemesis.unleash(faults.ofTime(world.chance("time of all servers")));
       nemesis.unleash(faults.ofRoom(world.chance("room on disks")));

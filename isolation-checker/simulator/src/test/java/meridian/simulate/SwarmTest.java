@@ -19,11 +19,14 @@ class SwarmTest {
   void aFewSeedsKeepEveryPromiseAndReachMostMarks() {
     var coverage = new Coverage();
     long failovers = 0;
+    long earlyDecisions = 0;
     for (long seed = 1; seed <= 40; seed++) {
       Map<String, Long> counts = run(seed).counts();
       coverage.add(counts);
       failovers += counts.getOrDefault("fault: failover to a stale map", 0L);
+      earlyDecisions += counts.getOrDefault("fault: early decision for a restarted heir", 0L);
     }
+    assertTrue(earlyDecisions > 0, "no restarted heir has got a decision before its barrier");
     assertTrue(failovers > 0, "no client has resent a program through a stale coordinator");
     assertTrue(coverage.missedMarks().size() <= 4, coverage::report);
   }
