@@ -285,6 +285,7 @@ final class Driver {
       later(RETRY_FULL_MICROS, this::flushed);
       return;
     }
+    machine.disk().flushEnded();
     StateFlush done = flushes.remove();
     flushing = false;
     isStored = false;

@@ -36,6 +36,7 @@ public final class SimDisk {
   private Optional<StateStore> state = Optional.empty();
   private long slowness = 1;
   private boolean stallsNextFlush;
+  private boolean isFlushDelayed;
   private Room room = Room.ENOUGH;
 
   public SimDisk(Stores stores) {
@@ -58,6 +59,15 @@ public final class SimDisk {
     stallsNextFlush = true;
   }
 
+  /// Whether a fault delays the flush under way. That may outlast the fault by seconds.
+  public boolean isFlushDelayed() {
+    return isFlushDelayed;
+  }
+
+  void flushEnded() {
+    isFlushDelayed = false;
+  }
+
   /// Fills the disk up so far, or makes room. With none left whatever is written is refused.
   public void room(Room left) {
     room = left;
@@ -74,6 +84,7 @@ public final class SimDisk {
   }
 
   void crash() {
+    flushEnded();
     log = Optional.empty();
     state = Optional.empty();
   }
@@ -91,6 +102,7 @@ public final class SimDisk {
   }
 
   long flushMicros(Chance chance) {
+    isFlushDelayed = stallsNextFlush || slowness > 1;
     if (stallsNextFlush) {
       stallsNextFlush = false;
       return FLUSH_STALLED_MICROS_MAX;

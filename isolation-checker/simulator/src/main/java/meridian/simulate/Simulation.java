@@ -257,6 +257,8 @@ public final class Simulation {
     await(CHANGES_AT_MOST, changes::unfinished);
     await(RECOVERY, this::unquiet);
     await(RECOVERY, new Availability(world, plan, changes.map())::unanswered);
+    // A full write buffer could delay the last reads until the shards have forgotten them.
+    await(RECOVERY, troubles::remaining);
     stage.finish(workloads);
     while (stage.act() != Act.OVER) {
       Optional<Workload.Script> read = stage.errand();

@@ -1,6 +1,7 @@
 package meridian.simulate;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
@@ -121,5 +122,13 @@ final class Troubles {
     interference.end();
     nemesis.heal();
     world.network().remove(weather);
+  }
+
+  /// A fault that still has an effect after [#heal], if there is one.
+  Optional<String> remaining() {
+    return plan.servers().stream()
+        .filter(server -> world.machine(server).disk().isFlushDelayed())
+        .findFirst()
+        .map(server -> "a flush of " + server + " does not end");
   }
 }
