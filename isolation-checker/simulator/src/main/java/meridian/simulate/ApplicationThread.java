@@ -54,6 +54,11 @@ final class ApplicationThread implements SessionHost {
     }
   }
 
+  /// Whether its work has ended.
+  boolean isIdle() {
+    return awaited.isEmpty();
+  }
+
   private void awaitTurn() {
     simulationsTurn.acquireUninterruptibly();
     if (failure.isPresent() && !isKilled) {

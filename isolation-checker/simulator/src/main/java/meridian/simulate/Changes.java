@@ -1,27 +1,39 @@
 package meridian.simulate;
 
 import java.util.Optional;
-import java.util.function.Predicate;
-import meridian.model.NodeId;
-import meridian.model.ShardMap;
-import meridian.sim.Chance;
-import meridian.sim.ChosenLog;
-import meridian.sim.World;
+import meridian.directory.Automation;
+import meridian.model.Cessions;
 
-/// The splits, merges and member changes of a run.
+/// The splits, merges and member changes that operators ask for in a full run or a swarm run.
 final class Changes {
+  private static final long RETRY_MICROS = 100_000;
+
+  private final Cluster cluster;
   private final Plan plan;
-  private final Directory directory;
+  private final Terminal setup;
   private final MemberChanges members;
   private final ShardChanges shards;
 
-  /// @param isKeptStale whether new maps are withheld from a node
-  Changes(World world, Plan plan, ChosenLog chosen, Predicate<NodeId> isKeptStale) {
-    Chance operator = world.chance("changes of members");
-    this.plan = plan;
-    this.directory = new Directory(world, plan, chosen, operator, isKeptStale);
-    this.members = new MemberChanges(world, plan, chosen, directory, operator);
-    this.shards = new ShardChanges(world, plan, chosen, directory);
+  Changes(Cluster cluster) {
+    this.cluster = cluster;
+    this.plan = cluster.plan();
+    this.setup = new Terminal(cluster, cluster.world().chance("setup of changes"));
+    this.members = new MemberChanges(cluster);
+    this.shards = new ShardChanges(cluster);
+  }
+
+  /// Enables the features for changes, which needs all servers. It also turns balancing off, which
+  /// would go on undoing the operator's moves long after the faults.
+  void prepare() {
+    if (!isPrepared()) {
+      setup.offer(
+          server -> Operator.changed(server, "no automation", map -> map.with(Automation.NONE)));
+      cluster.world().after(RETRY_MICROS, this::prepare);
+    }
+  }
+
+  boolean isPrepared() {
+    return !plan.changesMap() || cluster.map().changes() > 0;
   }
 
   void begin() {
@@ -31,20 +43,21 @@ final class Changes {
     if (plan.reshards()) {
       shards.begin();
     }
-    if (plan.changesMap()) {
-      directory.tell();
-    }
   }
 
   /// Begins no further change. Those under way go on.
   void end() {
     members.end();
     shards.end();
-    directory.heal();
   }
 
-  ShardMap map() {
-    return directory.map();
+  /// Whether a split is planned, and no replica has applied its end.
+  boolean isSplitOpen() {
+    Cessions known = cluster.map().cuts().cessions();
+    return known.plan().filter(cession -> !cession.founders().isEmpty()).isPresent()
+        && cluster
+            .replicas()
+            .allMatch(one -> one.ledger().ownership().cessions().count() <= known.count());
   }
 
   long memberChanges() {
@@ -53,10 +66,12 @@ final class Changes {
 
   /// A change that has not ended, if there is one.
   Optional<String> unfinished() {
-    return map()
-        .cessions()
-        .plan()
-        .map(cession -> "a cession does not end: " + map())
-        .or(members::unfinished);
+    return shards
+        .unfinished()
+        .or(members::unfinished)
+        .or(
+            () ->
+                Convergence.complaint(cluster, cluster.map())
+                    .map(what -> "still waiting for " + what));
   }
 }

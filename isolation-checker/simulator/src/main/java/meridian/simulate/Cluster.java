@@ -5,17 +5,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.codec.MessageCodec;
-import meridian.coordinate.Coordinator;
-import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Patience;
-import meridian.coordinate.Router;
-import meridian.model.Hlc;
 import meridian.model.Invariant;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -23,7 +17,6 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
-import meridian.node.FirstSleep;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.sim.Chance;
@@ -33,15 +26,14 @@ import meridian.sim.Machine;
 import meridian.sim.Observer;
 import meridian.sim.SimClock;
 import meridian.sim.SimDisk;
-import meridian.sim.SimNetwork;
+import meridian.sim.Trace;
 import meridian.sim.Wire;
-import meridian.sim.World;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
 import meridian.wire.BadMessage;
 
-/// The machines of a run, what runs on them, and the oracles that look on.
-final class Cluster {
+/// The machines of a full run or a swarm run: a fixed set of nodes, and their clients.
+final class Cluster extends Fleet {
   /// The production codec. Now and then it is asked to prove that nothing got lost on the way.
   static final class ProductionWire implements Wire {
     private static final long MESSAGES_PER_PROOF = 16;
@@ -70,15 +62,11 @@ final class Cluster {
 
   private static final long DRIFT_PPM_MAX = 200;
   private static final long OFFSET_MICROS_MAX = 5_000;
-  private static final long MEASURE_MICROS = 500_000;
-  private static final long CONNECTED_MICROS_MAX = 1_200_000;
   private static final long LIVES_PER_CLIENT = 1_000_000;
 
-  private final World world;
   private final Plan plan;
   private final List<Workload> workloads;
   private final Stage stage;
-  private final Oracles oracles;
 
   /// What clients tell each other of what they have seen.
   private final SimClient.Tokens tokens = new SimClient.Tokens();
@@ -86,62 +74,98 @@ final class Cluster {
   /// The client process that runs on a machine, or ran there last.
   private final SortedMap<NodeId, SimClient> clients = new TreeMap<>();
 
-  /// The router of the coordinator that runs on a machine, or ran there last.
-  private final SortedMap<NodeId, Router> routers = new TreeMap<>();
-
   /// No record is damaged on two disks: they might hold its only copies.
   private final Set<ByteBuffer> rotten = new HashSet<>();
 
-  Cluster(World world, Plan plan, List<Workload> workloads, Stage stage) {
-    this.world = world;
+  Cluster(long seed, Plan plan, List<Workload> workloads, Stage stage, Trace trace) {
+    super(seed, plan, plan.mix(), trace);
     this.plan = plan;
     this.workloads = workloads;
     this.stage = stage;
-    this.oracles = new Oracles(world, plan.layout(), plan.tuning());
-    world.observe(new Streams());
-    Chance clocks = world.chance("clocks");
-    plan.servers().forEach(id -> add(id, clocks, this::server));
-    if (!plan.serversCoordinate()) {
-      plan.coordinators().forEach(id -> add(id, clocks, this::coordinator));
+    world().observe(new Streams());
+    Chance clocks = world().chance("clocks");
+    for (NodeId id : plan.nodes()) {
+      Site site = newSite(id);
+      world().add(id, clock(clocks), new SimDisk(site), place(site));
     }
-    plan.clients().forEach(id -> add(id, clocks, this::client));
+    for (NodeId id : plan.clients()) {
+      world().add(id, clock(clocks), new SimDisk(new Disks(false)), this::client);
+    }
+  }
+
+  private Site newSite(NodeId id) {
+    boolean isCached = world().chance("cache of " + id).flip();
+    Disks disks = new Disks(isCached).limitedFor(plan.tuning(), world(), id);
+    RegionId region =
+        plan.firstMap().node(plan.servers().get(plan.region(id))).orElseThrow().region();
+    return new Site(id, region, ControlPlan.address(id.number()), new Volume(disks));
   }
 
   /// With a clock bound, clocks are nearly as wrong as it allows: half of it each, less what drift
   /// and steps come to.
-  private void add(NodeId id, Chance clocks, Machine.Program program) {
+  private SimClock clock(Chance clocks) {
     long bound = plan.clocks().millis();
     boolean isBound = plan.clocks().isKnown();
     long driftMax = isBound ? bound / 2 : DRIFT_PPM_MAX;
     long offsetMax = isBound ? 200 * bound : OFFSET_MICROS_MAX;
-    SimClock clock =
-        new SimClock(clocks.between(-driftMax, driftMax), clocks.between(-offsetMax, offsetMax));
-    boolean isCached = world.chance("cache of " + id).flip();
-    Disks disks = new Disks(isCached).limitedFor(plan.tuning(), world, id);
-    world.add(id, clock, new SimDisk(disks), program);
+    return new SimClock(clocks.between(-driftMax, driftMax), clocks.between(-offsetMax, offsetMax));
   }
 
   void boot() {
-    world.machines().forEach(Machine::boot);
+    world().machines().forEach(Machine::boot);
     measure();
   }
 
-  /// Tells nodes how far servers are, as the streams of production do.
-  private void measure() {
-    for (NodeId node : plan.nodes()) {
-      distances(node)
-          .forEach(
-              (server, micros) -> world.machine(node).arrive(new Input.Measured(server, micros)));
-    }
-    world.after(MEASURE_MICROS, this::measure);
+  @Override
+  Plan plan() {
+    return plan;
   }
 
-  /// Round trips to all servers.
-  private Map<NodeId, Long> distances(NodeId from) {
-    Map<NodeId, Long> distances = new TreeMap<>();
-    SimNetwork.Delays delays = plan.delays();
-    plan.servers().forEach(id -> distances.put(id, 2 * delays.oneWayMicros(from, id)));
-    return distances;
+  @Override
+  public List<NodeId> coordinators() {
+    return plan.coordinators();
+  }
+
+  @Override
+  public List<NodeId> everyone() {
+    return plan.everyone();
+  }
+
+  @Override
+  public boolean isSwarm() {
+    return plan.isSwarm();
+  }
+
+  @Override
+  long oneWayMicros(NodeId from, NodeId to) {
+    return plan.delays().oneWayMicros(from, to);
+  }
+
+  @Override
+  long oneWayMicros(Site from, Site to) {
+    return oneWayMicros(from.id(), to.id());
+  }
+
+  /// Messages need no open stream, so that they outlive their sender and cross one-way partitions.
+  @Override
+  boolean carries(NodeId one, NodeId other) {
+    return true;
+  }
+
+  /// Every other coordinator has to measure them.
+  @Override
+  Map<NodeId, Long> knownRoundTrips(NodeId node) {
+    Map<NodeId, Long> known = new TreeMap<>();
+    if (plan.coordinators().indexOf(node) % 2 == 0) {
+      plan.servers().forEach(server -> known.put(server, 2 * oneWayMicros(node, server)));
+    }
+    return known;
+  }
+
+  /// A swarm run has only seconds for its changes.
+  @Override
+  int pollRate() {
+    return plan.isSwarm() ? Integer.getInteger("poll", 3) : 1;
   }
 
   FaultPlan.Targets targets() {
@@ -149,10 +173,6 @@ final class Cluster {
     forgetful.removeAll(plan.servers());
     List<ShardId> shards = plan.layout().shards().stream().map(ShardMap.Shard::id).toList();
     return new FaultPlan.Targets(plan.servers(), forgetful, plan.sites(), shards);
-  }
-
-  Oracles oracles() {
-    return oracles;
   }
 
   /// How far a clock may be put forward or back at once, if somebody vouches for them.
@@ -164,54 +184,18 @@ final class Cluster {
 
   /// Damages something on the disk of a machine.
   void rot(Fault.Rot rot) {
-    Disks disks = (Disks) world.machine(rot.node()).disk().stores();
-    disks.rot(world.chance("rot " + world.nowMicros()), rotten);
-  }
-
-  /// The map by which a coordinator routes.
-  ShardMap mapAt(NodeId coordinator) {
-    return Objects.requireNonNull(routers.get(coordinator)).map();
+    Disks disks = site(rot.node()).volume().stores();
+    disks.rot(world().chance("rot " + world().nowMicros()), rotten);
   }
 
   boolean clientsIdle() {
     return clients.values().stream().allMatch(SimClient::isIdle);
   }
 
-  private Node server(Machine.Boot boot) {
-    Hlc hlc = Nodes.hlc(boot, plan.tuning());
-    return sleeping(
-        boot, Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator(boot, hlc)));
-  }
-
-  /// As in production: streams stand a while after the first start, sooner or later.
-  private Node sleeping(Machine.Boot boot, Node node) {
-    long after = world.chance("streams of " + boot.id()).between(0, CONNECTED_MICROS_MAX);
-    long connectedMicros = world.nowMicros() + after;
-    return new FirstSleep(
-        node, boot.log().recovered().isEmpty(), () -> world.nowMicros() >= connectedMicros);
-  }
-
-  private Node coordinator(Machine.Boot boot) {
-    Hlc hlc = Nodes.hlc(boot, plan.tuning());
-    return new CoordinatorNode(coordinator(boot, hlc), hlc, plan.servers().size());
-  }
-
-  private Coordinator coordinator(Machine.Boot boot, Hlc hlc) {
-    // Every other one finds out by itself how far servers are.
-    boolean isTold = plan.coordinators().indexOf(boot.id()) % 2 == 0;
-    Router router = new Router(plan.layout(), isTold ? distances(boot.id()) : Map.of());
-    routers.put(boot.id(), router);
-    return new Coordinator(
-        boot.id(),
-        new RegionId("region-" + plan.region(boot.id())),
-        hlc,
-        router,
-        Patience.DEFAULT,
-        plan.clocks());
-  }
-
-  /// Frees the threads and connections that clients of SQL have.
-  void endClients() {
+  /// Also frees the threads and connections that clients of SQL have.
+  @Override
+  void close() {
+    super.close();
     clients.values().forEach(SimClient::abandon);
   }
 
@@ -229,11 +213,11 @@ final class Cluster {
             workloads.get(number % workloads.size()),
             new SimClient.Setting(
                 stage,
-                oracles.history(),
-                oracles.outcomes(),
-                oracles.promises(),
+                oracles().history(),
+                oracles().outcomes(),
+                oracles().promises(),
                 tokens,
-                world::nowMicros,
+                world()::nowMicros,
                 plan.thinkMicrosMax(),
                 plan.mixesLevels(),
                 plan.clocks().isKnown(),
@@ -255,7 +239,7 @@ final class Cluster {
       }
       if (plan.coordinators().contains(machine)) {
         Input lost = new Input.Deliver(machine, Timestamp.ZERO, new SimClient.StreamLost());
-        plan.clients().forEach(id -> world.machine(id).arrive(lost));
+        plan.clients().forEach(id -> world().machine(id).arrive(lost));
       }
     }
   }

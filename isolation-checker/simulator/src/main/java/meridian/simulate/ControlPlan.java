@@ -2,26 +2,18 @@ package meridian.simulate;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import meridian.directory.ClockRows;
 import meridian.directory.ClusterMap;
-import meridian.identity.Gatekeeper;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
-import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
-import meridian.node.Input;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
@@ -44,7 +36,8 @@ record ControlPlan(
     Set<Ingredient> mix,
     Workload workload,
     long thinkMicrosMax,
-    boolean mixesLevels) {
+    boolean mixesLevels)
+    implements Founding {
   private static final long THINK_MICROS_MAX = 1_500_000;
   private static final String BOUND = "clocks.bound";
   private static final long AHEAD_MILLIS = 50;
@@ -60,7 +53,7 @@ record ControlPlan(
     Tuning tuning = tuning(chance);
     long farMicros = chance.pick(List.of(1_000L, 10_000L, 40_000L));
     return new ControlPlan(
-        firstMap(servers, layout),
+        Founding.mapOf(servers, layout),
         layout,
         Swarm.memory(tuning, 2 * farMicros, chance.split("memory")),
         farMicros,
@@ -75,7 +68,7 @@ record ControlPlan(
   static ControlPlan of(int servers, int replicas, Tuning tuning, long farMicros) {
     Layout layout = layout(servers, replicas, replicas);
     return new ControlPlan(
-        firstMap(servers, layout),
+        Founding.mapOf(servers, layout),
         layout,
         tuning,
         farMicros,
@@ -98,31 +91,8 @@ record ControlPlan(
     return new Layout(new ShardMap(1, shards), group(0, replicas, servers));
   }
 
-  /// Each server is in a region of its own.
-  private static ClusterMap firstMap(int servers, Layout layout) {
-    SortedMap<NodeId, ClusterMap.Node> nodes = new TreeMap<>();
-    for (int i = 1; i <= servers; i++) {
-      NodeId id = new NodeId(i);
-      nodes.put(
-          id, new ClusterMap.Node(id, new RegionId("r" + i), address(i), 0, ClusterMap.State.IN));
-    }
-    SortedMap<ShardId, ClusterMap.Shard> all = new TreeMap<>();
-    layout.shards().forEach(shard -> all.put(shard.id(), new ClusterMap.Shard(shard, 0)));
-    return new ClusterMap(0, nodes, all);
-  }
-
-  SortedSet<NodeId> founders() {
-    return new TreeSet<>(firstMap.nodes().keySet());
-  }
-
   boolean hasSoleReplica() {
     return founders().stream().anyMatch(server -> seat(server).holdsSoleReplica());
-  }
-
-  Gatekeeper.Seat seat(NodeId server) {
-    boolean holdsSoleReplica =
-        layout.shards().stream().anyMatch(shard -> shard.replicas().equals(List.of(server)));
-    return new Gatekeeper.Seat(server, founders(), holdsSoleReplica);
   }
 
   private static List<NodeId> group(int first, int replicas, int servers) {
@@ -167,25 +137,18 @@ record ControlPlan(
     return map.with(map.wishes().with(Map.of(BOUND, String.valueOf(millis))));
   }
 
-  static ClockBound wantedClocks(ClusterMap map) {
+  @Override
+  public ClockBound clocks() {
+    return ClockBound.NONE;
+  }
+
+  @Override
+  public ClockBound clocksWantedBy(ClusterMap map) {
     long millis = Long.parseLong(map.wishes().settings().getOrDefault(BOUND, "0"));
     return millis == 0 ? ClockBound.NONE : new ClockBound(millis, AHEAD_MILLIS);
   }
 
   static ClockRule rule(ClusterMap map) {
     return ClockRows.rule(map, ClockBound.NONE);
-  }
-
-  /// A map as an input of a node.
-  Input mapped(ClusterMap map) {
-    ClockRule rule = rule(map);
-    Settings closing = tuning.under(rule.bound()).settings();
-    var clocks = new Input.Mapped.Clocks(rule, closing.closedLagMillis(), closing.closeMicros());
-    return new Input.Mapped(
-        map.shardMap(),
-        map.directory(),
-        Optional.empty(),
-        Optional.of(clocks).filter(any -> rule.isChanged()),
-        map.configurations());
   }
 }

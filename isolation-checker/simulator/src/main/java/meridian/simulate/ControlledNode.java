@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -56,7 +55,6 @@ import meridian.server.NodeView;
 import meridian.sim.Chance;
 import meridian.sim.Machine;
 import meridian.storage.Feature;
-import meridian.storage.cells.CellStateStore;
 import meridian.txn.ClientMessage;
 import meridian.txn.Output;
 import meridian.txn.Session;
@@ -78,9 +76,10 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   /// A thread, with a client of the directory that yields its turn while it waits.
   private record Worker(ApplicationThread thread, Database directory) {}
 
-  private final ControlCluster cluster;
+  private final Fleet cluster;
   private final Site site;
   private final Peer peer;
+  private final Router router;
   private final Node node;
   private final Session session;
   private final LocalMap local;
@@ -98,7 +97,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   /// The map by which this process dials and accepts other servers.
   private ClusterMap followed;
 
-  ControlledNode(ControlCluster cluster, Site site, Machine.Boot boot) {
+  ControlledNode(Fleet cluster, Site site, Machine.Boot boot) {
     this.cluster = cluster;
     this.site = site;
     this.now = boot.now();
@@ -110,6 +109,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             : Gatekeeper.ofCoordinator(site.id(), cluster.plan().founders());
     site.volume().setDismissal(Optional.empty());
     this.peer = new Peer(cluster.peers(), site, gatekeeper, this);
+    this.router = new Router(cluster.plan().layout(), cluster.knownRoundTrips(site.id()));
     this.node = assemble(boot);
     this.session =
         new Session(
@@ -136,28 +136,27 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   private void startControlPlane() {
     spawn(local::begin);
-    Chore sync = new MapSync(this, local).chore();
+    Chore poll = new MapSync(this, local).chore();
+    Chore sync = new Chore(poll.name(), poll.pause().dividedBy(cluster.pollRate()), poll.work());
     spawn(() -> repeat(sync, () -> cluster.interference().withholdsMapsFrom(site.id())));
     if (site.id().isServer()) {
-      var stored =
-          ((CellStateStore) cluster.world().machine(site.id()).disk().state()).storedBytes();
-      new Stewardship(this, local, stored, traffic)
+      new Stewardship(this, local, site.volume().stores().storedBytes(), traffic)
           .chores()
           .forEach(chore -> spawn(() -> repeat(chore, () -> false)));
     }
   }
 
   private Node assemble(Machine.Boot boot) {
-    ControlPlan plan = cluster.plan();
+    Founding plan = cluster.plan();
     Hlc hlc = Nodes.hlc(boot, plan.tuning());
     Coordinator coordinator =
         new Coordinator(
             site.id(),
             site.region(),
             hlc,
-            new Router(plan.layout(), site.id().isServer() ? Map.of(site.id(), 0L) : Map.of()),
+            router,
             Patience.DEFAULT,
-            ControlPlan.rule(site.load(firstMap())),
+            cluster.plan().clockRule(site.load(firstMap())),
             this::isInUse,
             Gate.OPEN,
             (request, client) -> Optional.empty());
@@ -172,6 +171,10 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
         new Quarantine(server, peer.features()::isConfirmed),
         boot.log().recovered().isEmpty(),
         () -> peer.admitted().size() >= others);
+  }
+
+  Router router() {
+    return router;
   }
 
   Peer peer() {
@@ -262,7 +265,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     boolean isLost =
         deliver.message() instanceof PaxosMessage.ChangeMembers
             && cluster.interference().losesOrders();
-    return !isWithheld && !isLost && cluster.admits(site.id(), deliver.from());
+    return !isWithheld && !isLost && cluster.carries(site.id(), deliver.from());
   }
 
   @Override
@@ -277,6 +280,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
       inTurn(worker, () -> thread.start(unstarted.remove()));
     }
     workers.forEach(worker -> inTurn(worker, worker.thread()::proceed));
+    workers.removeIf(worker -> worker.thread().isIdle());
     for (Output output : session.takeOutputs()) {
       switch (output) {
         case Output.Open open -> session.onUp(open.endpoint());
@@ -312,7 +316,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     return isAlive() && cluster.world().machine(site.id()).isRunning();
   }
 
-  private boolean isAlive() {
+  boolean isAlive() {
     return cluster.process(site.id()).equals(Optional.of(this));
   }
 
@@ -357,7 +361,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   @Override
   public ClockBound wantedClocks(ClusterMap map) {
-    return ControlPlan.wantedClocks(map);
+    return cluster.plan().clocksWantedBy(map);
   }
 
   @Override

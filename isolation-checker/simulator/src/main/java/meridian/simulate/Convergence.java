@@ -14,12 +14,12 @@ final class Convergence {
   private Convergence() {}
 
   /// The first thing that is unfinished, or on which nodes, disks and the newest map disagree.
-  static Optional<String> complaint(ControlCluster cluster, ClusterMap map) {
+  static Optional<String> complaint(Fleet cluster, ClusterMap map) {
     return ofIdentities(cluster).or(() -> ofMap(cluster, map));
   }
 
   /// A node that is down, or that does not admit a server of its cluster.
-  static Optional<String> ofIdentities(ControlCluster cluster) {
+  static Optional<String> ofIdentities(Fleet cluster) {
     for (NodeId id : cluster.nodes()) {
       if (cluster.process(id).isEmpty()) {
         return Optional.of(id + " to run: " + cluster.site(id).volume().dismissal());
@@ -33,12 +33,13 @@ final class Convergence {
     return Optional.empty();
   }
 
-  private static Optional<String> ofMap(ControlCluster cluster, ClusterMap map) {
+  private static Optional<String> ofMap(Fleet cluster, ClusterMap map) {
     if (map.cuts().isChanging()) {
       return Optional.of("the end of " + map.cuts());
     }
-    if (!ClockSteward.isReached(ControlPlan.rule(map), ControlPlan.wantedClocks(map))) {
-      return Optional.of("the step after " + ControlPlan.rule(map));
+    if (!ClockSteward.isReached(
+        cluster.plan().clockRule(map), cluster.plan().clocksWantedBy(map))) {
+      return Optional.of("the step after " + cluster.plan().clockRule(map));
     }
     if (!Rebuilds.awaited(map).isEmpty()) {
       return Optional.of("what " + Rebuilds.awaited(map) + " know from before the rebuild");
@@ -50,7 +51,7 @@ final class Convergence {
         .findFirst();
   }
 
-  private static Optional<String> ofNode(ControlCluster cluster, NodeId id, ClusterMap map) {
+  private static Optional<String> ofNode(Fleet cluster, NodeId id, ClusterMap map) {
     ControlledNode process = cluster.process(id).orElseThrow();
     if (process.followed().changes() != map.changes() || !process.local().map().equals(map)) {
       return Optional.of(id + " to follow map " + map.changes());
@@ -70,7 +71,7 @@ final class Convergence {
         .findFirst();
   }
 
-  private static Optional<String> ofShard(ControlCluster cluster, ClusterMap.Shard shard) {
+  private static Optional<String> ofShard(Fleet cluster, ClusterMap.Shard shard) {
     List<LocalReplica> replicas =
         shard.members().stream()
             .flatMap(member -> cluster.process(member).stream())

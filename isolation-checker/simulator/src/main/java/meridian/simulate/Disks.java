@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import meridian.codec.RecordCodec;
 import meridian.log.LogEntry;
@@ -20,7 +21,9 @@ import meridian.storage.LogStore;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
+import meridian.storage.cells.CellStateStore;
 import meridian.storage.cells.RecordFormat;
+import meridian.storage.cells.StoredBytes;
 import meridian.storage.memory.MemoryDisk;
 import meridian.wire.BadMessage;
 
@@ -88,6 +91,7 @@ final class Disks implements SimDisk.Stores {
 
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
   private final boolean isCached;
+  private Optional<CellStateStore> opened = Optional.empty();
 
   /// @param isCached whether the state is read through the cache of production
   Disks(boolean isCached) {
@@ -129,8 +133,14 @@ final class Disks implements SimDisk.Stores {
 
   @Override
   public StateStore openState() {
-    StateStore state = disk.openState();
+    var state = (CellStateStore) disk.openState();
+    opened = Optional.of(state);
     return isCached ? new CachedStateStore(bounded(state), CACHE_BYTES) : state;
+  }
+
+  /// Measures the state store that is open.
+  StoredBytes storedBytes() {
+    return opened.orElseThrow().storedBytes();
   }
 
   /// Fails the run at a read of all versions of a key, which takes unbounded time (rule S11).

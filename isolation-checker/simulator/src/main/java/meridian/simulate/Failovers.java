@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import meridian.commit.ParticipantMessage;
 import meridian.model.BatchedProgram;
 import meridian.model.Message;
 import meridian.model.NodeId;
-import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -30,7 +28,7 @@ final class Failovers implements Observer {
   private final World world;
   private final Plan plan;
   private final Interference interference;
-  private final Function<NodeId, ShardMap> mapAt;
+  private final Cluster cluster;
   private final Chance chance;
 
   /// The client of each program that has not failed over yet.
@@ -38,12 +36,11 @@ final class Failovers implements Observer {
 
   private int cessionsSeen;
 
-  /// @param mapAt the map by which a coordinator routes now
-  Failovers(World world, Plan plan, Interference interference, Function<NodeId, ShardMap> mapAt) {
-    this.world = world;
-    this.plan = plan;
-    this.interference = interference;
-    this.mapAt = mapAt;
+  Failovers(Cluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.plan = cluster.plan();
+    this.interference = cluster.interference();
     this.chance = world.chance("failovers");
   }
 
@@ -79,9 +76,11 @@ final class Failovers implements Observer {
   }
 
   private boolean lacksShard(NodeId coordinator, BatchedProgram program) {
-    List<ShardId> owners =
-        mapAt.apply(coordinator).shards().stream().map(ShardMap.Shard::id).toList();
-    return !owners.containsAll(program.participants());
+    return cluster
+        .process(coordinator)
+        .map(node -> node.router().map().shards().stream().map(ShardMap.Shard::id).toList())
+        .filter(owners -> !owners.containsAll(program.participants()))
+        .isPresent();
   }
 
   private void failOver(NodeId client, NodeId target, NodeId sender) {

@@ -17,7 +17,7 @@ import meridian.storage.LogWrite;
 
 /// Checks rules I1 to I5 and N8 against what has really happened to the disks.
 final class IdentityChecks implements Observer {
-  private final ControlCluster cluster;
+  private final Fleet cluster;
   private final List<Volume> confirmed = new ArrayList<>();
   private final List<Volume> foreign = new ArrayList<>();
   private final List<Volume> superseded = new ArrayList<>();
@@ -28,7 +28,7 @@ final class IdentityChecks implements Observer {
 
   private OptionalLong founded = OptionalLong.empty();
 
-  IdentityChecks(ControlCluster cluster) {
+  IdentityChecks(Fleet cluster) {
     this.cluster = cluster;
   }
 

@@ -19,7 +19,7 @@ import meridian.paxos.PaxosMessage;
 /// the directory (rule N9), no order names a server that is retired (rule N7), and reads by the
 /// clock begin only when all servers wait (rule K8).
 final class MapHistory {
-  private final ControlCluster cluster;
+  private final Fleet cluster;
   private final SortedMap<String, Object> meanings = new TreeMap<>();
   private final Set<PaxosMessage.ChangeMembers> orders = new LinkedHashSet<>();
   private final Set<NodeId> retired = new TreeSet<>();
@@ -30,7 +30,7 @@ final class MapHistory {
   private int generation;
   private ClockRule newest = ClockRule.UNCHANGED;
 
-  MapHistory(ControlCluster cluster) {
+  MapHistory(Fleet cluster) {
     this.cluster = cluster;
   }
 

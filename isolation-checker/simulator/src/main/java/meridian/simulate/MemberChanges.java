@@ -6,14 +6,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.directory.ClusterMap;
+import meridian.directory.Planner.Order;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.ShardMap;
-import meridian.model.Timestamp;
-import meridian.node.Input;
-import meridian.paxos.PaxosMessage;
 import meridian.sim.Chance;
-import meridian.sim.ChosenLog;
 import meridian.sim.World;
 
 /// An operator who has groups change their members while clients work, and repeats each order until
@@ -22,20 +19,19 @@ final class MemberChanges {
   private static final long SECONDS = 1_000_000;
   private static final long REPEAT_MICROS = 300_000;
 
+  private final Cluster cluster;
   private final World world;
   private final Plan plan;
-  private final ChosenLog chosen;
   private final Chance chance;
-  private final Directory directory;
-  private final SortedMap<ShardId, PaxosMessage.ChangeMembers> orders = new TreeMap<>();
+  private final SortedMap<ShardId, Order> orders = new TreeMap<>();
+  private final SortedMap<ShardId, Terminal> terminals = new TreeMap<>();
   private boolean isOrdering;
 
-  MemberChanges(World world, Plan plan, ChosenLog chosen, Directory directory, Chance chance) {
-    this.directory = directory;
-    this.world = world;
-    this.plan = plan;
-    this.chosen = chosen;
-    this.chance = chance;
+  MemberChanges(Cluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world();
+    this.plan = cluster.plan();
+    this.chance = world.chance("changes of members");
   }
 
   void begin() {
@@ -52,67 +48,69 @@ final class MemberChanges {
   /// How often the members of some group have changed.
   long count() {
     return plan.layout().shards().stream()
-        .mapToLong(shard -> chosen.configurations(shard.id()).lastKey())
+        .mapToLong(shard -> cluster.oracles().chosenLog().configurations(shard.id()).lastKey())
         .sum();
   }
 
   /// A change that has not ended, if there is one.
   Optional<String> unfinished() {
-    for (ShardMap.Shard shard : directory.shards()) {
-      ShardId id = shard.id();
-      long last = chosen.chosenThrough(id);
-      if (orders.containsKey(id)) {
-        return Optional.of(orders.get(id) + " is not carried out from " + members(id));
-      }
-      if (last == 0 || chosen.entry(id, last).origin().configuration() < number(id)) {
-        return Optional.of(id + " does not begin its configuration " + members(id));
-      }
-      if (hasLost(members(id))) {
-        return Optional.of(id + " still has a lost member among " + members(id));
-      }
+    if (!terminals.values().stream().allMatch(Terminal::isIdle)) {
+      return Optional.of("a command to change members does not end");
     }
-    return Optional.empty();
+    return orders.values().stream().findFirst().map(order -> order + " is not carried out");
   }
 
   private void orderAny() {
     if (isOrdering) {
-      ShardId shard = chance.pick(directory.shards()).id();
-      order(shard, next(members(shard)));
+      ClusterMap.Shard shard = chance.pick(List.copyOf(cluster.map().shards().values()));
+      send(order(shard, next(shard.members())));
       world.after(chance.between(0, (plan.isSwarm() ? 2 : 5) * SECONDS), this::orderAny);
     }
   }
 
-  private void order(ShardId shard, List<NodeId> next) {
-    orders.put(shard, new PaxosMessage.ChangeMembers(shard, number(shard), next));
+  private Order order(ClusterMap.Shard shard, List<NodeId> next) {
+    Order order = new Order(shard.shard().id(), shard.configuration(), next);
+    orders.put(order.shard(), order);
+    return order;
+  }
+
+  private void send(Order order) {
+    terminals
+        .computeIfAbsent(order.shard(), any -> new Terminal(cluster, chance))
+        .offer(server -> server.admin().order(order, false));
   }
 
   /// A leader that has just been elected knows of no order.
   private void repeat() {
-    List<ShardId> shards = directory.shards().stream().map(ShardMap.Shard::id).toList();
-    orders.keySet().retainAll(shards);
-    orders.values().removeIf(order -> isDone(order) || isHopeless(order));
-    for (ShardId shard : shards) {
-      if (!isOrdering && !orders.containsKey(shard) && hasLost(members(shard))) {
-        order(shard, withoutLost(members(shard)));
+    ClusterMap map = cluster.map();
+    orders
+        .values()
+        .removeIf(
+            order -> map.shard(order.shard()).filter(shard -> isOpen(order, shard)).isEmpty());
+    for (ClusterMap.Shard shard : map.shards().values()) {
+      ShardId id = shard.shard().id();
+      // An order for the present members cancels copies that no open order needs.
+      if (!isOrdering && !orders.containsKey(id) && (hasLost(shard.members()) || hasCopies(id))) {
+        order(shard, withoutLost(shard.members()));
       }
     }
-    for (PaxosMessage.ChangeMembers order : orders.values()) {
-      for (NodeId server : plan.servers()) {
-        world.machine(server).arrive(new Input.Deliver(server, Timestamp.ZERO, order));
-      }
-    }
+    orders.values().forEach(this::send);
     world.after(REPEAT_MICROS, this::repeat);
   }
 
-  private boolean isDone(PaxosMessage.ChangeMembers order) {
-    return number(order.shard()) > order.present()
-        || order.members().equals(members(order.shard()));
+  /// Whether an order is neither carried out nor in need of a lost server.
+  private boolean isOpen(Order order, ClusterMap.Shard shard) {
+    List<NodeId> present = shard.members();
+    return shard.configuration() <= order.present()
+        && !order.members().equals(present)
+        && order.members().stream().noneMatch(node -> isLost(node) && !present.contains(node));
   }
 
-  /// Whether a lost server would have to become a member.
-  private boolean isHopeless(PaxosMessage.ChangeMembers order) {
-    List<NodeId> present = members(order.shard());
-    return order.members().stream().anyMatch(node -> isLost(node) && !present.contains(node));
+  private boolean hasCopies(ShardId shard) {
+    return cluster.servers().stream()
+        .flatMap(server -> cluster.process(server).stream())
+        .flatMap(server -> server.replicas().stream())
+        .anyMatch(replica -> replica.shard().equals(shard) && !replica.copies().isEmpty());
   }
 
   /// Mostly one node for another; now and then any servers at all, more of them or fewer.
@@ -156,13 +154,5 @@ final class MemberChanges {
 
   private boolean isLost(NodeId node) {
     return world.machine(node).isDestroyed();
-  }
-
-  private int number(ShardId shard) {
-    return chosen.configurations(shard).lastKey();
-  }
-
-  private List<NodeId> members(ShardId shard) {
-    return chosen.configurations(shard).lastEntry().getValue();
   }
 }

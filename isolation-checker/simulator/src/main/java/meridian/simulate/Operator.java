@@ -1,7 +1,6 @@
 package meridian.simulate;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -127,11 +126,7 @@ final class Operator {
 
   /// The newest map that a running node has.
   ClusterMap map() {
-    return cluster.nodes().stream()
-        .flatMap(node -> cluster.process(node).stream())
-        .map(process -> process.local().map())
-        .max(Comparator.comparingLong(ClusterMap::changes))
-        .orElse(cluster.plan().firstMap());
+    return cluster.map();
   }
 
   /// Gives a command to one server.

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.directory.ClusterMap;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -47,7 +48,7 @@ record Plan(
     boolean oneKeyShards,
     Set<Ingredient> mix,
     boolean isSwarm)
-    implements Topology {
+    implements Topology, Founding {
   private static final long COORDINATORS_FROM = 70_000;
   private static final long CLIENTS_FROM = 80_000;
   private static final int SERVERS_MAX = 5;
@@ -112,6 +113,16 @@ record Plan(
   @Override
   public boolean has(Ingredient ingredient) {
     return mix.contains(ingredient);
+  }
+
+  @Override
+  public ClusterMap firstMap() {
+    return Founding.mapOf(servers.size(), layout);
+  }
+
+  @Override
+  public boolean isOfEarlierRelease() {
+    return false;
   }
 
   /// Whether shards split or merge.

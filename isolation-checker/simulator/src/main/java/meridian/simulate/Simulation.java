@@ -159,12 +159,12 @@ public final class Simulation {
     List<Workload> all = workloads(options.workload(), plan);
     this.workloads = plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
     this.stage = new Stage(workloads);
-    this.world = new World(options.seed(), new Cluster.ProductionWire(), plan.delays(), trace);
-    this.cluster = new Cluster(world, plan, workloads, stage);
+    this.cluster = new Cluster(options.seed(), plan, workloads, stage, trace);
+    this.world = cluster.world();
     this.oracles = cluster.oracles();
     world.observe(handovers);
     this.troubles = new Troubles(world, plan, cluster);
-    this.changes = new Changes(world, plan, oracles.chosenLog(), troubles::withholdsMapsFrom);
+    this.changes = new Changes(cluster);
   }
 
   /// The other workloads rarely send a program across a split that a coordinator has missed, or
@@ -234,7 +234,7 @@ public final class Simulation {
       try {
         return simulation.run();
       } finally {
-        simulation.cluster.endClients();
+        simulation.cluster.close();
       }
     } catch (World.Failure | Invariant.Broken failure) {
       throw new SimulationFailed(
@@ -244,6 +244,7 @@ public final class Simulation {
 
   private Summary run() {
     cluster.boot();
+    changes.prepare();
     // Regions may be far apart and clients in a hurry, so that it takes some attempts.
     await(SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     stage.workingSince(world.nowMicros());
@@ -256,7 +257,7 @@ public final class Simulation {
     stage.stop();
     await(CHANGES_AT_MOST, changes::unfinished);
     await(RECOVERY, this::unquiet);
-    await(RECOVERY, new Availability(world, plan, changes.map())::unanswered);
+    await(RECOVERY, new Availability(world, plan, cluster.map().shardMap())::unanswered);
     // A full write buffer could delay the last reads until the shards have forgotten them.
     await(RECOVERY, troubles::remaining);
     stage.finish(workloads);
@@ -281,6 +282,7 @@ public final class Simulation {
   /// A group begins only while all its members are up (rule M4).
   private boolean isSetUp() {
     return stage.act() == Act.WORK
+        && changes.isPrepared()
         && plan.servers().stream()
             .flatMap(server -> Replicas.shards(world.machine(server).node().orElseThrow()).stream())
             .allMatch(replica -> replica.ledger().slot() > 0);
@@ -295,7 +297,7 @@ public final class Simulation {
     }
     changes.end();
     troubles.heal();
-    troubles.starveSplit(changes::map);
+    troubles.starveSplit(changes::isSplitOpen);
   }
 
   private void strikeFor(long micros) {
@@ -340,7 +342,7 @@ public final class Simulation {
     world.machine(lost).crash();
     runFor(SECONDS);
     SortedMap<ShardId, Long> before = new TreeMap<>();
-    for (ShardMap.Shard shard : changes.map().shards()) {
+    for (ShardMap.Shard shard : cluster.map().shardMap().shards()) {
       before.put(shard.id(), oracles.chosenLog().chosenThrough(shard.id()));
     }
     await(

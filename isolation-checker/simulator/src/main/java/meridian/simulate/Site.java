@@ -12,7 +12,7 @@ import meridian.storage.LogStore;
 import meridian.storage.StateStore;
 import meridian.storage.StoreUnusable;
 
-/// A machine of a run of the control plane, with all that outlasts its processes.
+/// The machine of a server or coordinator, with all that outlasts its processes.
 final class Site implements SimDisk.Stores {
   private final NodeId id;
   private final RegionId region;

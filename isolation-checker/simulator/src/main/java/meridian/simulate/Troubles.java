@@ -2,9 +2,8 @@ package meridian.simulate;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import meridian.model.NodeId;
-import meridian.model.ShardMap;
 import meridian.node.Room;
 import meridian.sim.Chance;
 import meridian.sim.CrashPoint;
@@ -42,12 +41,11 @@ final class Troubles {
     }
     this.weather = faults.weather(plan.everyone());
     this.nemesis = new Nemesis(world, cluster::rot);
-    this.interference = new Interference(world, plan);
+    this.interference = cluster.interference();
     this.ambush = new Ambush(world, plan, nemesis, interference);
-    world.network().tamper(interference);
     world.observe(new Marks(world, ambush::reached));
     if (plan.has(Ingredient.FAILOVERS)) {
-      world.observe(new Failovers(world, plan, interference, cluster::mapAt));
+      world.observe(new Failovers(cluster));
     }
     if (plan.has(Ingredient.HEIR_RESTARTS)) {
       world.observe(new HeirRestarts(world, plan, nemesis, interference));
@@ -56,11 +54,6 @@ final class Troubles {
       nemesis.unleash(faults.ofTime(world.chance("time of all servers")));
       nemesis.unleash(faults.ofRoom(world.chance("room on disks")));
     }
-  }
-
-  /// Whether new maps are kept from a node.
-  boolean withholdsMapsFrom(NodeId node) {
-    return interference.withholdsMapsFrom(node);
   }
 
   void begin() {
@@ -101,18 +94,17 @@ final class Troubles {
 
   /// Keeps all disks nearly full while a split stands. Deleting frees no space until the split is
   /// withdrawn, since the shard collects no versions meanwhile.
-  void starveSplit(Supplier<ShardMap> map) {
+  void starveSplit(BooleanSupplier isSplitOpen) {
     boolean isWithdrawnInTime = plan.tuning().settings().snapshotMillis() <= 10_000;
     if (!plan.has(Ingredient.FULL_DISKS) || !isWithdrawnInTime) {
       return;
     }
-    boolean isSplitting =
-        map.get().cessions().plan().filter(cession -> !cession.founders().isEmpty()).isPresent();
+    boolean isSplitting = isSplitOpen.getAsBoolean();
     for (NodeId server : plan.servers()) {
       world.machine(server).disk().room(isSplitting ? Room.SCARCE : Room.ENOUGH);
     }
     if (isSplitting) {
-      world.after(SECONDS / 10, () -> starveSplit(map));
+      world.after(SECONDS / 10, () -> starveSplit(isSplitOpen));
     }
   }
 

@@ -22,13 +22,21 @@ final class Volume implements Gatekeeper.Store {
   private static final List<Feature> OF_EARLIER_RELEASE =
       List.of(Feature.PROGRAMS, Feature.AUTOMATION, Feature.PROCEDURES);
 
-  private final Disks stores = new Disks(false);
+  private final Disks stores;
   private final Set<Feature> features = EnumSet.noneOf(Feature.class);
   private Optional<NodeIdentity> joined = Optional.empty();
   private boolean isOfEarlierRelease;
   private Optional<String> rosterFile = Optional.empty();
   private Optional<String> mapFile = Optional.empty();
   private Optional<Dismissal> dismissal = Optional.empty();
+
+  Volume() {
+    this(new Disks(false));
+  }
+
+  Volume(Disks stores) {
+    this.stores = stores;
+  }
 
   /// Of a server that has just joined.
   static Volume joined(NodeIdentity identity) {

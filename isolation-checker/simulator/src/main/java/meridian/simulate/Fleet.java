@@ -1,0 +1,186 @@
+package meridian.simulate;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.directory.ClusterMap;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.node.Input;
+import meridian.shard.ShardReplica;
+import meridian.sim.Machine;
+import meridian.sim.Observer;
+import meridian.sim.Trace;
+import meridian.sim.World;
+
+/// The servers and coordinators of a run, each a [ControlledNode], and the checks that watch them.
+/// A subclass adds geography and clients.
+abstract sealed class Fleet implements Observer, Topology permits Cluster, ControlCluster {
+  private static final long MEASURE_MICROS = 500_000;
+
+  private final Set<Ingredient> mix;
+  private final World world;
+  private final Oracles oracles;
+  private final MapHistory maps = new MapHistory(this);
+  private final PeerNetwork peers;
+  private final Interference interference;
+  private final SortedMap<NodeId, Site> sites = new TreeMap<>();
+  private final SortedMap<NodeId, ControlledNode> processes = new TreeMap<>();
+
+  Fleet(long seed, Founding plan, Set<Ingredient> mix, Trace trace) {
+    this.mix = mix;
+    this.world = new World(seed, new Cluster.ProductionWire(), this::oneWayMicros, trace);
+    this.oracles = new Oracles(world, plan.layout(), plan.tuning());
+    this.peers = new PeerNetwork(world, this::oneWayMicros, new IdentityChecks(this));
+    this.interference = new Interference(world, this);
+    world.observe(this);
+    world.observe(peers.checks());
+    world
+        .network()
+        .tamper(
+            (from, to, message) ->
+                carries(from, to) ? interference.delays(from, to, message) : List.of());
+  }
+
+  abstract Founding plan();
+
+  abstract long oneWayMicros(NodeId from, NodeId to);
+
+  abstract long oneWayMicros(Site from, Site to);
+
+  /// Whether a machine's transport passes messages to and from another.
+  abstract boolean carries(NodeId one, NodeId other);
+
+  /// The round trips to servers that a node knows when it starts.
+  Map<NodeId, Long> knownRoundTrips(NodeId node) {
+    return node.isServer() ? Map.of(node, 0L) : Map.of();
+  }
+
+  /// How many times more often than in production nodes poll the directory for the map.
+  int pollRate() {
+    return 1;
+  }
+
+  @Override
+  public boolean has(Ingredient ingredient) {
+    return mix.contains(ingredient);
+  }
+
+  /// Registers a site, and returns the program for its machine.
+  Machine.Program place(Site site) {
+    sites.put(site.id(), site);
+    return boot -> {
+      ControlledNode process = new ControlledNode(this, site(site.id()), boot);
+      processes.put(site.id(), process);
+      return process;
+    };
+  }
+
+  /// The newest map that a running node has.
+  ClusterMap map() {
+    return processes.values().stream()
+        .map(process -> process.local().map())
+        .max(Comparator.comparingLong(ClusterMap::changes))
+        .orElseGet(plan()::firstMap);
+  }
+
+  World world() {
+    return world;
+  }
+
+  Oracles oracles() {
+    return oracles;
+  }
+
+  MapHistory maps() {
+    return maps;
+  }
+
+  PeerNetwork peers() {
+    return peers;
+  }
+
+  Interference interference() {
+    return interference;
+  }
+
+  boolean exists(NodeId id) {
+    return sites.containsKey(id);
+  }
+
+  Site site(NodeId id) {
+    return Optional.ofNullable(sites.get(id)).orElseThrow();
+  }
+
+  Optional<ControlledNode> process(NodeId id) {
+    return Optional.ofNullable(processes.get(id));
+  }
+
+  /// The servers and the coordinator, without those that are gone for good.
+  List<NodeId> nodes() {
+    return sites.keySet().stream().filter(id -> !world.machine(id).isDestroyed()).toList();
+  }
+
+  @Override
+  public List<NodeId> servers() {
+    return nodes().stream().filter(NodeId::isServer).toList();
+  }
+
+  /// The replicas of all running servers.
+  Stream<ShardReplica> replicas() {
+    return processes.values().stream().flatMap(process -> Replicas.shards(process).stream());
+  }
+
+  void trace(String kind, NodeId node, String line) {
+    world.trace().event(world.nowMicros(), kind, node, 0, () -> line);
+  }
+
+  void count(String fault) {
+    world.tally().count("fault: " + fault);
+  }
+
+  /// A server that has joined listens at another address from its next start on.
+  void readdress(NodeId id, HostPort address) {
+    sites.put(id, new Site(id, site(id).region(), address, site(id).volume()));
+  }
+
+  /// Frees the threads of all processes.
+  void close() {
+    processes.values().forEach(ControlledNode::kill);
+  }
+
+  @Override
+  public void crashed(NodeId machine) {
+    Optional.ofNullable(processes.remove(machine)).ifPresent(ControlledNode::kill);
+  }
+
+  /// Whether a machine exchanges messages with another. Clients need no greeting.
+  boolean admits(NodeId one, NodeId other) {
+    return !exists(one)
+        || !exists(other)
+        || process(one).filter(process -> process.isUp(other)).isPresent();
+  }
+
+  SortedMap<NodeId, Long> roundTrips(NodeId from) {
+    SortedMap<NodeId, Long> all = new TreeMap<>();
+    servers().stream()
+        .filter(server -> !server.equals(from) && admits(from, server))
+        .forEach(server -> all.put(server, 2 * oneWayMicros(from, server)));
+    return all;
+  }
+
+  /// Tells nodes how far servers are, now and periodically, as the streams of production do.
+  void measure() {
+    for (NodeId node : nodes()) {
+      roundTrips(node)
+          .forEach(
+              (server, micros) -> world.machine(node).arrive(new Input.Measured(server, micros)));
+    }
+    world.after(MEASURE_MICROS, this::measure);
+  }
+}
