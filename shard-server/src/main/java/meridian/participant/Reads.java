@@ -35,6 +35,8 @@ final class Reads {
   /// A read that no majority confirms for this long is given back to its coordinator.
   private static final long MAJORITY_WAIT_MICROS = 5_000_000;
 
+  private static final String NOT_WHOLE = "this replica is being brought up to date";
+
   /// A read that waits: for a majority to confirm this leader, or for something undecided in its
   /// way.
   private static final class Waiting {
@@ -193,7 +195,7 @@ final class Reads {
     // A disk that took the place of a lost one looks like a shard that nobody has ever written to.
     boolean isBlank = request.mode() == Reading.Mode.NEAREST && ledger.slot() == 0;
     if (isBlank || !ledger.isWhole()) {
-      return Optional.of("this replica is being brought up to date");
+      return Optional.of(NOT_WHOLE);
     }
     boolean outside = request.ranges().stream().anyMatch(range -> !owned.owns(range.keys()));
     return outside ? Optional.of("the shard does not own all of these keys") : Optional.empty();
@@ -269,13 +271,15 @@ final class Reads {
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;
     boolean isTired =
         waitedMicros > (read.isStrongOfSeveral() ? RESERVED_WAIT_MICROS : UNDECIDED_WAIT_MICROS);
-    if (confirmed && (isClear || isTired)) {
+    // A repair may have brought later slots since the read arrived (rule M5).
+    if (confirmed && (isClear || isTired) && ledger.isWhole()) {
       read.limit = serve(read.request, read.from, read.isStrong() && isClear, isTired, out);
       limitAwaited = Timestamp.max(limitAwaited, read.limit);
       return read.limit.equals(Timestamp.ZERO);
     }
     if (waitedMicros > MAJORITY_WAIT_MICROS) {
-      refuse(read.request, read.from, "no majority confirms the shard's leader", out);
+      String why = ledger.isWhole() ? "no majority confirms the shard's leader" : NOT_WHOLE;
+      refuse(read.request, read.from, why, out);
       return true;
     }
     return false;

@@ -1,0 +1,79 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Random;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.StateMessage;
+import meridian.log.Decision;
+import meridian.model.Key;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Write;
+import meridian.node.Input;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+/// A repair brings a leader a slot that other damage keeps it from applying (rule M5).
+class ReadDuringRepairTest {
+  private static final NodeId COORDINATOR = new NodeId(70_000);
+  private static final Key COUNTER = Key.utf8("counter");
+
+  private final TransferBench bench = new TransferBench();
+
+  @Test
+  void aWaitingReadShowsNoStateInPieces() {
+    stallLeader();
+    bench.write(A, "a", 1, A, B, C);
+    bench.write(A, "b", 1, A, B, C);
+    var ranges = List.of(Reading.Range.point(Key.utf8("a")), Reading.Range.point(Key.utf8("b")));
+    tell(
+        COORDINATOR,
+        A,
+        new ParticipantMessage.ReadRequest(SHARD, 0, 1, ranges, Reading.Mode.STRICT));
+    bench.run(200_000, A, B, C);
+    tell(A, B, new StateMessage.RepairFetch(SHARD, Key.utf8("b")));
+    bench.run(1_200_000, A, B, C);
+    assertFalse(bench.machines.get(A).replica().ledger().isWhole());
+    assertEquals(List.of(), replies());
+
+    bench.lost = _ -> false;
+    bench.run(1_500_000, A, B, C);
+    assertTrue(replies().getFirst().pages().stream().allMatch(page -> page.rows().size() == 1));
+  }
+
+  /// The counter is damaged between the vote on an addition and its commit.
+  private void stallLeader() {
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, new Write.Add(COUNTER, 1), A, B, C);
+    bench.run(200_000, A, B, C);
+    TxnId txn = bench.vote(A, new Write.Add(COUNTER, 1), List.of(SHARD, new ShardId(2)), A, B, C);
+    assertTrue(bench.machines.get(A).disk.corruptVersion(SHARD, COUNTER, new Random(1)));
+    bench.lost = letter -> letter.message() instanceof StateMessage.RepairFetch;
+    var commit = new Decision.Commit(Timestamp.ofMicros(bench.now().wallMicros()));
+    tell(COORDINATOR, A, new ParticipantMessage.Decided(SHARD, txn, commit));
+  }
+
+  private List<CoordinatorMessage.ReadReply> replies() {
+    return bench.delivered.stream()
+        .map(TransferBench.Letter::message)
+        .filter(CoordinatorMessage.ReadReply.class::isInstance)
+        .map(CoordinatorMessage.ReadReply.class::cast)
+        .toList();
+  }
+
+  private void tell(NodeId from, NodeId to, Message message) {
+    bench.step(to, new Input.Deliver(from, Timestamp.ZERO, message));
+  }
+}
