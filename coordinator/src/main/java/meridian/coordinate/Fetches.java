@@ -28,7 +28,7 @@ import meridian.txn.Reading;
 final class Fetches {
   private static final long TICK_MICROS = 20_000;
   private static final int DOUBLINGS_MAX = 4;
-  private static final long SLOW_MICROS = 2_000_000;
+  static final long SLOW_MICROS = 2_000_000;
 
   /// Leaves 31 bits: few bytes in a message.
   private static final int ID_SHIFT = 33;
@@ -80,6 +80,7 @@ final class Fetches {
   private final Activity activity;
   private final CommitWait commitWait;
   private final Lateness lateness;
+  private final SilentReplicas silent;
   private final LargeReplies largeReplies = new LargeReplies();
   private final NavigableMap<Long, Asked> asked = new TreeMap<>();
 
@@ -112,6 +113,7 @@ final class Fetches {
     this.load = load;
     this.patience = patience;
     this.lateness = new Lateness(patience.readMicros());
+    this.silent = new SilentReplicas(router);
   }
 
   int inFlight() {
@@ -268,7 +270,7 @@ final class Fetches {
     ask.tries++;
     ask.position = largeReplies.nextPosition();
     Fetch.Question q = ask.question;
-    callWitnesses(id, ask, out);
+    callWitnesses(id, ask, now, out);
     if (ask.fetch.request.mode() != Reading.Mode.NEAREST) {
       load.asked(q.shard().id());
     }
@@ -286,7 +288,7 @@ final class Fetches {
 
   /// A strong read whose leader is far asks some followers directly, at its first try, whether they
   /// have promised a later ballot: that is sooner known than by way of the leader (rule S6).
-  private void callWitnesses(long id, Asked ask, Effects out) {
+  private void callWitnesses(long id, Asked ask, Now now, Effects out) {
     ask.witnesses.clear();
     ask.unconfirmed = Optional.empty();
     ShardId shard = ask.question.shard().id();
@@ -297,7 +299,7 @@ final class Fetches {
             && ask.to.equals(leader)
             && router.isFar(leader);
     if (calls) {
-      List<NodeId> replicas = router.byDistance(shard);
+      List<NodeId> replicas = router.nearest(shard, now.monotonicMicros());
       replicas.stream()
           .filter(node -> !node.equals(leader))
           .limit(replicas.size() / 2)
@@ -347,6 +349,7 @@ final class Fetches {
 
   void on(CoordinatorMessage.ReadReply m, NodeId from, Now now, Effects out) {
     router.answered(from);
+    silent.answered(from);
     largeReplies.arrived(m, from, lateness.micros(), now);
     if (m.shard().equals(ShardId.DIRECTORY)) {
       router.foundDirectory(from);
@@ -377,6 +380,7 @@ final class Fetches {
   }
 
   void on(CoordinatorMessage.PromisedTo m, NodeId from, Now now, Effects out) {
+    silent.on(m, from);
     Asked ask = asked.get(m.id());
     if (ask != null && ask.witnesses.contains(from)) {
       ask.promises.put(from, m);
@@ -466,6 +470,7 @@ final class Fetches {
     tickedMicros = now.monotonicMicros();
     lockPoints.tick(now).forEach(fetch -> goOn(fetch, now, out));
     largeReplies.tick(now);
+    silent.tick(now, out);
     for (long id : List.copyOf(asked.keySet())) {
       Asked ask = asked.get(id);
       if (ask == null) {
@@ -478,12 +483,19 @@ final class Fetches {
         if (!ask.isSnapshot()) {
           router.slow(ask.to, now.monotonicMicros() + SLOW_MICROS);
         }
+        silent.missed(id, ask.question.shard().id(), ask.to, now, out);
         ask(id, ask, now, out);
       }
     }
   }
 
   private void giveUp(Fetch fetch, Now now, Effects out) {
+    asked.forEach(
+        (id, open) -> {
+          if (open.fetch == fetch) {
+            silent.missed(id, open.question.shard().id(), open.to, now, out);
+          }
+        });
     asked.values().removeIf(other -> other.fetch == fetch);
     String why =
         "no replica that could answer was reached in time: "

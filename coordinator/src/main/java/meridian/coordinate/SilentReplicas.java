@@ -1,0 +1,83 @@
+package meridian.coordinate;
+
+import java.util.Map;
+import java.util.TreeMap;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Routes later reads around a replica that has left one unanswered (rule S17). The reads cannot do
+/// that themselves: a reply names no leader, a snapshot may wait at a healthy replica, and a read
+/// with a short timeout ends before it asks a second replica.
+final class SilentReplicas {
+  /// A replica answers `WhoLeads` at once. After this long it counts as slow, and is asked again.
+  private static final long PROBE_MICROS = 600_000;
+
+  private record Probe(ParticipantMessage.WhoLeads question, long dueMicros) {}
+
+  private final Router router;
+
+  /// The servers that have not answered since a read of their shard was late.
+  private final Map<NodeId, Probe> silent = new TreeMap<>();
+
+  /// The shards whose replicas were asked recently, and when they may be asked again.
+  private final Map<ShardId, Long> askedUntilMicros = new TreeMap<>();
+
+  SilentReplicas(Router router) {
+    this.router = router;
+  }
+
+  /// A replica has not served a read in time. The cause may be a witness (rule S6), so all replicas
+  /// are asked. The directory has its own search (rule C10).
+  ///
+  /// @param readId the questions carry it, so that no later read takes an answer for a witness's
+  void missed(long readId, ShardId shard, NodeId replica, Now now, Effects out) {
+    long dueMicros = now.monotonicMicros() + PROBE_MICROS;
+    if (!shard.equals(ShardId.DIRECTORY)
+        && askedUntilMicros.putIfAbsent(shard, dueMicros) == null) {
+      var question = new ParticipantMessage.WhoLeads(shard, readId);
+      var probe = new Probe(question, dueMicros);
+      silent.putIfAbsent(replica, probe);
+      for (NodeId node : router.replicas(shard)) {
+        silent.putIfAbsent(node, probe);
+        out.send(node, question);
+      }
+    }
+  }
+
+  void answered(NodeId replica) {
+    silent.remove(replica);
+  }
+
+  void on(CoordinatorMessage.PromisedTo m, NodeId from) {
+    answered(from);
+    NodeId presumed = router.leader(m.shard());
+    // The highest known ballot may belong to a candidate that died before any replica promised it.
+    if (m.ballot().leader().equals(from) && silent.containsKey(presumed)) {
+      router.gone(m.shard(), presumed);
+    }
+    router.heard(m.shard(), m.ballot());
+  }
+
+  void tick(Now now, Effects out) {
+    long micros = now.monotonicMicros();
+    askedUntilMicros.values().removeIf(until -> until <= micros);
+    for (var probes = silent.entrySet().iterator(); probes.hasNext(); ) {
+      Map.Entry<NodeId, Probe> probe = probes.next();
+      ParticipantMessage.WhoLeads question = probe.getValue().question();
+      if (micros < probe.getValue().dueMicros()) {
+        continue;
+      }
+      if (router.replicas(question.shard()).contains(probe.getKey())) {
+        router.slow(probe.getKey(), micros + Fetches.SLOW_MICROS);
+        probe.setValue(new Probe(question, micros + PROBE_MICROS));
+        out.send(probe.getKey(), question);
+      } else {
+        probes.remove();
+      }
+    }
+  }
+}
