@@ -168,7 +168,7 @@ final class Commits implements TwoPhaseCommit.Owner {
             : m.token();
     Awaited awaited =
         running.computeIfAbsent(
-            m.token().txn(), id -> new Awaited(TwoPhaseCommit.ofAnother(this, token)));
+            m.token().txn(), id -> new Awaited(TwoPhaseCommit.ofClientsToken(this, token)));
     await(awaited, new Waiter(client, m.id(), due), now, out);
     collector.resolve(awaited.txn, due, now, out);
   }

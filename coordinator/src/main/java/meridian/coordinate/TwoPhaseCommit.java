@@ -98,6 +98,10 @@ final class TwoPhaseCommit {
   private final Map<ShardId, List<CoordinatorMessage.ReadAtVote>> read = new TreeMap<>();
   private Optional<Decision> decision = Optional.empty();
 
+  /// Whether its participants come from a map of this coordinator. A client's token may name the
+  /// heir of a lost cession that no map here has ever shown (rule N11).
+  private boolean isDividedHere = true;
+
   private TwoPhaseCommit(
       Owner owner,
       Outcome.Token token,
@@ -132,6 +136,13 @@ final class TwoPhaseCommit {
     return new TwoPhaseCommit(owner, token, List.of(), true, 0, 0);
   }
 
+  /// One that a client asks about.
+  static TwoPhaseCommit ofClientsToken(Owner owner, Outcome.Token token) {
+    TwoPhaseCommit txn = ofAnother(owner, token);
+    txn.isDividedHere = false;
+    return txn;
+  }
+
   TxnId id() {
     return token.txn();
   }
@@ -161,7 +172,7 @@ final class TwoPhaseCommit {
   List<ShardId> owners(ShardMap map) {
     boolean isCertain =
         !participants().isEmpty()
-            && (Router.hasNeverCeded(map)
+            && ((isDividedHere && Router.hasNeverCeded(map))
                 || participants().contains(ShardId.DIRECTORY)
                 || !parts.values().stream().allMatch(TxnPart::isOfClient));
     Stream<Key> keys =

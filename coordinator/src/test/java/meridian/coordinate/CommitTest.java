@@ -426,13 +426,13 @@ class CommitTest {
 
   /// R1, R2.
   @Test
-  void aTransactionOfAnotherCoordinatorIsResolvedByAskingEveryParticipant() {
+  void aTransactionOfAnotherCoordinatorIsResolvedByAskingTheAnchorsOwner() {
     TxnId txn = bench.txn();
-    resolve(txn, List.of(LOW, HIGH));
-    assertEquals(List.of(A, B, C, C, A, B), bench.receivers(ParticipantMessage.QueryOrFence.class));
-    bench.status(LOW, txn, new TxnStatus.Prepared(new Timestamp(5)));
+    resolve(txn, List.of(MIDDLE, HIGH));
+    assertEquals(List.of(B, C, A), bench.receivers(ParticipantMessage.QueryOrFence.class));
+    bench.status(MIDDLE, txn, new TxnStatus.Prepared(new Timestamp(5)));
     assertEquals(List.of(), bench.outcomes());
-    bench.status(HIGH, txn, new TxnStatus.Prepared(new Timestamp(7)));
+    bench.status(MIDDLE, txn, new TxnStatus.Settled(new Decision.Commit(new Timestamp(7))));
     assertEquals(List.of(new Outcome.Committed(new Timestamp(7))), bench.outcomes());
   }
 

@@ -155,10 +155,9 @@ class MovedKeysTest {
     assertEquals(List.of(LOW), asked());
   }
 
-  /// N11: the heir of the lost merge would abort what the owner has committed.
+  /// N11: the heir of a lost merge would abort what the owner has committed.
   @Test
-  void aTokenIsNotBelievedAfterTheOnlyCessionIsLost() {
-    bench.loseCessions();
+  void aTokenIsNotBelievedEvenWithTheFirstMap() {
     var token = new Outcome.Token(bench.txn(), List.of(MIDDLE), key("e"));
     bench.from(CLIENT, new ClientMessage.Resolve(1, token, 1_000_000));
     assertEquals(List.of(LOW), asked());

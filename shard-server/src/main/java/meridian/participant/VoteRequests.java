@@ -84,8 +84,8 @@ final class VoteRequests {
       return;
     }
     Optional<AbortReason> foreign = foreign(part);
-    boolean predatesKeys = ledger.ownership().hasMovedSinceBegin(part);
     if (leadership.active().isEmpty()) {
+      boolean predatesKeys = ledger.ownership().hasMovedSinceBegin(part);
       if (m.fast() && elector.mayVote() && foreign.isEmpty() && !predatesKeys) {
         elector.vote(part, from, group.withoutRoom().isEmpty(), clock, out);
       } else {
@@ -108,12 +108,13 @@ final class VoteRequests {
       redirect(leading, part, from, out);
       return;
     }
-    if (foreign.isPresent()) {
-      leading.refuse(part, foreign.get(), out);
+    // Inherited keys count as foreign while a new leader has not even applied their plan.
+    if (leading.tail().ownership().hasMovedSinceBegin(part)) {
+      leaveToFormerOwner(leading, part, from, out);
       return;
     }
-    if (predatesKeys) {
-      leaveToFormerOwner(leading, part, from, out);
+    if (foreign.isPresent()) {
+      leading.refuse(part, foreign.get(), out);
       return;
     }
     List<NodeId> full = group.withoutRoom();

@@ -133,6 +133,26 @@ class InheritedKeysTest {
     assertEquals(List.of(), bench.about(txn));
   }
 
+  /// After a restart, its state may be from before its first plan, when `p` was not its key.
+  @Test
+  void anHeirObeysACutoffThatItHasNotApplied() {
+    TxnId txn = bench.txn();
+    Key cut = Key.utf8("t");
+    var left = ShardMap.Shard.heir(ELSEWHERE, List.of(PEER)).with(KeyRange.of(Key.EMPTY, cut));
+    var heir = LAYOUT.map().shards().getFirst().with(KeyRange.from(cut));
+    var plan = new Cessions.Plan(ELSEWHERE, SHARD, left.range(), List.of());
+    ShardMap planned =
+        ShardMap.of(2, List.of(left, heir), new Cessions(0, List.of(), Optional.of(plan)));
+    Ballot ballot = bench.follow(PEER, Electorate.EMPTY);
+    bench.accept(ballot, new Command.Remap(planned));
+    bench.accept(ballot, new Command.Remap(planned.ceded(txn.begin())));
+    bench.restart();
+    bench.leadAgain();
+    assertEquals(Optional.empty(), bench.ledger().ownership().keys());
+    bench.prepare(bench.part(txn, List.of(SHARD), List.of(), put("p", "1")));
+    assertEquals(List.of(), bench.about(txn));
+  }
+
   @Test
   void anElectorCastsNoVoteOnATransactionFromBeforeTheCutoff() {
     Ballot ballot = inherit(bench.clock());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +28,10 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
@@ -158,6 +161,56 @@ class CedingRebuildTest {
           assertInstanceOf(
               Outcome.Committed.class, asker.call(run.operator, db -> db.outcome(token)));
           run.cluster.interference().end();
+        });
+  }
+
+  /// A client resends its program to a node that routes by the lost merge, and gets a token that
+  /// names the heir. The plan cannot be withdrawn, so other maps have no cession until the copy
+  /// ends again.
+  @Test
+  void aTokenOfALostMergeAbortsNothingWhileItsPlanStands() {
+    play(
+        S1,
+        run -> {
+          NodeId misled = join(run.operator, 1).getFirst();
+          run.client.call(run.operator, db -> db.add(OF_S1, 1));
+          run.drop(
+              (from, to, m) ->
+                  run.crossesPartition(from, to, m) || m instanceof ParticipantMessage.KeysCeded);
+          run.awaitLostLeader();
+          run.operator.ask(
+              run.via,
+              server -> server.local().change(map -> server.admin().cutter(map).merge(S1, S2)));
+          run.operator.await("the cession", run::hasLostLeaderCeded);
+          var _ =
+              new ScriptedClient(run.cluster, misled).start(db -> db.add(Key.utf8("c-other"), 1));
+          run.operator.pause(3 * SECONDS);
+          run.loseMajority();
+          var token = new AtomicReference<Outcome.Token>();
+          run.drop(
+              (from, to, m) -> {
+                if (m instanceof ClientMessage.Execute && to.equals(run.via)) {
+                  run.cluster
+                      .world()
+                      .machine(misled)
+                      .arrive(new Input.Deliver(from, Timestamp.ZERO, m));
+                } else if (m instanceof ClientMessage.Ended ended
+                    && ended.outcome() instanceof Outcome.Unknown(Outcome.Token told)
+                    && told.anchor().equals(OF_S1)) {
+                  token.set(told);
+                }
+                return m instanceof ParticipantMessage.CopyKeys copy
+                    && !copy.piece().rows().isEmpty();
+              });
+          run.rebuild(S1);
+          run.operator.pause(3 * SECONDS);
+          run.client.call(run.operator, db -> db.withTimeout(Duration.ofSeconds(3)).add(OF_S1, 1));
+          run.operator.await("the token", () -> token.get() != null);
+          assertEquals(List.of(S2), token.get().participants());
+          var asker = new ScriptedClient(run.cluster, run.survivor);
+          assertInstanceOf(
+              Outcome.Committed.class, asker.call(run.operator, db -> db.outcome(token.get())));
+          run.drop((from, to, m) -> false);
         });
   }
 
