@@ -94,7 +94,7 @@ public final class Router {
   ///
   /// @param configuration the number of the directory's configuration
   void forgetIfRebuilt(int configuration) {
-    int generation = configuration / Configuration.REBUILD_STEP;
+    int generation = Configuration.rebuilds(configuration);
     if (generation > directoryGeneration) {
       directoryGeneration = generation;
       present = first;
@@ -104,8 +104,8 @@ public final class Router {
   /// Forgets a leader from before a rebuild. A sole survivor redirects no read, so each read would
   /// first wait for the lost server (rule N23).
   void forgetLostLeader(ShardId shard, int configuration) {
-    int step = Configuration.REBUILD_STEP;
-    if (ballot(shard).configuration() / step < configuration / step) {
+    int known = ballot(shard).configuration();
+    if (Configuration.rebuilds(known) < Configuration.rebuilds(configuration)) {
       ballots.remove(shard);
     }
   }

@@ -94,7 +94,7 @@ public record ClusterMap(
     return cuts.cessions()
         .plan()
         .flatMap(plan -> shard(plan.from()))
-        .map(from -> Rebuilds.generation(from.configuration()) * Rebuilds.STEP)
+        .map(from -> Configuration.rebuildFence(from.configuration()))
         .orElse(0);
   }
 

@@ -40,8 +40,6 @@ import meridian.node.ClockRule;
 ///    records a withdrawn split in its name. Servers then erase it, and its number is not used
 ///    again.
 public final class Rebuilds {
-  static final int STEP = Configuration.REBUILD_STEP;
-
   private static final long COUNTER_STEP = Configuration.REBUILD_COUNTER_STEP;
 
   /// The counters of changes that nodes watch.
@@ -65,7 +63,7 @@ public final class Rebuilds {
 
   /// The generation of a configuration's number.
   public static int generation(int configuration) {
-    return configuration / STEP;
+    return Configuration.rebuilds(configuration);
   }
 
   /// The generation of the directory that a map was read from.

@@ -75,7 +75,7 @@ public final class Survivors {
     }
     int limit = newest.before().isEmpty() ? newest.majority() : electors().size() + 1;
     return new Configuration(
-        newest.number() + (limit - candidates.size()) * Rebuilds.STEP,
+        newest.number() + (limit - candidates.size()) * Configuration.REBUILD_STEP,
         left.stream().filter(best::contains).toList(),
         List.of());
   }

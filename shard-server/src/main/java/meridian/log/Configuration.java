@@ -37,6 +37,16 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
     return new Configuration(1, members, List.of());
   }
 
+  /// The count of rebuilds in a configuration's number. Each rebuild raises it by at least one.
+  public static int rebuilds(int number) {
+    return number / REBUILD_STEP;
+  }
+
+  /// A number above the configurations before the last rebuild, and not above any since (rule N23).
+  public static int rebuildFence(int number) {
+    return rebuilds(number) * REBUILD_STEP;
+  }
+
   /// The one that follows this.
   public Configuration next(List<NodeId> nextMembers) {
     return new Configuration(number + 1, nextMembers, members);
@@ -44,7 +54,7 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
 
   /// Whether this or an earlier configuration began with a rebuild (rule N9).
   public boolean isAfterRebuild() {
-    return number >= REBUILD_STEP;
+    return rebuilds(number) > 0;
   }
 
   /// Whether this one was made by a rebuild, and not chosen in a log.
@@ -54,7 +64,7 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
 
   /// Whether a rebuild lies between an earlier configuration and this one.
   public boolean isRebuiltSince(Configuration earlier) {
-    return number / REBUILD_STEP > earlier.number / REBUILD_STEP;
+    return rebuilds(number) > rebuilds(earlier.number);
   }
 
   public boolean isMember(NodeId node) {

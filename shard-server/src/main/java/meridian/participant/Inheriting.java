@@ -101,10 +101,9 @@ final class Inheriting {
     }
   }
 
-  /// A number above the configurations before the sender's last rebuild, and not above any since.
+  /// The fence of the sender's last rebuild, if the request names a ballot.
   private static Optional<Integer> rebuildOf(ParticipantMessage.ToHeir request) {
-    int step = Configuration.REBUILD_STEP;
-    return request.ballot().map(ballot -> ballot.configuration() / step * step);
+    return request.ballot().map(ballot -> Configuration.rebuildFence(ballot.configuration()));
   }
 
   private boolean hasRoom() {

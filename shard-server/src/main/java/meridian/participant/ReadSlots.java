@@ -43,6 +43,6 @@ final class ReadSlots {
   }
 
   private static long rebuilds(Ballot ballot) {
-    return ballot.configuration() / Configuration.REBUILD_STEP;
+    return Configuration.rebuilds(ballot.configuration());
   }
 }

@@ -41,6 +41,6 @@ final class LostHistory {
   /// thousandth and looks like a rebuild.
   private static boolean isLost(int configuration, Configuration newest) {
     int oldestLive = newest.isRebuilt() ? newest.number() : newest.number() - 1;
-    return configuration / Configuration.REBUILD_STEP < oldestLive / Configuration.REBUILD_STEP;
+    return Configuration.rebuilds(configuration) < Configuration.rebuilds(oldestLive);
   }
 }
