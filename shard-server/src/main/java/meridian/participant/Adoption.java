@@ -75,7 +75,7 @@ final class Adoption {
       case Command.Collect c -> {}
       case Command.Configure c -> {}
       case Command.Remap r -> {}
-      case Command.Import i -> tail.imported(i, entry.slot());
+      case Command.Import i -> {}
     }
   }
 

@@ -36,7 +36,9 @@ final class Tail {
   private final NavigableMap<Key, Version> writes = new TreeMap<>();
 
   /// The newest unapplied copy of each inherited key. A new leader's log may go on with
-  /// transactions on those keys (rule H2).
+  /// transactions on those keys (rule H2). Only `latest` needs them: a leader casts no vote on
+  /// their keys before they are applied, and they precede the slot of every read and the timestamp
+  /// of every vote that a candidate adopts (rule H5).
   private final NavigableMap<Key, Version> copies = new TreeMap<>();
 
   /// Programs that were run in the unapplied part of the log, with the slot that ran them.
@@ -175,17 +177,6 @@ final class Tail {
       untold.remove(write.key());
       damage.ifPresent(damaged -> untold.put(write.key(), damaged));
       writes.put(write.key(), new Version(ts, slot, Ledger.result(write, before)));
-    }
-  }
-
-  /// Takes note of imported versions, for a candidate, which cannot wait until they are applied.
-  ///
-  /// @throws CorruptRecord if a version of their keys is stored damaged
-  void imported(Command.Import piece, long slot) {
-    for (Command.Import.Row row : piece.rows()) {
-      if (latestSince(row.key(), row.ts()).isEmpty()) {
-        writes.put(row.key(), new Version(row.ts(), slot, row.value()));
-      }
     }
   }
 

@@ -1,0 +1,51 @@
+package meridian.participant;
+
+import static meridian.participant.LeaderBench.OTHER_PEER;
+import static meridian.participant.LeaderBench.PEER;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.Electorate;
+import meridian.log.Tentative;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import org.junit.jupiter.api.Test;
+
+/// A candidate validates tentative votes against copies that it has not applied (rules B2, H2, H3).
+class UnappliedCopiesTest {
+  private static final Key A = Key.utf8("a");
+
+  private static Command copy(long millis, long value) {
+    var row =
+        new Command.Import.Row(A, Timestamp.ofMillis(millis), Optional.of(Value.number(value)));
+    return new Command.Import(List.of(row), Timestamp.ZERO);
+  }
+
+  /// The counter is 5, and an older copy has arrived again after that value.
+  private static boolean isAdopted(long delta, int appliedCopies) {
+    var bench = new LeaderBench(Settings.DEFAULT, LeaderBench.FAST);
+    Ballot ballot = bench.follow(PEER, new Electorate(List.of(PEER, OTHER_PEER)));
+    long barrier = bench.log().slotLast();
+    List.of(copy(1, 3), copy(2, 5), copy(1, 3)).forEach(piece -> bench.accept(ballot, piece));
+    bench.choose(ballot, barrier + appliedCopies);
+    TxnPart part = bench.part(bench.txn(), List.of(), new Write.Add(A, delta));
+    bench.leadAgain(OTHER_PEER, ballot, List.of(new Tentative(ballot, part)));
+    return bench.isPrepared(part.txn());
+  }
+
+  /// Replicas would halt on a sum that overflows.
+  @Test
+  void aCandidateAdoptsOnlyAnAdditionThatFitsTheNewestCopy() {
+    for (int applied = 0; applied <= 3; applied++) {
+      assertTrue(isAdopted(Long.MAX_VALUE - 5, applied), applied + " applied");
+      assertFalse(isAdopted(Long.MAX_VALUE - 4, applied), applied + " applied");
+    }
+  }
+}
