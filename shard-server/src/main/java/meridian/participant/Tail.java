@@ -36,7 +36,7 @@ final class Tail {
   private final NavigableMap<Key, Version> writes = new TreeMap<>();
 
   /// The newest unapplied copy of each inherited key. A new leader's log may go on with
-  /// transactions on those keys (rule H2). Only `latest` needs them: a leader casts no vote on
+  /// transactions on those keys (rule H2). Votes need them only in `latest`: a leader casts none on
   /// their keys before they are applied, and they precede the slot of every read and the timestamp
   /// of every vote that a candidate adopts (rule H5).
   private final NavigableMap<Key, Version> copies = new TreeMap<>();
@@ -151,6 +151,20 @@ final class Tail {
   /// A copy replaces only an older version (rule H3).
   private static Version newer(Version held, Version copy) {
     return copy.ts().isAfter(held.ts()) ? copy : held;
+  }
+
+  /// The piece without the rows of which this log has a version as new. After a transfer or a
+  /// repair, a replica may lack the deletion that would make it ignore such a row (rule H3).
+  ///
+  /// @throws CorruptRecord if the newest version of one of its keys is stored damaged
+  Command.Import withoutRepeats(Command.Import piece) {
+    return new Command.Import(piece.rows().stream().filter(this::isNew).toList(), piece.horizon());
+  }
+
+  private boolean isNew(Command.Import.Row row) {
+    Version unapplied = copies.get(row.key());
+    return (unapplied == null || row.ts().isAfter(unapplied.ts()))
+        && latestSince(row.key(), row.ts()).isEmpty();
   }
 
   private void write(TxnPart part, Decision.Commit commit, long slot) {

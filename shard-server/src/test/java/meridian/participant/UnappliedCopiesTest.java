@@ -2,6 +2,7 @@ package meridian.participant;
 
 import static meridian.participant.LeaderBench.OTHER_PEER;
 import static meridian.participant.LeaderBench.PEER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.util.Optional;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Electorate;
+import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Key;
 import meridian.model.Timestamp;
@@ -18,11 +20,11 @@ import meridian.model.Value;
 import meridian.model.Write;
 import org.junit.jupiter.api.Test;
 
-/// A candidate validates tentative votes against copies that it has not applied (rules B2, H2, H3).
+/// Candidates and new leaders count the copies that they have not applied (rules B2, H2, H3).
 class UnappliedCopiesTest {
   private static final Key A = Key.utf8("a");
 
-  private static Command copy(long millis, long value) {
+  private static Command.Import copy(long millis, long value) {
     var row =
         new Command.Import.Row(A, Timestamp.ofMillis(millis), Optional.of(Value.number(value)));
     return new Command.Import(List.of(row), Timestamp.ZERO);
@@ -38,6 +40,16 @@ class UnappliedCopiesTest {
     TxnPart part = bench.part(bench.txn(), List.of(), new Write.Add(A, delta));
     bench.leadAgain(OTHER_PEER, ballot, List.of(new Tentative(ballot, part)));
     return bench.isPrepared(part.txn());
+  }
+
+  @Test
+  void aRepeatOfAnUnappliedCopyIsLeftOut() {
+    var bench = new LeaderBench(Settings.DEFAULT, LeaderBench.FAST);
+    var tail = new Tail(bench.ledger());
+    tail.appended(new LogEntry(bench.ledger().slot() + 1, bench.ledger().barrier(), copy(2, 5)));
+    assertEquals(List.of(), tail.withoutRepeats(copy(1, 3)).rows());
+    assertEquals(List.of(), tail.withoutRepeats(copy(2, 5)).rows());
+    assertEquals(copy(3, 7), tail.withoutRepeats(copy(3, 7)));
   }
 
   /// Replicas would halt on a sum that overflows.

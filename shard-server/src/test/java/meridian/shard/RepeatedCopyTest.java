@@ -1,0 +1,98 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.commit.ParticipantMessage;
+import meridian.ledger.Ledger;
+import meridian.ledger.StateMessage;
+import meridian.model.Cessions;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Input;
+import meridian.shard.TransferBench.Letter;
+import meridian.storage.Version;
+import org.junit.jupiter.api.Test;
+
+/// The ceding leader is cut off during a split. When its links recover, its last piece arrives, and
+/// its replica of the heir needs a state transfer (rules H3, M5).
+class RepeatedCopyTest {
+  private static final ShardId HEIR = new ShardId(2);
+  private static final Key Z = Key.utf8("z");
+  private static final List<NodeId> ALL = List.of(B, A, C);
+  private static final Predicate<Letter> IS_PIECE =
+      letter -> letter.message() instanceof ParticipantMessage.CopyKeys;
+
+  private final TransferBench bench = new TransferBench(TransferBench.FORGETFUL);
+
+  @Test
+  void aLatePieceBringsNoDeletedKeyBackAfterATransfer() {
+    bench.run(1_000_000, A, B, C);
+    for (int i = 0; i < 100; i++) {
+      bench.write(A, "n" + i, 100, A, B, C);
+    }
+    bench.write(A, "z", 1, A, B, C);
+    var plan = new Cessions.Plan(SHARD, HEIR, KeyRange.from(Key.utf8("m")), ALL);
+    var mapped = new Input.Mapped(TransferBench.LAYOUT.map().planning(plan), List.of(A));
+    ALL.forEach(node -> bench.step(node, mapped));
+    Letter late = firstPiece();
+
+    bench.lost = IS_PIECE;
+    bench.run(2_000_000, B, C);
+    bench.delete(bench.leads(B) ? B : C, "z", B, C);
+    // The heir's plan stays open, as during a long copy.
+    bench.lost = letter -> letter.message() instanceof ParticipantMessage.KeysCeded;
+    bench.run(2_000_000, B, C);
+    assertEquals(Optional.empty(), heir(B).latest(Z).orElseThrow().value());
+
+    bench.lost = _ -> false;
+    healWithSlowTransfer(late);
+    assertEquals(Optional.empty(), heir(B).latest(Z), "the deletion is not collected");
+    assertTrue(heir(A).isWhole() && !heir(A).ownership().lacks(KeyRange.point(Z)));
+    assertEquals(Optional.empty(), heir(A).latest(Z).flatMap(Version::value));
+  }
+
+  /// Runs until A has sent a piece, and holds that back.
+  private Letter firstPiece() {
+    for (int step = 0; step < 40 && bench.letters.isEmpty(); step++) {
+      tick();
+      bench.deliver(IS_PIECE.negate());
+    }
+    return bench.letters.removeFirst();
+  }
+
+  /// The late piece arrives right after the offer, and then one chunk of the heir's state per tick.
+  private void healWithSlowTransfer(Letter late) {
+    Predicate<Letter> isChunk =
+        letter ->
+            letter.message() instanceof StateMessage.SnapshotChunk m && m.shard().equals(HEIR);
+    for (int step = 0; step < 10 && bench.letters.isEmpty(); step++) {
+      tick();
+      bench.deliver(isChunk.negate());
+    }
+    bench.letters.add(late);
+    for (int step = 0; step < 120; step++) {
+      bench.deliver(isChunk.negate());
+      bench.letters.stream().findFirst().ifPresent(next -> bench.deliver(next::equals));
+      tick();
+    }
+  }
+
+  private void tick() {
+    bench.micros += 50_000;
+    ALL.forEach(node -> bench.step(node, new Input.Tick()));
+  }
+
+  private Ledger heir(NodeId node) {
+    return bench.machines.get(node).node.replica(HEIR).orElseThrow().ledger();
+  }
+}
