@@ -44,7 +44,7 @@ final class Inheriting {
           return false;
         }
         raiseFence(m, out);
-        voter.append(m.piece(), out);
+        voter.append(voter.tail().withoutRepeats(m.piece()), out);
       }
       case ParticipantMessage.KeysCeded m -> {
         if (isAwaited(m, m.map().cessions().count() - 1)) {
