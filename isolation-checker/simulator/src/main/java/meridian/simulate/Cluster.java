@@ -165,7 +165,7 @@ final class Cluster extends Fleet {
   /// A swarm run has only seconds for its changes.
   @Override
   int pollRate() {
-    return plan.isSwarm() ? Integer.getInteger("poll", 3) : 1;
+    return plan.isSwarm() && plan.changesMap() ? 3 : 1;
   }
 
   FaultPlan.Targets targets() {

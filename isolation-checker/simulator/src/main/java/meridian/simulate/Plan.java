@@ -52,10 +52,26 @@ record Plan(
   private static final long COORDINATORS_FROM = 70_000;
   private static final long CLIENTS_FROM = 80_000;
   private static final int SERVERS_MAX = 5;
-  private static final int SHARDS_MAX = 5;
   private static final long MILLIS = 1_000;
   private static final long SECONDS = 1_000_000;
   private static final int LETTERS = 26;
+
+  /// The ranges of the draws that determine what a run costs.
+  ///
+  /// @param farMicros the choices for the longest one-way delay between regions
+  /// @param boundPercent the share of runs with a clock bound, whose idle shards log many entries
+  record Scale(int shardsMax, List<Long> farMicros, int boundPercent) {
+    static final Scale FULL =
+        new Scale(5, List.of(MILLIS, 20 * MILLIS, 90 * MILLIS, 140 * MILLIS), 25);
+
+    /// A split takes about twenty round trips, and several should fit into a few seconds.
+    static final Scale SWARM =
+        new Scale(
+            3,
+            List.of(
+                MILLIS, MILLIS, 5 * MILLIS, 20 * MILLIS, 20 * MILLIS, 40 * MILLIS, 140 * MILLIS),
+            10);
+  }
 
   /// Draws a run.
   ///
@@ -64,6 +80,7 @@ record Plan(
   ///   not to be drawn; with no members there is no fast path
   static Plan draw(
       Chance chance,
+      Scale scale,
       Optional<Integer> servers,
       Optional<Simulation.Electors> electorate,
       Set<Ingredient> wanted) {
@@ -72,8 +89,8 @@ record Plan(
     int regions = servers.orElseGet(() -> chance.pick(sizes));
     List<NodeId> serverIds = ids(1, regions);
     List<NodeId> clients = ids(CLIENTS_FROM, (int) chance.between(5, 9));
-    long[][] delays = delays(chance, regions);
-    Layout layout = layout(chance, serverIds, electorate);
+    long[][] delays = delays(chance, regions, chance.pick(scale.farMicros()));
+    Layout layout = layout(chance, scale, serverIds, electorate);
     Distances distances =
         Distances.between(
             serverIds, (from, to) -> 2 * delays[serverIds.indexOf(from)][serverIds.indexOf(to)]);
@@ -82,7 +99,7 @@ record Plan(
             .withBareBytes(chance.split("bare").pick(List.of(0L, 64L, 512L)))
             .over(chance.split("distances").flip() ? distances : Distances.UNKNOWN);
     ClockBound clocks =
-        clocks(chance.split("clock bound"), layout.knownEverywhereMicros(distances));
+        clocks(chance.split("clock bound"), scale, layout.knownEverywhereMicros(distances));
     Set<Ingredient> mix = EnumSet.noneOf(Ingredient.class);
     mix.addAll(wanted);
     if (regions <= layout.map().shards().getFirst().replicas().size()) {
@@ -159,10 +176,10 @@ record Plan(
         isSwarm);
   }
 
-  /// In one run of four somebody vouches for the clocks. Now and then timestamps are closed too
-  /// late for the present, which then is waited for.
-  private static ClockBound clocks(Chance chance, long knownEverywhereMicros) {
-    if (!chance.percent(25)) {
+  /// Some runs have a clock bound. Now and then timestamps are closed too late for the present,
+  /// which then is waited for.
+  private static ClockBound clocks(Chance chance, Scale scale, long knownEverywhereMicros) {
+    if (!chance.percent(scale.boundPercent())) {
       return ClockBound.NONE;
     }
     ClockBound usual =
@@ -195,9 +212,7 @@ record Plan(
     return ids;
   }
 
-  /// A machine room, a country, or the world.
-  private static long[][] delays(Chance chance, int regions) {
-    long far = chance.pick(List.of(MILLIS, 20 * MILLIS, 90 * MILLIS, 140 * MILLIS));
+  private static long[][] delays(Chance chance, int regions, long far) {
     long[][] delays = new long[regions][regions];
     for (int a = 0; a < regions; a++) {
       delays[a][a] = 100;
@@ -220,10 +235,10 @@ record Plan(
   }
 
   private static Layout layout(
-      Chance chance, List<NodeId> servers, Optional<Simulation.Electors> electorate) {
+      Chance chance, Scale scale, List<NodeId> servers, Optional<Simulation.Electors> electorate) {
     int drawn = servers.size() >= SERVERS_MAX && chance.percent(40) ? SERVERS_MAX : 3;
     int replicas = electorate.map(Simulation.Electors::replicas).orElse(drawn);
-    int shards = (int) chance.between(2, SHARDS_MAX);
+    int shards = (int) chance.between(2, scale.shardsMax());
     List<ShardMap.Shard> map = new ArrayList<>();
     for (int i = 0; i < shards; i++) {
       Key start = i == 0 ? Key.EMPTY : letter(i * LETTERS / shards);

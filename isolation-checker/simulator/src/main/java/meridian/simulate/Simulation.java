@@ -153,7 +153,8 @@ public final class Simulation {
         options
             .servers()
             .or(() -> options.electors().map(sizes -> Math.max(SERVERS_MIN, sizes.replicas())));
-    Plan full = Plan.draw(chance, servers, options.electors(), mix(options, chance));
+    Plan.Scale scale = options.isSwarm() ? Plan.Scale.SWARM : Plan.Scale.FULL;
+    Plan full = Plan.draw(chance, scale, servers, options.electors(), mix(options, chance));
     Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
     this.plan = isSql() ? drawn.forTables(Tables.cuts()) : drawn;
     List<Workload> all = workloads(options.workload(), plan);
