@@ -114,8 +114,18 @@ final class Calls {
           Node.sql(all.isEmpty() ? "JSON_ARRAY(#)" : "JSON_ARRAY(# NULL ON NULL)", all);
       case "JSON_AGG", "JSONB_AGG" -> Node.sql("JSON_ARRAYAGG(# NULL ON NULL)", all);
       case "JSON_OBJECT_AGG", "JSONB_OBJECT_AGG" -> Node.sql("JSON_OBJECTAGG(#)", members());
+      case "SET_CONFIG" -> throw placeholder("use SET");
+      case "HAS_DATABASE_PRIVILEGE", "HAS_SCHEMA_PRIVILEGE", "HAS_TABLE_PRIVILEGE" ->
+          throw placeholder("use SHOW GRANTS");
+      case "PG_RELATION_SIZE", "PG_TOTAL_RELATION_SIZE" -> throw placeholder("count the rows");
+      case "OBJ_DESCRIPTION" -> throw placeholder("read the column remarks in information_schema");
       default -> List.of();
     };
+  }
+
+  /// The error for a function that H2 accepts but does not implement.
+  private SQLException placeholder(String hint) {
+    return Node.unsupported("the function " + name.word().toLowerCase(Locale.ROOT), hint);
   }
 
   /// H2 finds no type for one parameter among NULLs, as in JPA's idiom `coalesce(?, null) is null`.

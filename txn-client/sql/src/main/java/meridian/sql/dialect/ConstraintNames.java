@@ -12,14 +12,16 @@ import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 
 /// Lets ALTER TABLE and ON CONFLICT find an unnamed constraint by the name that PostgreSQL would
 /// have given it, such as `t_a_fkey`. The stored names stay those that H2 generates.
 public final class ConstraintNames {
   private static final Pattern GENERATED = Pattern.compile("CONSTRAINT_\\p{XDigit}+(_\\d+)?");
+  private static final Pattern GENERATED_INDEX = Pattern.compile("INDEX_\\p{XDigit}+(_\\d+)?");
   private static final Pattern DEFAULT_NAME = Pattern.compile(".*_(pkey|key|fkey|check)(\\d*)");
-  private static final Pattern MENTION = Pattern.compile("(?i)\\bCONSTRAINT\\b");
+  private static final Pattern MENTION = Pattern.compile("(?i)\\b(CONSTRAINT|INDEX)\\b");
   private static final int NAME_BYTES_MAX = 63;
 
   private ConstraintNames() {}
@@ -30,6 +32,14 @@ public final class ConstraintNames {
       return sql;
     }
     var nodes = new ArrayList<>(Node.parse(sql));
+    if (Node.startsWith(nodes, 0, "DROP", "INDEX") || Node.startsWith(nodes, 0, "ALTER", "INDEX")) {
+      int start = Node.startsWith(nodes, 2, "IF", "EXISTS") ? 4 : 2;
+      Node index = Node.at(nodes, Node.at(nodes, start + 1).is(".") ? start + 2 : start);
+      if (index.isName()) {
+        refuseDefaultIndexName(index.value(), catalog);
+      }
+      return sql;
+    }
     int word = Node.find(nodes, 0, "CONSTRAINT");
     int into = Node.find(nodes, 0, "INSERT", "INTO");
     boolean isConflict = Node.startsWith(nodes, word - 2, "CONFLICT", "ON");
@@ -45,6 +55,27 @@ public final class ConstraintNames {
     }
     stored(table, nodes.get(at).value()).ifPresent(name -> nodes.set(at, Node.quoted(name)));
     return Node.written(nodes);
+  }
+
+  /// With IF EXISTS, the statement would succeed and leave the index as it is.
+  private static void refuseDefaultIndexName(String name, Catalog catalog) throws SQLException {
+    String label = "idx" + name.replaceFirst("(?s).*\\D", "");
+    var found = new ArrayList<String>();
+    for (TableDefinition table : catalog.all(TableDefinition.class)) {
+      for (IndexDefinition index : table.indexes()) {
+        if (index.name().equalsIgnoreCase(name)) {
+          return;
+        }
+        if (GENERATED_INDEX.matcher(index.name()).matches()
+            && joined(table.name(), columns(table, index.places()), label).equalsIgnoreCase(name)) {
+          found.add(index.name());
+        }
+      }
+    }
+    if (!found.isEmpty()) {
+      throw Node.unsupported(
+          "the name " + name + " for an unnamed index", "write " + String.join(" or ", found));
+    }
   }
 
   private static Optional<String> stored(TableDefinition table, String name) throws SQLException {

@@ -100,6 +100,7 @@ public final class Engine implements AutoCloseable {
         statement.execute("CREATE USER PLAIN PASSWORD ''");
       }
       database.setMode(H2Release.mode());
+      SystemTables.install(database);
       FunctionAliases.create((SessionLocal) admin.getSession());
       User user = database.getUser("PLAIN");
       var session = new SessionLocal(database, user, SESSION_ID);
