@@ -12,8 +12,7 @@ import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.simulate.Episodes.Kind;
 
-/// One run of a cluster with the production control plane: the directory, the stewards and the
-/// operator's commands. Servers join, drain, retire, are lost and rebuilt, while clients work and
+/// One run in which servers join, drain, retire, are lost and rebuilt, while clients work and
 /// faults strike. Afterwards every plan must finish, every node must serve, and the clients'
 /// history must be strictly serializable.
 public final class ControlSimulation {

@@ -70,7 +70,7 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--swarm",
       description = {
         "Run short seeds with tiny limits, each with a few kinds of faults and operations.",
-        "Every 20th seed runs the control plane, unless other options shape the cluster.",
+        "Every 20th seed is a run of --control, unless other options shape the cluster.",
         "Example: meridian simulate --swarm --minutes 10"
       })
   private boolean isSwarm;
@@ -78,7 +78,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--control",
       description = {
-        "Run the control plane too: servers join, drain, retire, are lost and rebuilt.",
+        "Change the set of servers: they join, drain, retire, are lost and rebuilt.",
         "Example: meridian simulate --control --seeds 1..100"
       })
   private boolean isControl;
@@ -169,7 +169,7 @@ public final class SimulateCommand implements Callable<Integer> {
       return ControlSimulation.run(number, printer);
     }
     var options = new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm);
-    // The control plane draws its own cluster and workload, so it cannot honor other options.
+    // A control run draws its own cluster and workload, so it cannot honor other options.
     return options.equals(Simulation.Options.swarm(number))
         ? Swarm.run(number, printer)
         : Simulation.run(options, printer);

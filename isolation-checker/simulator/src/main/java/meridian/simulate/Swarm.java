@@ -17,7 +17,7 @@ public final class Swarm {
   private static final long MILLIS = 1_000;
   private static final long SECONDS = 1_000_000;
 
-  /// One seed in so many runs the control plane, which takes several times as long.
+  /// One seed in so many is a [ControlSimulation], which takes several times as long.
   private static final long CONTROL_EVERY = 20;
 
   private static final int BUSY_PERCENT = 3;
