@@ -98,9 +98,9 @@ final class TwoPhaseCommit {
   private final Map<ShardId, List<CoordinatorMessage.ReadAtVote>> read = new TreeMap<>();
   private Optional<Decision> decision = Optional.empty();
 
-  /// Whether its participants come from a map of this coordinator. A client's token may name the
+  /// Whether its participants count while the map has no cessions. A client's token may name the
   /// heir of a lost cession that no map here has ever shown (rule N11).
-  private boolean isDividedHere = true;
+  private boolean trustsParticipants = true;
 
   private TwoPhaseCommit(
       Owner owner,
@@ -136,10 +136,11 @@ final class TwoPhaseCommit {
     return new TwoPhaseCommit(owner, token, List.of(), true, 0, 0);
   }
 
-  /// One that a client asks about.
+  /// One that a client asks about. An empty anchor may be an omitted field, whose owner took no
+  /// part. Otherwise it is the start of a scan, in a transaction that writes nothing.
   static TwoPhaseCommit ofClientsToken(Owner owner, Outcome.Token token) {
     TwoPhaseCommit txn = ofAnother(owner, token);
-    txn.isDividedHere = false;
+    txn.trustsParticipants = token.anchor().isEmpty();
     return txn;
   }
 
@@ -172,7 +173,7 @@ final class TwoPhaseCommit {
   List<ShardId> owners(ShardMap map) {
     boolean isCertain =
         !participants().isEmpty()
-            && ((isDividedHere && Router.hasNeverCeded(map))
+            && ((trustsParticipants && Router.hasNeverCeded(map))
                 || participants().contains(ShardId.DIRECTORY)
                 || !parts.values().stream().allMatch(TxnPart::isOfClient));
     Stream<Key> keys =

@@ -163,6 +163,14 @@ class MovedKeysTest {
     assertEquals(List.of(LOW), asked());
   }
 
+  /// N11: the first shard would abort what the participants have committed.
+  @Test
+  void aTokenWithoutAnAnchorIsResolvedByItsParticipants() {
+    var token = new Outcome.Token(bench.txn(), List.of(MIDDLE), key(""));
+    bench.from(CLIENT, new ClientMessage.Resolve(1, token, 1_000_000));
+    assertEquals(List.of(MIDDLE), asked());
+  }
+
   /// Under one id, a NO for the old division would abort the votes that the new one commits.
   @Test
   void aStrictReadThatTwoCoordinatorsGetAtOnceHasTwoIds() {
