@@ -254,6 +254,27 @@ final class Exchange {
 
   private void expire() {
     close();
+    if (pending) {
+      sentTo.ifPresent(this::watchForSilence);
+    }
     asker.onExpired(pending);
+  }
+
+  /// Silence counts even if the request ends first. Otherwise a client with short timeouts would
+  /// stay with a dead coordinator (rule C13).
+  private void watchForSilence(int endpoint) {
+    Timers timers = requests.timers();
+    Endpoints endpoints = requests.endpoints();
+    long dueMicros = askedMicros + patienceMicros;
+    if (dueMicros > timers.nowMicros()) {
+      timers.at(
+          dueMicros,
+          () -> {
+            boolean hadLeft = endpoints.allLeftMicros(endpoint, timers.nowMicros()) <= askedMicros;
+            if (hadLeft && !endpoints.wasHeardSince(endpoint, askedMicros)) {
+              endpoints.onSilence(endpoint, timers.nowMicros());
+            }
+          });
+    }
   }
 }

@@ -54,6 +54,19 @@ class SessionDoubtTest extends SessionBench {
     assertTrue(store.value(A).isEmpty());
   }
 
+  /// Each request ends before it would be sent again (rule C13).
+  @Test
+  void leavesASilentCoordinatorDespiteShortTimeouts() {
+    session.connect(SECOND, () -> {});
+    world.run(SECOND);
+    world.coordinator(0).mute(true);
+    for (int i = 0; i < 30; i++) {
+      transact(TxnOptions.within(SECOND), attempt -> attempt.get(A, row -> attempt.commit()));
+      world.run(2 * SECOND);
+      assertTrue(i < 10 || result().end() instanceof TxnEnd.Committed, "read " + i + " fails");
+    }
+  }
+
   /// "Deadline before the first PrepareTxn left: Aborted" (C6).
   @Test
   void saysAbortedWhereNobodyCouldEvenBeAsked() {
