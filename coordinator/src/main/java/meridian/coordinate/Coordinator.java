@@ -98,15 +98,35 @@ public final class Coordinator implements Node {
     this.commitWait = new CommitWait(rule.bound());
     this.machineClock = new MachineClock(self, router, rule.bound());
     this.canvass = new Canvass(hlc, machineClock, router, load, rule.bound());
-    this.collector = new VoteCollector(router, canvass, patience);
+    var silent = new SilentReplicas(router);
+    this.collector = new VoteCollector(router, silent, canvass, patience);
     this.commits =
         new Commits(self, hlc, router, canvass, collector, patience, commitWait, contention);
     this.programs =
         new Programs(
-            self, hlc, router, canvass, collector, patience, commitWait, contention, isInUse);
+            self,
+            hlc,
+            router,
+            silent,
+            canvass,
+            collector,
+            patience,
+            commitWait,
+            contention,
+            isInUse);
     this.fetches =
         new Fetches(
-            self, hlc, router, canvass, collector, load, patience, rule, commitWait, activity);
+            self,
+            hlc,
+            router,
+            silent,
+            canvass,
+            collector,
+            load,
+            patience,
+            rule,
+            commitWait,
+            activity);
   }
 
   public Router router() {

@@ -95,6 +95,7 @@ final class Fetches {
       NodeId self,
       Hlc hlc,
       Router router,
+      SilentReplicas silent,
       Canvass canvass,
       VoteCollector collector,
       LoadCount load,
@@ -113,7 +114,7 @@ final class Fetches {
     this.load = load;
     this.patience = patience;
     this.lateness = new Lateness(patience.readMicros());
-    this.silent = new SilentReplicas(router);
+    this.silent = silent;
   }
 
   int inFlight() {
@@ -483,19 +484,16 @@ final class Fetches {
         if (!ask.isSnapshot()) {
           router.slow(ask.to, now.monotonicMicros() + SLOW_MICROS);
         }
-        silent.missed(id, ask.question.shard().id(), ask.to, now, out);
+        silent.probe(ask.question.shard().id(), ask.to, now, out);
         ask(id, ask, now, out);
       }
     }
   }
 
   private void giveUp(Fetch fetch, Now now, Effects out) {
-    asked.forEach(
-        (id, open) -> {
-          if (open.fetch == fetch) {
-            silent.missed(id, open.question.shard().id(), open.to, now, out);
-          }
-        });
+    asked.values().stream()
+        .filter(open -> open.fetch == fetch)
+        .forEach(open -> silent.probe(open.question.shard().id(), open.to, now, out));
     asked.values().removeIf(other -> other.fetch == fetch);
     String why =
         "no replica that could answer was reached in time: "

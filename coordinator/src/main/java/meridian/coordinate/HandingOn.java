@@ -24,18 +24,20 @@ final class HandingOn {
 
   private final NodeId self;
   private final Router router;
+  private final SilentReplicas silent;
   private final Patience patience;
   private final Sequencers sequencers;
 
-  HandingOn(NodeId self, Router router, Patience patience) {
+  HandingOn(NodeId self, Router router, SilentReplicas silent, Patience patience) {
     this.self = self;
     this.router = router;
+    this.silent = silent;
     this.patience = patience;
     this.sequencers = new Sequencers(self);
   }
 
   /// A batch was refused, perhaps because of another node's.
-  void refused(List<PendingProgram> batch, AbortReason reason, Now now) {
+  void refused(List<PendingProgram> batch, AbortReason reason, Now now, Effects out) {
     Optional<NodeId> other =
         reason
             .holder()
@@ -45,13 +47,18 @@ final class HandingOn {
     if (other.isEmpty()) {
       return;
     }
-    // Coordinators without shards cannot reach each other, so they meet at a server.
     ShardId shard = batch.getFirst().token.participants().getFirst();
     Optional<NodeId> server =
-        other.get().isServer() || self.isServer()
-            ? other
-            : router.byDistance(shard).stream().findFirst();
+        other.get().isServer() || self.isServer() ? other : meetingServer(shard, now, out);
     server.ifPresent(node -> batch.forEach(program -> learn(program, node, now)));
+  }
+
+  /// Coordinators without shards cannot reach each other, so they meet at a server. A program with
+  /// a short timeout ends before it would show that this server is dead (rule S17).
+  private Optional<NodeId> meetingServer(ShardId shard, Now now, Effects out) {
+    Optional<NodeId> server = router.nearest(shard, now.monotonicMicros()).stream().findFirst();
+    server.ifPresent(node -> silent.probe(shard, node, now, out));
+    return server;
   }
 
   private void learn(PendingProgram program, NodeId sequencer, Now now) {

@@ -69,6 +69,7 @@ final class Programs implements TwoPhaseCommit.Owner {
       NodeId self,
       Hlc hlc,
       Router router,
+      SilentReplicas silent,
       Canvass canvass,
       VoteCollector collector,
       Patience patience,
@@ -84,7 +85,7 @@ final class Programs implements TwoPhaseCommit.Owner {
     this.answers = new ProgramAnswers(hlc, patience, commitWait);
     this.contention = contention;
     this.admission = new Admission(hlc, patience, router);
-    this.handingOn = new HandingOn(self, router, patience);
+    this.handingOn = new HandingOn(self, router, silent, patience);
     this.batches = new Batches(self, hlc, router, canvass, patience, contention);
   }
 
@@ -298,7 +299,7 @@ final class Programs implements TwoPhaseCommit.Owner {
       return;
     }
     contention.refused();
-    handingOn.refused(programs, reason, now);
+    handingOn.refused(programs, reason, now, out);
     boolean hasEnded =
         programs.stream().anyMatch(program -> reason.holder().equals(Optional.of(program.txn())));
     for (PendingProgram program : programs) {

@@ -9,18 +9,21 @@ import meridian.model.ShardId;
 import meridian.node.Effects;
 import meridian.node.Now;
 
-/// Routes later reads around a replica that has left one unanswered (rule S17). The reads cannot do
+/// Routes later requests around a replica that has left one unanswered (rule S17). Reads cannot do
 /// that themselves: a reply names no leader, a snapshot may wait at a healthy replica, and a read
 /// with a short timeout ends before it asks a second replica.
 final class SilentReplicas {
   /// A replica answers `WhoLeads` at once. After this long it counts as slow, and is asked again.
   private static final long PROBE_MICROS = 600_000;
 
+  /// The id of the questions. No read has it, so none takes an answer for a witness's (rule S6).
+  private static final long PROBE_ID = 1L << 61;
+
   private record Probe(ParticipantMessage.WhoLeads question, long dueMicros) {}
 
   private final Router router;
 
-  /// The servers that have not answered since a read of their shard was late.
+  /// The servers that have not answered since they were asked.
   private final Map<NodeId, Probe> silent = new TreeMap<>();
 
   /// The shards whose replicas were asked recently, and when they may be asked again.
@@ -30,15 +33,12 @@ final class SilentReplicas {
     this.router = router;
   }
 
-  /// A replica has not served a read in time. The cause may be a witness (rule S6), so all replicas
-  /// are asked. The directory has its own search (rule C10).
-  ///
-  /// @param readId the questions carry it, so that no later read takes an answer for a witness's
-  void missed(long readId, ShardId shard, NodeId replica, Now now, Effects out) {
+  /// Finds out whether a replica is alive. A delay may also be due to a witness (rule S6), so all
+  /// replicas are asked.
+  void probe(ShardId shard, NodeId replica, Now now, Effects out) {
     long dueMicros = now.monotonicMicros() + PROBE_MICROS;
-    if (!shard.equals(ShardId.DIRECTORY)
-        && askedUntilMicros.putIfAbsent(shard, dueMicros) == null) {
-      var question = new ParticipantMessage.WhoLeads(shard, readId);
+    if (askedUntilMicros.putIfAbsent(shard, dueMicros) == null) {
+      var question = new ParticipantMessage.WhoLeads(shard, PROBE_ID);
       var probe = new Probe(question, dueMicros);
       silent.putIfAbsent(replica, probe);
       for (NodeId node : router.replicas(shard)) {

@@ -28,14 +28,16 @@ final class VoteCollector {
   private static final int DOUBLINGS_MAX = 4;
 
   private final Router router;
+  private final SilentReplicas silent;
   private final Canvass canvass;
   private final Patience patience;
   private final Lateness lateness;
   private final NavigableMap<TxnId, TwoPhaseCommit> running = new TreeMap<>();
   private long tickedMicros;
 
-  VoteCollector(Router router, Canvass canvass, Patience patience) {
+  VoteCollector(Router router, SilentReplicas silent, Canvass canvass, Patience patience) {
     this.router = router;
+    this.silent = silent;
     this.canvass = canvass;
     this.patience = patience;
     this.lateness = new Lateness(patience.resendMicros());
@@ -361,6 +363,8 @@ final class VoteCollector {
         Collection<NodeId> to =
             isWithLeader ? List.of(router.leader(shard)) : router.replicas(shard);
         to.forEach(node -> out.send(node, question));
+        // Votes cannot correct a higher ballot of a dead candidate (rule S17).
+        silent.probe(shard, router.leader(shard), now, out);
       }
     }
   }

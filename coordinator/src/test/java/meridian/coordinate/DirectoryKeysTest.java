@@ -68,6 +68,20 @@ class DirectoryKeysTest {
     assertEquals(leader, readDirectory(1, Reading.Mode.STRICT));
   }
 
+  /// Rule S17.
+  @Test
+  void aSilentMemberOfTheDirectoryStaysLast() {
+    NodeId dead = readDirectory(1);
+    bench.pass(5_000_000);
+    var answer = new CoordinatorMessage.PromisedTo(ShardId.DIRECTORY, 1, Ballot.ZERO, 3);
+    bench.receivers(ParticipantMessage.WhoLeads.class).stream()
+        .filter(node -> !node.equals(dead))
+        .distinct()
+        .forEach(node -> bench.from(node, answer));
+    bench.pass(5_000_000);
+    assertNotEquals(dead, readDirectory(2));
+  }
+
   private NodeId readDirectory(long id) {
     return readDirectory(id, Reading.Mode.NEAREST);
   }
