@@ -26,14 +26,22 @@ final class Availability implements Observer {
   private record Question(NodeId coordinator, Key key) {}
 
   private final World world;
+  private final long timeoutMicros;
   private final SortedMap<Long, Question> open = new TreeMap<>();
 
   Availability(World world, Topology plan, ShardMap map) {
+    this(world, plan, map, TIMEOUT_MICROS);
+  }
+
+  Availability(World world, Topology plan, ShardMap map, long timeoutMicros) {
+    this.timeoutMicros = timeoutMicros;
     this.world = world;
     for (NodeId coordinator : plan.coordinators()) {
       for (ShardMap.Shard shard : map.shards()) {
         if (!world.machine(coordinator).isDestroyed()) {
-          open.put(open.size() + 1L, new Question(coordinator, shard.range().start()));
+          // Ids differ from those of an earlier check, whose answers may still arrive.
+          open.put(
+              world.nowMicros() + open.size(), new Question(coordinator, shard.range().start()));
         }
       }
     }
@@ -45,12 +53,12 @@ final class Availability implements Observer {
     open.forEach(
         (id, question) -> {
           List<Reading.Range> ranges = List.of(Reading.Range.point(question.key()));
-          var read = new ClientMessage.Read(id, ranges, Reading.Mode.STRICT, TIMEOUT_MICROS);
+          var read = new ClientMessage.Read(id, ranges, Reading.Mode.STRICT, timeoutMicros);
           world
               .machine(question.coordinator())
               .arrive(new Input.Deliver(ASKER, Timestamp.ZERO, read));
         });
-    world.after(TIMEOUT_MICROS, this::ask);
+    world.after(timeoutMicros, this::ask);
   }
 
   @Override

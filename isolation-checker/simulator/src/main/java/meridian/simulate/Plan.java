@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.directory.ClusterMap;
 import meridian.model.Key;
@@ -306,6 +307,10 @@ record Plan(
 
   SimNetwork.Delays delays() {
     return (from, to) -> delaysMicros[region(from)][region(to)];
+  }
+
+  long roundTripMicrosMax() {
+    return 2 * Stream.of(delaysMicros).flatMapToLong(LongStream::of).max().orElseThrow();
   }
 
   /// The machines of each region.

@@ -271,7 +271,9 @@ public final class Simulation {
     awaitEqualReplicas();
     await(RECOVERY, this::unquiet);
     awaitCollection();
-    if (plan.changesMap() && !plan.isSwarm() && !plan.has(Ingredient.SINGLE_REPLICAS)) {
+    boolean endsWithLoss =
+        plan.isSwarm() ? world.chance("last loss").percent(15) : plan.changesMap();
+    if (endsWithLoss && !plan.has(Ingredient.SINGLE_REPLICAS)) {
       loseServer();
     }
     if (oracles.clocks().complaint().isPresent()) {
@@ -340,7 +342,7 @@ public final class Simulation {
   /// After all changes, each shard survives the loss of any server.
   private void loseServer() {
     NodeId lost = world.chance("server that is lost").pick(plan.servers());
-    world.machine(lost).crash();
+    world.machine(lost).destroy();
     runFor(SECONDS);
     SortedMap<ShardId, Long> before = new TreeMap<>();
     for (ShardMap.Shard shard : cluster.map().shardMap().shards()) {
@@ -353,6 +355,11 @@ public final class Simulation {
                 .filter(at -> oracles.chosenLog().chosenThrough(at.getKey()) <= at.getValue())
                 .map(at -> at.getKey() + " chooses nothing without " + lost)
                 .findFirst());
+    // Too short to wait for the lost server first (rule S17).
+    long timeoutMicros = 100 * MILLIS + 3 * plan.roundTripMicrosMax();
+    await(
+        RECOVERY,
+        new Availability(world, plan, cluster.map().shardMap(), timeoutMicros)::unanswered);
   }
 
   /// Runs until nothing is amiss. The run fails if something still is after a while.

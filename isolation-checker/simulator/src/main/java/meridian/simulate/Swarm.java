@@ -3,8 +3,6 @@ package meridian.simulate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import meridian.participant.Budgets;
 import meridian.participant.Settings;
 import meridian.paxos.Timing;
@@ -43,8 +41,8 @@ public final class Swarm {
         full.delaysMicros(),
         full.layout(),
         memory(
-            tuning(full.tuning(), roundTripMicrosMax(full), chance),
-            roundTripMicrosMax(full),
+            tuning(full.tuning(), full.roundTripMicrosMax(), chance),
+            full.roundTripMicrosMax(),
             chance.split("memory")),
         chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
         full.mixesLevels(),
@@ -52,10 +50,6 @@ public final class Swarm {
         full.oneKeyShards(),
         full.mix(),
         true);
-  }
-
-  private static long roundTripMicrosMax(Plan plan) {
-    return 2 * Stream.of(plan.delaysMicros()).flatMapToLong(LongStream::of).max().orElseThrow();
   }
 
   /// Limits grow with the distances, or no transaction could end within them.
