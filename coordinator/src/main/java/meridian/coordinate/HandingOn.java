@@ -1,7 +1,9 @@
 package meridian.coordinate;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.commit.SequencerMessage;
 import meridian.model.AbortReason;
 import meridian.model.NodeId;
@@ -27,6 +29,10 @@ final class HandingOn {
   private final SilentReplicas silent;
   private final Patience patience;
   private final Sequencers sequencers;
+
+  /// The servers that have not answered since they were sent a program, and when each counts as
+  /// silent. A program with a short timeout ends before that time.
+  private final Map<NodeId, Long> answerDueMicros = new TreeMap<>();
 
   HandingOn(NodeId self, Router router, SilentReplicas silent, Patience patience) {
     this.self = self;
@@ -78,6 +84,7 @@ final class HandingOn {
     program.wasHandedOn = true;
     program.retryMicros =
         Optional.of(now.monotonicMicros() + PATIENCE_TIMES * patience.resendMicros());
+    answerDueMicros.putIfAbsent(program.handedTo.get(), program.retryMicros.get());
     long leftMicros = Math.max(0, program.dueMicros() - now.monotonicMicros());
     out.send(
         program.handedTo.get(),
@@ -99,7 +106,19 @@ final class HandingOn {
     }
   }
 
+  /// Any message shows that a server is reachable, even one about a program that has expired.
+  void heard(NodeId server) {
+    answerDueMicros.remove(server);
+  }
+
   void tick(Now now) {
+    answerDueMicros.forEach(
+        (server, due) -> {
+          if (due <= now.monotonicMicros()) {
+            sequencers.avoid(server, now.monotonicMicros());
+          }
+        });
+    answerDueMicros.values().removeIf(due -> due <= now.monotonicMicros());
     sequencers.tick(now.monotonicMicros());
   }
 }

@@ -175,6 +175,7 @@ final class Programs implements TwoPhaseCommit.Owner {
   // --- from other coordinators ---
 
   void on(SequencerMessage message, NodeId from, Now now, Effects out) {
+    handingOn.heard(from);
     switch (message) {
       case SequencerMessage.HandOn(ClientMessage.Execute m) -> {
         var waiter = new PendingProgram.Waiter(from, m.id(), due(m.timeoutMicros(), now), true);

@@ -50,6 +50,7 @@ class ProgramBatchTest {
 
   private final CoordinatorBench bench = new CoordinatorBench();
   private long requests = 100;
+  private long timeoutMicros = 3_000_000;
 
   /// Moves one from `a`, in the first shard, to `z`, in the last.
   private TxnId move() {
@@ -63,7 +64,7 @@ class ProgramBatchTest {
     bench.from(
         CLIENT,
         new ClientMessage.Execute(
-            ++requests, txn, ProgramCall.of(program, Map.of()), Timestamp.ZERO, 3_000_000));
+            ++requests, txn, ProgramCall.of(program, Map.of()), Timestamp.ZERO, timeoutMicros));
   }
 
   private void says(TxnPart part, Ballot ballot, long slot, long value) {
@@ -352,6 +353,27 @@ class ProgramBatchTest {
     bench.pass(1_900_000);
     assertEquals(List.of(txn), programs(bench.part(LOW)));
     assertEquals(List.of(), bench.outcomes());
+  }
+
+  /// Q13. The server's batches still reach the shards, but this coordinator cannot reach it.
+  @Test
+  void aSilentServerIsAvoidedDespiteShortTimeouts() {
+    timeoutMicros = 1_000_000;
+    refusedBecauseOf(C);
+    bench.pass(2_100_000);
+    TxnId later = refusedBecauseOf(C);
+    assertEquals(List.of(later), programs(bench.part(LOW)));
+  }
+
+  @Test
+  void aServerThatAnswersAnExpiredProgramIsNotAvoided() {
+    timeoutMicros = 1_000_000;
+    TxnId txn = refusedBecauseOf(C);
+    bench.pass(1_100_000);
+    ran(C, txn, new Outcome.Committed(bench.clock()));
+    bench.pass(1_000_000);
+    refusedBecauseOf(C);
+    assertEquals(List.of(C), bench.receivers(SequencerMessage.HandOn.class));
   }
 
   @Test
