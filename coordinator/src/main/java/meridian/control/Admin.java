@@ -278,7 +278,8 @@ public final class Admin {
   private Optional<NodeId> unreported(ClusterMap map) {
     return Stream.concat(
             local.unlisted(map), Rebuilds.awaitedServers(map).stream().filter(host::isUp))
-        .findFirst();
+        .findFirst()
+        .or(() -> host.self().filter(self -> map.node(self).isEmpty()));
   }
 
   /// Such a server may know of a cession that the shard has lost (rule N11), or have its newest

@@ -2,6 +2,7 @@ package meridian.simulate;
 
 import static meridian.simulate.Operator.SECONDS;
 import static meridian.simulate.StalledChangeTest.play;
+import static meridian.simulate.StalledChangeTest.rebuild;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /// The survivor's roster has a join that no surviving map has (rule N9).
 class LostJoinTest {
+  private static final ShardId S1 = new ShardId(1);
+  private static final ShardId S2 = new ShardId(2);
   private static final NodeId N1 = new NodeId(1);
   private static final NodeId N2 = new NodeId(2);
   private static final NodeId N3 = new NodeId(3);
@@ -67,8 +70,27 @@ class LostJoinTest {
         });
   }
 
-  /// Admits a server that does not start, loses n1 and n2, and rebuilds all shards on n3.
+  /// The directory does not await its report (rule N11).
+  @Test
+  void aServerWhoseJoinIsLostRebuildsNoShard() {
+    play(
+        (cluster, operator) -> {
+          Site unlisted = loseJoin(cluster, operator, List.of(ShardId.DIRECTORY, S2));
+          cluster.add(unlisted);
+          operator.pause(3 * SECONDS);
+          assertEquals(Optional.empty(), rebuild(operator, unlisted.id(), S1));
+          cluster.remove(unlisted.id());
+          assertTrue(rebuild(operator, N3, S1).isPresent());
+          List.of(N1, N2).forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
   private static Site loseJoin(ControlCluster cluster, Operator operator) {
+    return loseJoin(cluster, operator, List.of(ShardId.DIRECTORY, S1, S2));
+  }
+
+  /// Admits a server that does not start, loses n1 and n2, and rebuilds shards on n3.
+  private static Site loseJoin(ControlCluster cluster, Operator operator, List<ShardId> rebuilt) {
     cluster.world().machine(ControlCluster.COORDINATOR).crash();
     cluster.site(N3).setWithheld(Optional.of(ShardId.DIRECTORY));
     operator.pause(2 * SECONDS);
@@ -78,7 +100,7 @@ class LostJoinTest {
     operator.pause(SECONDS / 30);
     List.of(N1, N2).forEach(cluster::remove);
     cluster.site(N3).setWithheld(Optional.empty());
-    for (ShardId id : operator.map().shards().keySet()) {
+    for (ShardId id : rebuilt) {
       operator.insist("the rebuild of " + id, server -> server.admin().rebuild(id));
     }
     cluster.world().machine(ControlCluster.COORDINATOR).boot();
