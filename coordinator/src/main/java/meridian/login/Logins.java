@@ -33,7 +33,8 @@ import meridian.txn.ClientMessage;
 /// Who has logged in to this node, by password, token or certificate, and what they may do here.
 public final class Logins implements Authenticator, Gate {
   private static final String STALE =
-      "this node has not heard lately who the users are: try another one, or again";
+      "this node has not heard lately who the users are: try another one, or again. If s0 has lost"
+          + " its majority, see \"No administrator can log in\" in RECOVERY.md";
 
   private static final String BASIC = "Basic ";
   private static final String MAC = "HmacSHA256";

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// Servers with real data directories and sockets lose disks, join, and return. A server has the
 /// name of its data directory.
@@ -304,6 +307,36 @@ class ServersComeAndGoTest {
           });
     }
     return attempts.get();
+  }
+
+  /// N9: a login needs the directory, and the directory's rebuild needs a login.
+  @Test
+  void aRestartedSurvivorWithUsersIsRebuiltAsItsRefusalSays() throws Exception {
+    found(3);
+    node("n1").addUser("ada", "first-secret", true, List.of());
+    stop("n1", "n2", "n3");
+    founder(1);
+    String refusal = run(new AdminCommand(), "rebuild s0 --force-data-loss");
+    assertTrue(refusal.contains("\"No administrator can log in\" in RECOVERY.md"), refusal);
+
+    stop("n1");
+    Path format = folder.resolve("n1/FORMAT");
+    Files.writeString(format, Files.readString(format).replaceAll("users .*\n", ""));
+    HostedNode open = founder(1);
+    await(() -> !open.view().replicas().isEmpty());
+    String rebuilt = run(new AdminCommand(), "rebuild s0 --force-data-loss --no-wait");
+    assertTrue(rebuilt.contains("on n1 alone"), rebuilt);
+    String closed = run(new InitUsersCommand(), "");
+    assertTrue(open.people().store().areThereUsers(), closed);
+  }
+
+  /// The output of a command at the first server.
+  private String run(Object command, String arguments) {
+    var output = new StringWriter();
+    var writer = new PrintWriter(output);
+    String line = (arguments + " --at " + address(1)).strip();
+    var _ = new CommandLine(command).setOut(writer).setErr(writer).execute(line.split(" ", -1));
+    return output.toString();
   }
 
   /// The earlier release wrote the same files, but for the roster and its line in the format.
