@@ -288,6 +288,10 @@ final class VoteCollector {
     tickedMicros = now.monotonicMicros();
     running.values().forEach(txn -> askNewLeaders(txn, now, out));
     for (TwoPhaseCommit txn : due(now)) {
+      // The end of an earlier batch may have replaced a question about one of its programs.
+      if (!txn.equals(running.get(txn.id()))) {
+        continue;
+      }
       if (now.monotonicMicros() >= txn.endMicros) {
         end(txn, now);
       } else {

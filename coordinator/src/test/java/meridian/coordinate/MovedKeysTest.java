@@ -11,6 +11,7 @@ import static meridian.coordinate.CoordinatorBench.MIDDLE;
 import static meridian.coordinate.CoordinatorBench.key;
 import static meridian.coordinate.CoordinatorBench.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
@@ -126,6 +127,24 @@ class MovedKeysTest {
     bench.pass(100_000);
     assertEquals(List.of(), bench.take(PrepareTxn.class));
     assertEquals(List.of(LOW), asked());
+  }
+
+  /// H9: the end of the batch replaces a question that is due in the same tick.
+  @Test
+  void aBatchAndAQuestionAboutItsProgramOutliveTheirShard() {
+    ProgramCall call = ProgramCall.of(Program.parse("add \"e\" -1\nadd \"z\" 1"), Map.of());
+    // With this incarnation, the batch precedes its program in the order of ids.
+    var txn = new TxnId(bench.clock(), -1, 1, 0);
+    var token = new Outcome.Token(txn, List.of(), key("e"));
+    bench.from(CLIENT, new ClientMessage.Resolve(2, token, 3_000_000));
+    bench.from(CLIENT, new ClientMessage.Execute(1, txn, call, Timestamp.ZERO, 3_000_000));
+    var merge = new Cessions.Plan(LOW, MIDDLE, KeyRange.of(key(""), key("h")), List.of());
+    ShardMap merged = LAYOUT.map().planning(merge).ceded(bench.clock());
+    ShardMap dissolved = ShardMap.of(2, merged.shards(), merged.cessions());
+    bench.from(A, new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, dissolved));
+    bench.pass(1_000_000);
+    assertInstanceOf(Outcome.Unknown.class, bench.takeOne(ClientMessage.Ended.class).outcome());
+    assertEquals(0, bench.inFlight());
   }
 
   /// N11: its record would name a shard that has not run it.
