@@ -173,7 +173,7 @@ public final class ShardNode implements Node {
     }
     RecoveredLog log = left.getOrDefault(m.shard(), RecoveredLog.EMPTY);
     boolean isWanted =
-        m.wish() == PaxosMessage.Wish.KEEP
+        (m.wish() == PaxosMessage.Wish.KEEP || owesPromise(m, from, log))
             && log.mayBeIn(m.configuration())
             && !erasures.containsKey(m.shard())
             && (!m.shard().equals(ShardId.DIRECTORY) || isListed.getAsBoolean())
@@ -185,6 +185,18 @@ public final class ShardNode implements Node {
           new ShardMap.Shard(m.shard(), m.range(), m.generation(), m.configuration().members());
       open(shard, log.in(m.configuration()), now, out);
     }
+  }
+
+  /// Whether the next members may need this node's promise as a member before, although it has
+  /// never had a log (rule N6). A node that has erased its log must not pass for one: it has
+  /// promised a ballot of their configuration (rule N7). A sender that is no member may not know
+  /// the keys.
+  private boolean owesPromise(PaxosMessage.Members m, NodeId from, RecoveredLog log) {
+    Configuration next = m.configuration();
+    return m.wish() == PaxosMessage.Wish.KNOW
+        && next.isMember(from)
+        && next.before().contains(self)
+        && log.promised().configuration() < next.number();
   }
 
   /// Opens a replica of a new heir, and erases those of shards that are dissolved.

@@ -1,0 +1,57 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static meridian.simulate.StalledChangeTest.awaitClosely;
+import static meridian.simulate.StalledChangeTest.choose;
+import static meridian.simulate.StalledChangeTest.play;
+import static meridian.simulate.StalledChangeTest.replicas;
+
+import java.util.List;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import org.junit.jupiter.api.Test;
+
+/// A server that was down during a split is a member of the heir without a replica (rule N6).
+class MissedSplitTest {
+  private static final ShardId CEDING = new ShardId(2);
+  private static final ShardId HEIR = new ShardId(3);
+  private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N2 = new NodeId(2);
+  private static final NodeId N3 = new NodeId(3);
+
+  @Test
+  void itsReplacementEndsOnceItIsBack() {
+    play(
+        (cluster, operator) -> {
+          List<NodeId> next = List.of(N1, N2, operator.join(new RegionId("r3")));
+          cluster.world().machine(N3).crash();
+          operator.pause(2 * SECONDS);
+          operator.insist(
+              "a split",
+              server ->
+                  Operator.changed(
+                      server,
+                      "a test",
+                      map -> server.admin().cutter(map).split(CEDING, Key.utf8("t"))));
+          operator.await("the end of the split", () -> !operator.map().cuts().isChanging());
+          choose(cluster, operator, HEIR, next);
+          awaitClosely(
+              cluster,
+              operator,
+              () ->
+                  replicas(cluster, HEIR)
+                      .allMatch(one -> one.group().configuration().number() == 2));
+          cluster.remove(N1);
+          operator.pause(2 * SECONDS);
+          cluster.world().machine(N3).boot();
+
+          operator.await(
+              "the next members",
+              () -> operator.map().shard(HEIR).orElseThrow().members().equals(next));
+          operator.join(new RegionId("r1"));
+          operator.replace(N1);
+        });
+  }
+}

@@ -1,0 +1,65 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import meridian.log.Configuration;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.paxos.PaxosMessage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// C is replaced before it has any log, and restarts. A is lost before the next configuration
+/// begins, so that needs C's promise (rule N6).
+class MemberWithoutLogTest {
+  private static final NodeId D = new NodeId(4);
+  private static final Configuration NEXT =
+      new Configuration(1, List.of(A, B, D), List.of(A, B, C));
+
+  private final TransferBench bench = new TransferBench();
+
+  @BeforeEach
+  void interruptTheChange() {
+    bench.machines.put(D, bench.new Machine(D, bench.now()));
+    bench.run(50_000, A, B, C);
+    bench.run(1_000_000, A, B);
+    bench.write(A, "k", 1, A, B);
+    bench.lost = letter -> letter.message() instanceof PaxosMessage.Prepare;
+    var order = new PaxosMessage.ChangeMembers(SHARD, 0, NEXT.members());
+    bench.step(A, new Input.Deliver(A, Timestamp.ZERO, order));
+    bench.run(2_000_000, A, B, D);
+    tellC(A, KeyRange.ALL);
+    bench.restart(C);
+    bench.lost = _ -> false;
+  }
+
+  private void tellC(NodeId from, KeyRange range) {
+    var told = new PaxosMessage.Members(SHARD, range, 0, NEXT, PaxosMessage.Wish.KNOW);
+    bench.step(C, new Input.Deliver(from, Timestamp.ZERO, told));
+  }
+
+  @Test
+  void itPromisesAndThenLeavesForGood() {
+    bench.run(8_000_000, B, C, D);
+    assertTrue(bench.leads(B) || bench.leads(D));
+    assertTrue(bench.machines.get(D).replica().ledger().latest(Key.utf8("k")).isPresent());
+
+    tellC(B, KeyRange.ALL);
+    assertFalse(bench.machines.get(C).node.replica(SHARD).isPresent());
+  }
+
+  @Test
+  void anAnswerOfAServerThatHasLeftOpensNoReplica() {
+    tellC(new NodeId(5), KeyRange.NONE);
+    assertFalse(bench.machines.get(C).node.replica(SHARD).isPresent());
+  }
+}
