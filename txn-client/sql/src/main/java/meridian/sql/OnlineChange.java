@@ -107,7 +107,7 @@ final class OnlineChange {
 
   private Stage advance(Transaction tx, Target target, List<String> added) throws SQLException {
     Catalog stored = Catalog.read(tx);
-    Stage stage = Stage.next(stored, target.wanted(tx, stored), proven);
+    Stage stage = Stage.next(stored, target.wanted(tx, stored), proven, engine.timeZone());
     if (stage instanceof Stage.Prove prove
         && prove.isNew()
         && guarded.contains(prove.requirement().identity())) {

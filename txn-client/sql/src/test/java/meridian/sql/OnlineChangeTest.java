@@ -410,6 +410,48 @@ class OnlineChangeTest {
   }
 
   @Test
+  void writersConvertInTheTimeZoneOfTheChange() throws SQLException {
+    String[][] cases = {
+      {"timestamp default '2024-06-01 23:30:00'", "timestamptz", "2024-06-01 23:30:00-04"},
+      {"date default '2024-06-01'", "timestamptz", "2024-06-01 00:00:00-04"},
+      {"timestamptz default '2024-06-01 23:30:00Z'", "timestamp", "2024-06-01 19:30:00"},
+      {"timestamptz default '2024-06-01 23:30:00Z'", "date", "2024-06-01"},
+      {"timestamptz default '2024-06-01 23:30:00Z'", "time", "19:30:00"}
+    };
+    each(c, "set time zone 'America/New_York'");
+    each(other, "set time zone 'Asia/Tokyo'");
+    for (String[] one : cases) {
+      each(c, "alter table t add column v " + one[0]);
+      AtomicBoolean wrote =
+          atReport(
+              1,
+              () ->
+                  each(
+                      other,
+                      "update t set u = u + 1 where id = 1",
+                      "insert into t(id) values (0)"));
+      each(c, "alter table t alter column v type " + one[1]);
+      assertTrue(wrote.get());
+      assertEquals(one[2], rows(c, "select distinct v from t"));
+      each(c, "alter table t drop column v", "delete from t where id = 0");
+    }
+  }
+
+  @Test
+  void aConversionStartsAgainInAnotherTimeZone() throws SQLException {
+    String change = "alter table t alter column v type timestamptz";
+    each(
+        c,
+        "set time zone 'Asia/Tokyo'",
+        "alter table t add v timestamp default '2024-06-01 12:00:00'");
+    assertTrue(dieAt(2, change));
+    atReport(1, () -> each(other, "update t set u = 0 where id = 1"));
+    each(c, "set time zone '+05:30'", change);
+    assertEquals("2024-06-01 12:00:00+05:30", rows(c, "select distinct v from t"));
+    assertHealthy();
+  }
+
+  @Test
   void twoConversionsOfAColumnLeaveNoGuard() throws SQLException {
     atReport(2, () -> each(other, "alter table t alter column u type numeric(8, 1)"));
     each(c, "alter table t alter column u type numeric(9, 2)");

@@ -56,8 +56,21 @@ final class ShadowColumn {
                         && expression.contains(name));
   }
 
+  /// Whether a guard has the values that a session in this time zone would compute.
+  static boolean isForZone(
+      TableDefinition table, Requirement.Converted change, String guard, String zone) {
+    return table.columnNamed(guard).orElseThrow().comment().equals(comment(change, zone));
+  }
+
+  /// A conversion to a date or time can depend on the time zone, so its guard names the zone that
+  /// all writers use.
+  private static String comment(Requirement.Converted change, String zone) {
+    return change.type().startsWith("TIME") || change.type().equals("DATE") ? zone : "";
+  }
+
   /// A table with the guard for a conversion.
-  static TableDefinition added(TableDefinition table, Requirement.Converted change, String guard) {
+  static TableDefinition added(
+      TableDefinition table, Requirement.Converted change, String guard, String zone) {
     var shadow =
         new ColumnDefinition(
             guard,
@@ -66,7 +79,7 @@ final class ShadowColumn {
             true,
             new Filling.Generated(Ddl.quoted(table.columnAt(change.place()).name())),
             Optional.empty(),
-            "",
+            comment(change, zone),
             Optional.empty());
     return table.withColumns(Stream.concat(table.columns().stream(), Stream.of(shadow)).toList());
   }

@@ -28,7 +28,8 @@ public sealed interface Stage {
 
   /// @param wanted the result of the statement if all tables were empty, with new indexes unfilled
   /// @param proven the names of the guards that hold for all stored rows
-  static Stage next(Catalog stored, Catalog wanted, Set<String> proven) {
+  /// @param zone the time zone of the statement's session
+  static Stage next(Catalog stored, Catalog wanted, Set<String> proven, String zone) {
     var requirements = new ArrayList<Requirement>();
     for (TableDefinition table : wanted.all(TableDefinition.class)) {
       if (!(stored.definitions().get(table.number()) instanceof TableDefinition old)) {
@@ -55,7 +56,11 @@ public sealed interface Stage {
       }
       Optional<String> guard = Guards.find(table, requirement);
       if (guard.isEmpty()) {
-        return guarded(stored, wanted, table, requirement);
+        return guarded(stored, wanted, table, requirement, zone);
+      }
+      if (requirement instanceof Requirement.Converted change
+          && !ShadowColumn.isForZone(table, change, guard.get(), zone)) {
+        return guarded(stored, wanted, Guards.without(table, List.of(guard.get())), change, zone);
       }
       if (!proven.contains(guard.get())) {
         return new Prove(stored, requirement, guard.get(), false);
@@ -63,7 +68,10 @@ public sealed interface Stage {
       if (requirement instanceof Requirement.Converted change) {
         var converted = (TableDefinition) wanted.get(change.table());
         return next(
-            stored, wanted.with(ShadowColumn.swapped(converted, change, guard.get())), proven);
+            stored,
+            wanted.with(ShadowColumn.swapped(converted, change, guard.get())),
+            proven,
+            zone);
       }
       complete = complete.with(promoted(complete, requirement, guard.get()));
     }
@@ -72,7 +80,7 @@ public sealed interface Stage {
   }
 
   private static Stage guarded(
-      Catalog stored, Catalog wanted, TableDefinition table, Requirement requirement) {
+      Catalog stored, Catalog wanted, TableDefinition table, Requirement requirement, String zone) {
     String guard = Guards.name(requirement, stored.version() + 1);
     return switch (requirement) {
       case Requirement.Condition condition -> {
@@ -81,7 +89,10 @@ public sealed interface Stage {
       }
       case Requirement.Converted change ->
           new Prove(
-              stored.followedBy(ShadowColumn.added(table, change, guard)), change, guard, true);
+              stored.followedBy(ShadowColumn.added(table, change, guard, zone)),
+              change,
+              guard,
+              true);
       case Requirement.Entries entries -> {
         IndexDefinition index = entries.index();
         boolean isUsers =

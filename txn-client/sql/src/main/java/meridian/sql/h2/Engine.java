@@ -435,6 +435,11 @@ public final class Engine implements AutoCloseable {
     return h2.session();
   }
 
+  /// The name of the session's time zone.
+  public String timeZone() {
+    return session().currentTimeZone().getId();
+  }
+
   void execute(String sql) throws SQLException {
     try (Statement statement = h2.jdbc().createStatement()) {
       statement.execute(Dialect.ofStored(sql));

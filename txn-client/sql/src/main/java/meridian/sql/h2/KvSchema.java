@@ -187,7 +187,7 @@ final class KvSchema extends Schema {
       if (source.doesColumnExist(column.getName())) {
         int before = source.getColumn(column.getName()).getColumnId();
         places[i] = old.places()[before];
-        added[i] = old.added()[before].convertTo(column.getType());
+        added[i] = old.added()[before].convertTo(column.getType(), engine.session());
       } else {
         places[i] = placesUsed;
         placesUsed++;

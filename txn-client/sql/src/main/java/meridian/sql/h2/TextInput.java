@@ -71,7 +71,7 @@ final class TextInput {
         : value;
   }
 
-  /// Corrects the text that H2 has generated for a column whose type is being changed.
+  /// Corrects the value that H2 has generated for a column whose type is being changed.
   static void convertGuards(Column[] columns, Row row, SessionLocal session) {
     for (Column guard : columns) {
       if (guard.isGenerated()
@@ -79,7 +79,8 @@ final class TextInput {
           && guard.getDefaultExpression() instanceof ExpressionColumn source) {
         Value value = assigned(row.getValue(source.getColumn().getColumnId()), guard);
         row.setValue(
-            guard.getColumnId(), value.convertForAssignTo(guard.getType(), session, guard));
+            guard.getColumnId(),
+            value.convertForAssignTo(guard.getType(), GuardZone.of(guard, session), guard));
       }
     }
   }

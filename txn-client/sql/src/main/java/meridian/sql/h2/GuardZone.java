@@ -1,0 +1,40 @@
+package meridian.sql.h2;
+
+import org.h2.api.JavaObjectSerializer;
+import org.h2.engine.CastDataProvider;
+import org.h2.engine.Mode;
+import org.h2.table.Column;
+import org.h2.util.TimeZoneProvider;
+import org.h2.value.ValueTimestampTimeZone;
+
+/// A writer's settings for casts, with the time zone of the session that changes a column's type.
+record GuardZone(CastDataProvider writer, TimeZoneProvider currentTimeZone)
+    implements CastDataProvider {
+  /// The comment of a guard column is that zone, if the conversion can depend on it.
+  static CastDataProvider of(Column guard, CastDataProvider writer) {
+    String zone = guard.getComment();
+    return zone == null || zone.isEmpty()
+        ? writer
+        : new GuardZone(writer, TimeZoneProvider.ofId(zone));
+  }
+
+  @Override
+  public ValueTimestampTimeZone currentTimestamp() {
+    return writer.currentTimestamp();
+  }
+
+  @Override
+  public Mode getMode() {
+    return writer.getMode();
+  }
+
+  @Override
+  public JavaObjectSerializer getJavaObjectSerializer() {
+    return writer.getJavaObjectSerializer();
+  }
+
+  @Override
+  public boolean zeroBasedEnums() {
+    return writer.zeroBasedEnums();
+  }
+}
