@@ -1,5 +1,8 @@
 package meridian.sql;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,17 @@ class IntrospectionTest extends Cases {
     fails("0A000", stored, "alter index if exists main.t_a_b_idx rename to i");
     run("create index t_a_b_idx on t(b)", "drop index t_a_b_idx", "drop index if exists t_a_idx");
     run("drop index " + stored, "insert into t values (1, 1), (1, 1)");
+  }
+
+  @Test
+  void anotherConnectionSeesTheColumnsOfKeys() throws SQLException {
+    run("create table t(a int primary key, b int unique, c int references t)");
+    String query = "select column_name from information_schema.key_column_usage order by 1";
+    try (Connection other = local.connect()) {
+      assertEquals("a;b;c", Local.rows(other, query));
+      Local.each(other, "alter table t rename column c to d");
+      gives("a;b;d", query);
+    }
   }
 
   @Test

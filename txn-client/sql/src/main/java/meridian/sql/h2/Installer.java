@@ -194,8 +194,13 @@ final class Installer {
   }
 
   private static IndexColumn[] columns(KvTable table, List<Integer> places) {
-    return IndexColumn.wrap(
-        places.stream().map(place -> columnAt(table, place)).toArray(Column[]::new));
+    // information_schema.key_column_usage reads the names, which IndexColumn.wrap leaves out.
+    IndexColumn[] columns =
+        places.stream()
+            .map(place -> new IndexColumn(columnAt(table, place).getName()))
+            .toArray(IndexColumn[]::new);
+    IndexColumn.mapColumns(columns, table);
+    return columns;
   }
 
   private static Column columnAt(KvTable table, int place) {
