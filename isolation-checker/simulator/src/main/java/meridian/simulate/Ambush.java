@@ -83,6 +83,9 @@ final class Ambush {
     if (isActive && mark == Mark.STATE_FLUSHED_IN_PIECES && plan.has(Ingredient.STALLED_FLUSHES)) {
       stallFlush(machine);
     }
+    if (isActive && mark == Mark.REPLICA_LEFT && plan.has(Ingredient.STALLED_FLUSHES)) {
+      crashStalledServers();
+    }
     if (isActive && mark == Mark.VERSION_REPAIRED && plan.has(Ingredient.AIMED_FAULTS)) {
       forceTransfer(machine);
     }
@@ -101,6 +104,13 @@ final class Ambush {
       world.machine(machine).disk().stallNextFlush();
       world.after(chance.between(0, 3 * SECONDS), () -> strike(Kind.CRASH, machine));
     }
+  }
+
+  /// A former member has erased its replica, so a state in pieces may be the only one left.
+  private void crashStalledServers() {
+    plan.servers().stream()
+        .filter(server -> world.machine(server).disk().isFlushDelayed())
+        .forEach(server -> world.after(0, () -> strike(Kind.CRASH, server)));
   }
 
   /// The server that has sent a repair stays away, so that it may get its state back from the

@@ -61,6 +61,8 @@ enum Ingredient {
     }
     if (mix.contains(SINGLE_REPLICAS)) {
       mix.removeAll(List.of(LOST_SERVER, DISK_DAMAGE));
+      // A sole replica has no peer that could complete its state (rule M5).
+      mix.add(STALLED_FLUSHES);
     }
     if (mix.contains(LOST_SERVER)) {
       mix.remove(DISK_DAMAGE);

@@ -138,14 +138,16 @@ final class MemberChanges {
     return sizes.stream().filter(size -> size <= plan.servers().size()).toList();
   }
 
-  /// Another server in the place of the lost one; three members where there is no other.
+  /// Another server in the place of the lost one; three members where there is no other. Without
+  /// three live servers, the members stay.
   private List<NodeId> withoutLost(List<NodeId> present) {
     List<NodeId> alive =
         Stream.concat(present.stream(), plan.servers().stream())
             .distinct()
             .filter(node -> !isLost(node))
             .toList();
-    return alive.subList(0, alive.size() >= present.size() ? present.size() : 3);
+    int size = alive.size() >= present.size() ? present.size() : 3;
+    return size <= alive.size() ? alive.subList(0, size) : present;
   }
 
   private boolean hasLost(List<NodeId> nodes) {
