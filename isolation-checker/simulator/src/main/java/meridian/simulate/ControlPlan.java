@@ -39,6 +39,7 @@ record ControlPlan(
     boolean mixesLevels)
     implements Founding {
   private static final long THINK_MICROS_MAX = 1_500_000;
+  private static final long FAR_MICROS_MAX = 40_000;
   private static final String BOUND = "clocks.bound";
   private static final long AHEAD_MILLIS = 50;
   private static final long SECONDS = 1_000_000;
@@ -51,7 +52,7 @@ record ControlPlan(
     // Episodes lose servers, and only when the cluster can bear it.
     mix.remove(Ingredient.LOST_SERVER);
     Tuning tuning = tuning(chance);
-    long farMicros = chance.pick(List.of(1_000L, 10_000L, 40_000L));
+    long farMicros = chance.pick(List.of(1_000L, 10_000L, FAR_MICROS_MAX));
     return new ControlPlan(
         Founding.mapOf(servers, layout),
         layout,
@@ -120,7 +121,7 @@ record ControlPlan(
             base.waitersMax(),
             base.unappliedMax(),
             10_000,
-            Swarm.budgets(chance.split("budgets")));
+            Swarm.budgets(chance.split("budgets"), 2 * FAR_MICROS_MAX));
     return new Tuning(
         Timing.WIDE_AREA,
         settings,

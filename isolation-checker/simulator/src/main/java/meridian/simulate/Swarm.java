@@ -56,7 +56,7 @@ public final class Swarm {
   private static Tuning tuning(Tuning full, long roundTripMicros, Chance chance) {
     Settings usual = full.settings();
     long txnMillisMax = chance.pick(List.of(1_000L, 3_000L)) + 15 * roundTripMicros / MILLIS;
-    Budgets budgets = budgets(chance.split("budgets"));
+    Budgets budgets = budgets(chance.split("budgets"), roundTripMicros);
     // Frequent closing keeps entries in flight at all times, as on a busy shard.
     boolean isBusy = chance.split("busy").percent(BUSY_PERCENT);
     Settings settings =
@@ -111,10 +111,12 @@ public final class Swarm {
         idleBytes + chance.pick(List.of(64L, 128L, 512L)));
   }
 
-  static Budgets budgets(Chance chance) {
+  /// Each page takes a round trip, and a node has five seconds to read the whole map.
+  static Budgets budgets(Chance chance, long roundTripMicros) {
+    int scale = roundTripMicros > 80 * MILLIS ? 5 : 1;
     Budgets base = Budgets.DEFAULT;
     return new Budgets(
-        chance.pick(List.of(2, 5, base.scanKeysMax())),
+        chance.pick(List.of(2 * scale, 5 * scale, base.scanKeysMax())),
         chance.percent(10) ? 4 : base.horizonSamplesMax());
   }
 }
