@@ -174,7 +174,7 @@ final class OnlineChange {
   private boolean validate(TableDefinition table, String guard, String subject, String state)
       throws SQLException {
     try (Snapshot then = kv.snapshot(Duration.ZERO);
-        var definitions = new Engine()) {
+        var definitions = engine.emptyCopy()) {
       definitions.install(kv.read(then.reads(), Catalog::read));
       Optional<TableDefinition> found =
           definitions.catalog().table(table.number()).filter(t -> t.constraint(guard).isPresent());

@@ -87,7 +87,7 @@ public final class Upkeep {
   /// Reads the state of this moment for as long as it takes, without a transaction.
   public void withSnapshot(SnapshotWork work) throws SQLException {
     try (Snapshot then = kv.snapshot(Duration.ZERO);
-        var definitions = new Engine()) {
+        var definitions = engine.emptyCopy()) {
       definitions.install(kv.read(then.reads(), Catalog::read));
       work.run(then, definitions);
     } catch (MeridianException failed) {

@@ -438,6 +438,47 @@ class OnlineChangeTest {
   }
 
   @Test
+  void aConversionReadsTextsLikeAnAssignment() throws SQLException {
+    String[][] cases = {
+      {"{\"a\": 1}", "jsonb", "{\"a\":1}"},
+      {"\\x6162", "bytea", "ab"},
+      {"2024-06-01 12:00:00 CET", "timestamptz", "2024-06-01 12:00:00+01"}
+    };
+    for (String[] one : cases) {
+      each(c, "alter table t add v text", "update t set v = '" + one[0] + "'");
+      AtomicBoolean wrote = atReport(1, () -> each(other, "update t set u = u + 1 where id = 1"));
+      each(c, "alter table t alter column v type " + one[1]);
+      assertTrue(wrote.get());
+      assertEquals(one[2], rows(c, "select distinct v from t"));
+      each(c, "alter table t drop column v");
+    }
+    each(c, "update t set s = '04-03-21'");
+    assertEquals("22007", state(c, "alter table t alter column s type date"));
+    assertHealthy();
+  }
+
+  @Test
+  void aTextDefaultIsReadAsJsonAfterAConversion() throws SQLException {
+    each(
+        c,
+        "alter table t add v text default '{}'",
+        "alter table t alter column v type jsonb",
+        "insert into t(id) values (0)");
+    assertEquals("{}", rows(c, "select distinct v from t"));
+  }
+
+  @Test
+  void checksAreValidatedInTheZoneOfTheSession() throws SQLException {
+    each(
+        c,
+        "set time zone 'Pacific/Marquesas'",
+        "alter table t add v timestamptz default '2024-06-01 09:15:00Z'");
+    assertEquals("23513", state(c, "alter table t add check (v::date = '2024-06-01')"));
+    each(c, "alter table t add check (v::date = '2024-05-31')");
+    assertEquals("", Local.problems(c, "t"));
+  }
+
+  @Test
   void aConversionStartsAgainInAnotherTimeZone() throws SQLException {
     String change = "alter table t alter column v type timestamptz";
     each(

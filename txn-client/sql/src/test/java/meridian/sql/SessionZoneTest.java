@@ -13,6 +13,7 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
+import meridian.sql.h2.Engine;
 import org.junit.jupiter.api.Test;
 
 /// Sessions whose time zone is neither UTC nor that of the JVM.
@@ -23,6 +24,30 @@ class SessionZoneTest extends Cases {
     run(
         "set time zone 'Pacific/Marquesas'",
         "create table t(id int primary key, ts timestamp, at timestamptz)");
+  }
+
+  @Test
+  void aTextInADefinitionIsReadInTheZoneOfItsAuthor() throws SQLException {
+    createTable();
+    run(
+        "alter table t add since timestamptz default '2024-06-01'",
+        "create view v as select since between '2024-06-01' and '2024-06-01 01:00:00' a,"
+            + " coalesce(at, '2024-06-01') b, coalesce(at, since) = '2024-06-01' c,"
+            + " since in ('2024-06-01', '2020-01-01') d,"
+            + " case since when '2024-06-01' then 1 end e from t",
+        "set time zone 'Asia/Tokyo'",
+        "insert into t(id) values (1)");
+    gives("2024-06-01 00:00:00-09:30", "select since from t");
+    gives("TRUE 2024-06-01 00:00:00-09:30 TRUE TRUE 1", "select * from v");
+  }
+
+  @Test
+  void theZoneSurvivesARestartAfterLackOfMemory() throws SQLException {
+    try (var engine = new Engine()) {
+      Local.each(engine.jdbc(), "set time zone 'Pacific/Marquesas'");
+      engine.restart();
+      assertEquals("Pacific/Marquesas", engine.timeZone());
+    }
   }
 
   @Test

@@ -108,7 +108,7 @@ final class Calls {
               : List.of();
       case "COALESCE", "GREATEST", "LEAST" -> choice();
       case "NEXTVAL", "CURRVAL" -> all.size() == 1 ? ofSequence(all.getFirst()) : List.of();
-      case "NULLIF" -> hasTwo ? nullIf(Casts.alike(arguments)) : List.of();
+      case "NULLIF" -> hasTwo ? nullIf(Casts.alike(arguments, columns)) : List.of();
       case "JSON_BUILD_OBJECT", "JSONB_BUILD_OBJECT" -> Node.sql("JSON_OBJECT(#)", members());
       case "JSON_BUILD_ARRAY", "JSONB_BUILD_ARRAY" ->
           Node.sql(all.isEmpty() ? "JSON_ARRAY(#)" : "JSON_ARRAY(# NULL ON NULL)", all);
@@ -133,7 +133,7 @@ final class Calls {
     List<Term> values = arguments.stream().filter(one -> !one.is("NULL")).toList();
     return values.size() == 1 && values.getFirst().is(Node.Kind.PARAMETER)
         ? Node.sql("(#)", values.getFirst().nodes())
-        : Node.sql("#(#)", name, Term.joined(Casts.alike(arguments)));
+        : Node.sql("#(#)", name, Term.joined(Casts.alike(arguments, columns)));
   }
 
   /// H2 takes the quotes in `nextval('"s"')` for a part of the name, unless a schema precedes them.

@@ -49,7 +49,7 @@ final class CaseResults {
   static List<Node> alike(List<Node> body, ColumnTypes columns) throws SQLException {
     var starts = new ArrayList<Integer>();
     List<Term> results = results(body, starts, columns);
-    List<Term> alike = Casts.alike(results);
+    List<Term> alike = Casts.alike(results, columns);
     List<Node> out = new ArrayList<>(body);
     for (int i = results.size() - 1; i >= 0; i--) {
       List<Node> old = out.subList(starts.get(i), starts.get(i) + results.get(i).nodes().size());
@@ -65,7 +65,7 @@ final class CaseResults {
       throws SQLException {
     int when = Node.find(body, 0, "WHEN");
     Term operand = Terms.whole(body.subList(0, when), columns);
-    if (when == 0 || columns.definesTable() || !operand.type().isEncoded()) {
+    if (when == 0 || !readsComparands(operand.type(), columns)) {
       return body;
     }
     boolean isJson = operand.type() == SqlType.JSON;
@@ -76,7 +76,9 @@ final class CaseResults {
         List<Node> value = out.subList(start, out.size());
         Term written = Terms.whole(List.copyOf(value), columns);
         List<Node> key =
-            isJson ? JsonKeys.key(value) : Casts.alike(List.of(operand, written)).getLast().nodes();
+            isJson
+                ? JsonKeys.key(value)
+                : Casts.alike(List.of(operand, written), columns).getLast().nodes();
         value.clear();
         out.addAll(key);
       }
@@ -85,6 +87,10 @@ final class CaseResults {
       open += node.is("CASE") ? 1 : node.is("END") ? -1 : 0;
     }
     return out;
+  }
+
+  private static boolean readsComparands(SqlType type, ColumnTypes columns) {
+    return type == SqlType.TIMESTAMPTZ || (type.isEncoded() && !columns.definesTable());
   }
 
   /// Whether the first condition of a CASE may be a constant.

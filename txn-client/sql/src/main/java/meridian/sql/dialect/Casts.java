@@ -138,6 +138,16 @@ final class Casts {
     return isJson ? Term.of(Node.sql("JSON #", term.nodes()), type) : term;
   }
 
+  /// The same where H2 keeps the text. In a stored definition, each session would read that of a
+  /// TIMESTAMPTZ in its own zone.
+  static Term coerced(Term term, SqlType type, ColumnTypes columns) throws SQLException {
+    Term exact = coerced(term, type);
+    boolean isStored = columns.definesTable() || columns.definesView();
+    return isStored && type == SqlType.TIMESTAMPTZ && term.is(Node.Kind.STRING)
+        ? Term.of(Node.sql("CAST(# AS TIMESTAMP(9) WITH TIME ZONE)", exact.nodes()), type)
+        : exact;
+  }
+
   /// A string literal that is compared with a CHAR(n), without its trailing blanks. H2 ignores them
   /// in one comparison, but not in a list of constants, which it also makes of `a = x OR a = y`.
   static Node unpadded(Node literal) {
@@ -150,7 +160,7 @@ final class Casts {
 
   /// The branches of a CASE or the like. Beside a binary or JSON one, H2 would convert a text
   /// without reading it; beside a TIMESTAMP, it would apply the text's offset.
-  static List<Term> alike(List<Term> written) throws SQLException {
+  static List<Term> alike(List<Term> written, ColumnTypes columns) throws SQLException {
     List<Term> branches = written.stream().map(Casts::bare).toList();
     if (branches.stream().noneMatch(Casts::isUntyped)) {
       return branches;
@@ -162,7 +172,7 @@ final class Casts {
           switch (branch.is(Node.Kind.PARAMETER) ? type : SqlType.UNKNOWN) {
             case JSON -> Term.of(Node.sql("CAST(MERIDIAN_JSON(#) AS JSON)", branch.nodes()), type);
             case BINARY -> Term.of(Node.sql(BYTEA + "(#)", branch.nodes()), type);
-            default -> coerced(branch, type);
+            default -> coerced(branch, type, columns);
           });
     }
     return alike;

@@ -24,7 +24,7 @@ final class ColumnLiterals {
     for (int i = 0; i < rows.getFirst().size(); i++) {
       int column = i;
       List<Term> values = rows.stream().map(row -> Terms.whole(row.get(column), columns)).toList();
-      List<Term> alike = Casts.alike(values);
+      List<Term> alike = Casts.alike(values, columns);
       for (int row = 0; row < values.size(); row++) {
         Term value = Casts.bare(values.get(row));
         if (Casts.isUntyped(value) && !alike.get(row).nodes().equals(value.nodes())) {

@@ -23,7 +23,7 @@ final class Comparands {
       boolean needsReading =
           operands.stream().map(Casts::bare).anyMatch(Casts::isUntyped)
               && operands.stream().anyMatch(one -> one.type().isEncoded());
-      return needsReading ? Casts.alike(operands) : operands;
+      return needsReading ? Casts.alike(operands, columns) : operands;
     }
     List<List<Term>> typed = rows.stream().<List<Term>>map(ArrayList::new).toList();
     for (int i = 0; i < width; i++) {

@@ -140,7 +140,7 @@ final class Operators extends Arithmetic {
       List<Node> left = out.removeLast().nodes();
       emit(SqlType.JSON, "CAST(MERIDIAN_JSON_CONCAT(#, #) AS JSON)", left, in.get(at++).nodes());
     } else if (isBytes(last(1), next(0)) || (isBytes(next(0), last(1)) && !last(2).is("||"))) {
-      List<Term> pair = Casts.alike(List.of(out.removeLast(), in.get(at++)));
+      List<Term> pair = Casts.alike(List.of(out.removeLast(), in.get(at++)), columns);
       emit(SqlType.BINARY, "# || #", pair.getFirst().nodes(), pair.getLast().nodes());
     } else {
       if (!columns.definesTable() && !columns.mentionsArray()) {
@@ -322,7 +322,9 @@ final class Operators extends Arithmetic {
     }
     out.add(operator);
     if (left != SqlType.UNKNOWN) {
-      out.add(Casts.coerced(in.get(at++), left));
+      boolean isWhole = !next(1).isAny(TIGHTER) && !last(3).isAny(TIGHTER);
+      Term right = in.get(at++);
+      out.add(isWhole ? Casts.coerced(right, left, columns) : Casts.coerced(right, left));
     }
   }
 
@@ -378,10 +380,15 @@ final class Operators extends Arithmetic {
       var values = new ArrayList<Node>();
       boolean isPadded =
           type == SqlType.PADDED && isWhole && list.stream().noneMatch(node -> node.is("||"));
+      boolean isPlain =
+          !last(back + 2).isAny(TIGHTER)
+              && Node.split(list, ",").stream().allMatch(item -> item.size() == 1);
       for (Node written : list) {
         Node node =
             (isPadded && written.kind() == Node.Kind.STRING) ? Casts.unpadded(written) : written;
-        values.addAll(Casts.coerced(Term.of(List.of(node), SqlType.UNKNOWN), type).nodes());
+        Term item = Term.of(List.of(node), SqlType.UNKNOWN);
+        values.addAll(
+            (isPlain ? Casts.coerced(item, type, columns) : Casts.coerced(item, type)).nodes());
       }
       out.add(Term.of(List.of(in.get(at++).first().with(values)), SqlType.UNKNOWN));
     }
@@ -414,9 +421,14 @@ final class Operators extends Arithmetic {
     }
     if (next(0).is(Node.Kind.STRING) || next(2).is(Node.Kind.STRING)) {
       SqlType type = typeWithin(last(back), last(back + 1));
+      boolean isWhole = !last(back + 1).isAny(TIGHTER) && !next(3).isAny(TIGHTER);
       if (type.isPoint() && next(1).is("AND") && at + 2 < in.size()) {
-        in.set(at, Casts.coerced(next(0), type));
-        in.set(at + 2, Casts.coerced(next(2), type));
+        for (int ahead : List.of(0, 2)) {
+          Term bound = next(ahead);
+          in.set(
+              at + ahead,
+              isWhole ? Casts.coerced(bound, type, columns) : Casts.coerced(bound, type));
+        }
       }
     }
     out.add(operator);
@@ -435,7 +447,7 @@ final class Operators extends Arithmetic {
       String sequence = arguments.getFirst().value().replaceAll("^main\\.\"|\"$", "");
       emit(SqlType.INTEGER, "NEXT VALUE FOR #", Node.quoted(sequence));
     } else if (Casts.bare(next(0)).is(Node.Kind.STRING)) {
-      out.add(Casts.coerced(Casts.bare(in.get(at++)), type));
+      out.add(Casts.coerced(Casts.bare(in.get(at++)), type, columns));
     }
   }
 
@@ -448,7 +460,7 @@ final class Operators extends Arithmetic {
     out.add(word);
     if (isLiteral) {
       SqlType type = declaredType();
-      emit(type, "(#)", Casts.coerced(Casts.bare(in.get(at++)), type).nodes());
+      emit(type, "(#)", Casts.coerced(Casts.bare(in.get(at++)), type, columns).nodes());
     }
   }
 

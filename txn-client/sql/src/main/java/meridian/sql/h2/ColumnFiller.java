@@ -53,8 +53,8 @@ public final class ColumnFiller {
         Row row = table.format().decode(entry.value());
         row.setValue(
             target.getColumnId(),
-            TextInput.assigned(row.getValue(source.getColumnId()), target)
-                .convertForAssignTo(target.getType(), table.session(), source.getName()));
+            TextInput.stored(
+                row.getValue(source.getColumnId()), target, source.getName(), table.session()));
         Value converted = table.format().encode(row);
         tx.put(entry.key(), converted);
         bytes += converted.size();

@@ -24,6 +24,7 @@ import org.h2.message.DbException;
 import org.h2.table.Table;
 import org.h2.table.TableView;
 import org.h2.util.StringUtils;
+import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
 
 /// An H2 database in memory that holds definitions and no rows; each connection has one of its own.
@@ -119,9 +120,18 @@ public final class Engine implements AutoCloseable {
     install(Catalog.EMPTY);
   }
 
+  /// Creates an engine without definitions, in the time zone of this one.
+  public Engine emptyCopy() throws SQLException {
+    var copy = new Engine();
+    copy.session().setTimeZone(session().currentTimeZone());
+    return copy;
+  }
+
   /// Begins anew, without definitions, after H2 has closed its database.
   public void restart() throws SQLException {
+    TimeZoneProvider zone = session().currentTimeZone();
     h2 = H2.start();
+    session().setTimeZone(zone);
     h2.database().setEventListener(corrections);
     schema = Optional.empty();
     install(Catalog.EMPTY);

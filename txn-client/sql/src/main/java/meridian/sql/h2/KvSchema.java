@@ -210,8 +210,8 @@ final class KvSchema extends Schema {
     Value value =
         given == null
             ? ValueNull.INSTANCE
-            : TextInput.assigned(given.getValue(engine.session()), column)
-                .convertForAssignTo(column.getType(), engine.session(), column.getName());
+            : TextInput.stored(
+                given.getValue(engine.session()), column, column.getName(), engine.session());
     if (value.equals(ValueNull.INSTANCE) && !column.isNullable()) {
       throw DbException.get(ErrorCode.NULL_NOT_ALLOWED, column.getName());
     }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Guards;
 import meridian.sql.dialect.Literals;
 import meridian.sql.dialect.Zones;
+import org.h2.engine.CastDataProvider;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
@@ -38,34 +39,51 @@ final class TextInput {
       }
       if (value != null) {
         ComputedScales.check(value, columns[i]);
-        value = assigned(value, columns[i]);
-        row.setValue(i, value);
-      }
-      if (value != null && DataType.isCharacterStringType(value.getValueType())) {
-        switch (columns[i].getType().getValueType()) {
-          case Value.BINARY, Value.VARBINARY -> row.setValue(i, bytes(value.getString()));
-          case Value.JSON -> row.setValue(i, json(value));
-          case Value.TIMESTAMP ->
-              row.setValue(i, localTime(value.getString(), columns[i], session));
-          case Value.DATE, Value.TIMESTAMP_TZ -> row.setValue(i, date(value.getString()));
-          case Value.VARCHAR ->
-              row.setValue(i, withoutExcessBlanks(value, columns[i].getType().getPrecision()));
-          default -> {}
-        }
+        row.setValue(
+            i,
+            read(assigned(value, columns[i]), columns[i].getType(), columns[i].getName(), session));
       }
     }
   }
 
-  /// Whether H2 would make its own text of a default, as in `varchar(5) DEFAULT false`.
-  private static boolean hasConvertedDefault(Column column) {
-    Expression given = column.getDefaultExpression();
-    return given != null
-        && !column.isGenerated()
-        && DataType.isCharacterStringType(column.getType().getValueType())
-        && TextFunctions.hasOwnText(given.getType().getValueType());
+  private static Value read(Value value, TypeInfo type, String column, CastDataProvider session) {
+    if (!DataType.isCharacterStringType(value.getValueType())) {
+      return value;
+    }
+    return switch (type.getValueType()) {
+      case Value.BINARY, Value.VARBINARY -> bytes(value.getString());
+      case Value.JSON -> json(value);
+      case Value.TIMESTAMP -> localTime(value.getString(), column, session);
+      case Value.DATE, Value.TIMESTAMP_TZ -> date(value.getString());
+      case Value.VARCHAR -> withoutExcessBlanks(value, type.getPrecision());
+      default -> value;
+    };
   }
 
-  static Value assigned(Value value, Column column) {
+  /// The value that an assignment to a column stores.
+  ///
+  /// @param name the name of the column in errors
+  static Value stored(Value value, Column column, String name, CastDataProvider session) {
+    return read(assigned(value, column), column.getType(), name, session)
+        .convertForAssignTo(column.getType(), session, name);
+  }
+
+  /// Whether H2 would make its own text of a default, as in `varchar(5) DEFAULT false`, or would
+  /// not read a text, such as the default of a column that has become JSON.
+  private static boolean hasConvertedDefault(Column column) {
+    Expression given = column.getDefaultExpression();
+    if (given == null || column.isGenerated()) {
+      return false;
+    }
+    int type = given.getType().getValueType();
+    int target = column.getType().getValueType();
+    return DataType.isCharacterStringType(target)
+        ? TextFunctions.hasOwnText(type)
+        : (target == Value.JSON || target == Value.VARBINARY)
+            && DataType.isCharacterStringType(type);
+  }
+
+  private static Value assigned(Value value, Column column) {
     return DataType.isCharacterStringType(column.getType().getValueType())
         ? TextFunctions.asText(value)
         : value;
@@ -77,10 +95,10 @@ final class TextInput {
       if (guard.isGenerated()
           && Guards.isGuard(guard.getName())
           && guard.getDefaultExpression() instanceof ExpressionColumn source) {
-        Value value = assigned(row.getValue(source.getColumn().getColumnId()), guard);
+        Value value = row.getValue(source.getColumn().getColumnId());
         row.setValue(
             guard.getColumnId(),
-            value.convertForAssignTo(guard.getType(), GuardZone.of(guard, session), guard));
+            stored(value, guard, guard.getName(), GuardZone.of(guard, session)));
       }
     }
   }
@@ -104,7 +122,7 @@ final class TextInput {
 
   /// H2 converts a text with an offset to the session's zone, and PostgreSQL ignores the offset. H2
   /// also converts it in a comparison, so only a text for which both agree is stored.
-  private static Value localTime(String text, Column column, SessionLocal session) {
+  private static Value localTime(String text, String column, CastDataProvider session) {
     Value given = date(text);
     Value local = ValueVarchar.get(DateFunctions.withoutOffset(given.getString()));
     if (!local.equals(given)
@@ -114,7 +132,7 @@ final class TextInput {
       throw DbException.fromUser(
           "0A000",
           "'%s' is not in the session's time zone, and the TIMESTAMP column %s cannot keep its offset: leave the offset out, or cast the text to TIMESTAMPTZ to convert it"
-              .formatted(text, column.getName()));
+              .formatted(text, column));
     }
     return given;
   }
