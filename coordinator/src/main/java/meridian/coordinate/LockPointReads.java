@@ -269,9 +269,24 @@ final class LockPointReads implements TwoPhaseCommit.Owner {
               .toList();
       results.add(
           new ClientMessage.RangeResult(
-              range.reverse() ? pages.reversed() : pages, Optional.empty()));
+              range.reverse() ? reversed(pages) : pages, Optional.empty()));
     }
     return AnswerSize.cut(awaited.fetch.request.ranges(), results);
+  }
+
+  /// Votes read in ascending order.
+  private static List<Reading.Page> reversed(List<Reading.Page> pages) {
+    return pages.reversed().stream()
+        .map(
+            page ->
+                new Reading.Page(
+                    page.shard(),
+                    page.generation(),
+                    page.slot(),
+                    page.covered(),
+                    page.rows().reversed(),
+                    page.rest()))
+        .toList();
   }
 
   /// Gives back what has come to nothing.

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.CoordinatorMessage.Choice;
 import meridian.commit.ParticipantMessage;
@@ -339,6 +340,29 @@ class LockPointReadTest {
         done.results().stream()
             .map(result -> result.pages().stream().map(Reading.Page::covered).toList())
             .toList());
+  }
+
+  @Test
+  void aReverseScanGetsItsRowsInDescendingOrder() {
+    var range = new Reading.Range(KeyRange.of(key("a"), key("k")), 0, true);
+    bench.from(CLIENT, new ClientMessage.Read(1, List.of(range), Reading.Mode.STRICT, 3_000_000));
+    for (var prepare : bench.take(ParticipantMessage.PrepareTxn.class)) {
+      TxnPart part = prepare.part();
+      KeyRange keys = part.reads().getFirst().range();
+      List<Reading.Row> rows =
+          Stream.of(key("a"), key("b"), key("i"), key("j"))
+              .filter(keys::contains)
+              .map(key -> new Reading.Row(key, Value.utf8("1"), new Timestamp(3)))
+              .toList();
+      var page = new Reading.Page(part.shard(), GENERATION, 5, keys, rows, Optional.empty());
+      bench.from(
+          A,
+          new CoordinatorMessage.ReadAtVote(
+              part.shard(), part.txn(), FIRST, 5, List.of(page), Timestamp.ZERO));
+      proves(part.shard(), FIRST, yes(part, 5, 50));
+    }
+    assertEquals(
+        List.of("j=1", "i=1", "b=1", "a=1"), values(bench.takeOne(ClientMessage.ReadDone.class)));
   }
 
   /// Shards count a range once, however often the request names it.
