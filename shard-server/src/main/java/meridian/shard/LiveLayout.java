@@ -10,6 +10,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.participant.Settings;
@@ -23,6 +24,9 @@ final class LiveLayout {
   private ShardMap recorded;
   private Map<ShardId, Integer> configurations = new TreeMap<>();
   private Settings closing;
+
+  /// The version of the clock rule that `closing` follows.
+  private long ruleVersion;
 
   /// Empty if all features are in use.
   private Optional<Predicate<Feature>> features = Optional.empty();
@@ -69,13 +73,23 @@ final class LiveLayout {
     recorded = recorded.and(mapped.map());
     configurations = mapped.configurations();
     leading = mapped.leading();
-    mapped
-        .clocks()
-        .ifPresent(
-            now ->
-                closing =
-                    closing.closing(
-                        now.closedLagMillis(), now.closeMicros(), closing.snapshotMillis()));
+    mapped.clocks().ifPresent(now -> close(now.rule(), now.closedLagMillis(), now.closeMicros()));
+  }
+
+  /// Follows a clock bound from the stamp of a message. A new server may lead a shard before it has
+  /// read any map, and its strict reads must agree with reads by the clock (rules K7, S13).
+  void heard(ClockRule rule, Tuning tuning) {
+    if (rule.version() > ruleVersion && rule.bound().isKnown()) {
+      Settings bounded = tuning.under(rule.bound()).settings();
+      close(rule, bounded.closedLagMillis(), bounded.closeMicros());
+    }
+  }
+
+  private void close(ClockRule rule, long lagMillis, long everyMicros) {
+    if (rule.version() >= ruleVersion) {
+      ruleVersion = rule.version();
+      closing = closing.closing(lagMillis, everyMicros, closing.snapshotMillis());
+    }
   }
 
   /// The settings that say how leaders close timestamps now.

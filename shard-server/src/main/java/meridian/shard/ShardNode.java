@@ -311,8 +311,10 @@ public final class ShardNode implements Node {
     return clusterClock.hasHeardMajority();
   }
 
-  /// Takes note of another server's clocks; one that is too far ahead is not followed.
+  /// Takes note of the sender's clock rule, and of another server's clocks. A clock that is too far
+  /// ahead is not followed.
   public void heard(NodeId from, Stamp sent, Now now) {
+    layout.heard(sent.rule(), tuning);
     if (from.isServer() && !from.equals(self)) {
       clusterClock.heard(from, sent, now);
       if (keepsTime()) {
