@@ -224,6 +224,9 @@ final class Episodes {
     NodeId from = chance.pick(shard.members());
     NodeId target = operator.join(cluster.site(from).region());
     operator.awaitNo(() -> Convergence.complaint(cluster, operator.map()));
+    if (cluster.has(Ingredient.LOST_ORDERS)) {
+      cluster.interference().loseOrders();
+    }
     var _ =
         operator.ask(Operator.ordering(planner -> planner.move(shard.shard().id(), from, target)));
     operator.pause(chance.skewed(SECONDS));

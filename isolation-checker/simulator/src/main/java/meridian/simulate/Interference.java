@@ -106,9 +106,14 @@ final class Interference implements SimNetwork.Tampering {
       withholdMapsAtLeast(chance.pick(plan.coordinators()), chance.between(0, 5 * SECONDS));
     }
     if (plan.has(Ingredient.LOST_ORDERS) && chance.percent(15)) {
-      ordersLostUntilMicros = world.nowMicros() + chance.between(0, 15 * SECONDS);
+      loseOrders();
     }
     world.after(chance.between(0, 2 * SECONDS), this::strike);
+  }
+
+  /// For a random time, orders to change members reach no server.
+  void loseOrders() {
+    ordersLostUntilMicros = world.nowMicros() + chance.between(0, 15 * SECONDS);
   }
 
   /// Whether orders to change members reach no server.
