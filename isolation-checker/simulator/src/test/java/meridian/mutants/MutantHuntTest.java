@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dmeridian.mutants=all` the whole bank is hunted by seeds, with `-Dmeridian.mutants=NAME,...`
 /// those; each with `-Dmeridian.mutants.seeds=N` runs at most, else 500. The runs are swarm runs,
 /// full ones with `-Dmeridian.mutants.full`, or those of the control plane with
-/// `-Dmeridian.mutants.control`.
+/// `-Dmeridian.mutants.control`. `-Dmeridian.mutants=released` hunts the faults of release 0.1.0.
 @Tag("slow")
 class MutantHuntTest {
   private static final long SEEDS_MAX = 500;
@@ -43,6 +43,37 @@ class MutantHuntTest {
           "unknown is taken for aborted by the client",
           "a reader does not see who is about to write",
           "locks are released when somebody says how it ended");
+
+  /// Faults of release 0.1.0 that lost, tore, repeated or stalled.
+  private static final List<String> RELEASED_NAMES =
+      List.of(
+          "a page passes any number of deleted keys",
+          "votes on two divisions among initial shards are added up",
+          "a program in a batch is refused under its own id",
+          "a change waits for a member that stays",
+          "the next leader sends new members no log",
+          "entries in flight keep a copy from being ready",
+          "a stalled split is never withdrawn",
+          "an old reader stops collection for ever",
+          "a damaged name is trusted",
+          "a transfer loses the horizon of its source",
+          "a snapshot deletes only keys that it lacks",
+          "a replica whose state is in pieces does not run for leader",
+          "an empty disk passes for an old one at its second start",
+          "servers of different clusters admit each other",
+          "a coordinator goes on after its cluster is lost",
+          "a starting node waits for the clocks of servers that are gone",
+          "a server is retired while an order names it",
+          "a late copy of a program stays in the sequencer");
+
+  /// The sets of mutants that seeds must find without a written schedule.
+  private static final Map<String, List<String>> SETS =
+      Map.of(SAMPLE, SAMPLE_NAMES, "released", RELEASED_NAMES);
+
+  @Test
+  void everySetNamesMutantsOfTheBank() {
+    SETS.forEach((set, names) -> assertEquals(names.size(), chosen(set).size(), set));
+  }
 
   @Test
   void everyMutantIsCaughtByTheTestThatItNames() throws Exception {
@@ -105,13 +136,13 @@ class MutantHuntTest {
     assertEquals(
         List.of(),
         results.stream()
-            .filter(r -> !r.caught() && (r.mutant().test().isEmpty() || wanted.equals(SAMPLE)))
+            .filter(r -> !r.caught() && (r.mutant().test().isEmpty() || SETS.containsKey(wanted)))
             .toList(),
         "survivors");
   }
 
   private static List<Mutant> chosen(String wanted) {
-    List<String> names = wanted.equals(SAMPLE) ? SAMPLE_NAMES : List.of(wanted.split(",", -1));
+    List<String> names = SETS.getOrDefault(wanted, List.of(wanted.split(",", -1)));
     return MutantBank.all().stream()
         .filter(mutant -> wanted.equals(ALL) || names.contains(mutant.name()))
         .toList();
