@@ -45,13 +45,17 @@ record Joining(
       List.of(
           JOIN, REGION, REPLACES, "cluster", "node", "data", "listen", "health", TlsConfig.FILES);
 
-  /// Has a server join, if it was told to and has not yet. A founder that may replace itself does
-  /// not join here: it first tries to start under its own number.
+  /// Has a server join, if it was told to and has not yet. A founder that may replace itself first
+  /// tries to start under its own number, unless it [must be replaced][#mustBeReplaced].
   ///
   /// @throws BadConfig if it was told something wrong
   /// @throws IOException if a port is taken, or no server lets it in
   static void joinIfTold(Overlay told) throws BadConfig, IOException {
     if (!isDue(told)) {
+      return;
+    }
+    if (NodeConfig.isSelfReplacingFounder(told)) {
+      replaceUnstartedFounder(told);
       return;
     }
     List<String> complaints = new ArrayList<>();
@@ -77,9 +81,7 @@ record Joining(
     }
     // A server that joined and then failed to start would stay in the map.
     NodeConfig.checkBeforeJoining(told);
-    for (HostPort port : Stream.concat(listen.stream(), top.address("health").stream()).toList()) {
-      checkFree(port);
-    }
+    checkFree(listen.orElseThrow(), top.address("health"));
     new Joining(
             servers,
             number,
@@ -96,10 +98,34 @@ record Joining(
     Section top = new Section(told.merged(KEYS), new ArrayList<>());
     return top.has(JOIN)
         && top.path("data", "a server wants a data directory").flatMap(Joined::of).isEmpty()
-        && !NodeConfig.isSelfReplacingFounder(told);
+        && (!NodeConfig.isSelfReplacingFounder(told)
+            || mustBeReplaced(NodeConfig.server(told), top));
   }
 
-  /// Has a founder whose empty disk was refused join in its own place.
+  /// Whether a founder has an empty disk, and was told to join a server outside the cluster file.
+  /// The cluster exists then, but may have no other founder left to refuse the disk (rule I3).
+  private static boolean mustBeReplaced(NodeConfig founder, Section top) {
+    List<HostPort> founders =
+        founder.cluster().nodes().stream().map(Cluster.Member::address).toList();
+    return !founders.containsAll(servers(top))
+        && DataDirectory.isUnused(founder.data().orElseThrow());
+  }
+
+  private static void replaceUnstartedFounder(Overlay told) throws BadConfig, IOException {
+    NodeConfig config = NodeConfig.server(told);
+    checkFree(config.listen(), config.health());
+    try {
+      replaceFounder(told, config);
+    } catch (IOException refused) {
+      throw new IOException(
+          "the data directory is empty, and --join names a server outside the cluster file, so this"
+              + " server creates no cluster: "
+              + refused.getMessage(),
+          refused);
+    }
+  }
+
+  /// Has a founder with an empty disk join in its own place.
   static void replaceFounder(Overlay told, NodeConfig config) throws BadConfig, IOException {
     Section top = new Section(told.merged(KEYS), new ArrayList<>());
     Cluster.Member self = config.node().flatMap(config.cluster()::node).orElseThrow();
@@ -148,6 +174,13 @@ record Joining(
       return Replaces.NONE;
     }
     return new Replaces.Server(server);
+  }
+
+  private static void checkFree(HostPort listen, Optional<HostPort> health) throws IOException {
+    checkFree(listen);
+    if (health.isPresent()) {
+      checkFree(health.get());
+    }
   }
 
   private static void checkFree(HostPort address) throws IOException {

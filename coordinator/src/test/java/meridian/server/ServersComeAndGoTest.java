@@ -233,6 +233,25 @@ class ServersComeAndGoTest {
     assertEquals(2, node("n2").map().map().replicasOf(new NodeId(4)));
   }
 
+  /// I3: no other founder can refuse the empty disk. The old server keeps running, since moving its
+  /// replicas takes seconds.
+  @Test
+  void anEmptySoleFounderAsksAJoinedServerToReplaceIt() throws Exception {
+    found(1);
+    String founder = "cluster: cluster.yaml, node: 1, replaces: auto";
+    String same = founder + ", join: '%s'".formatted(address(2));
+    assertFalse(Joining.isDue(told("new", founder)));
+    assertFalse(Joining.isDue(told("new", founder + ", join: '%s'".formatted(address(1)))));
+    assertFalse(Joining.isDue(told("n1", same)));
+
+    String empty = same + ", listen: '%s'".formatted(address(3));
+    assertThrows(IOException.class, () -> start("new", empty));
+    start("n2", joining(2));
+    await(() -> node("n2").map().isUp(new NodeId(1)));
+    String refusal = assertThrows(IOException.class, () -> start("new", empty)).toString();
+    assertTrue(refusal.contains("n1 is running: stop it first"), refusal);
+  }
+
   @Test
   void aJoinThatCannotSucceedChangesNothing() throws Exception {
     found(1);

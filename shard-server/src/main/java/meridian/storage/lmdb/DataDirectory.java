@@ -119,6 +119,22 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /// Whether a directory is missing, or holds no more than a refused start leaves.
+  ///
+  /// @throws StoreUnusable if it cannot be read
+  public static boolean isUnused(Path where) {
+    try {
+      return Files.notExists(where) || (strangeFiles(where).isEmpty() && !hasUsedStore(where));
+    } catch (IOException failure) {
+      throw new StoreUnusable(
+          where + " cannot be read (" + failure + "). Check its disk.", failure);
+    }
+  }
+
+  private static boolean hasUsedStore(Path path) {
+    return STORES.stream().anyMatch(store -> new LmdbFile(path.resolve(store)).isUsed());
+  }
+
   /// Frees a directory for a node of any number, if no node has stored anything in it: a start that
   /// was refused leaves it so.
   ///
@@ -132,8 +148,7 @@ public final class DataDirectory implements AutoCloseable {
       try (var _ = lock(path)) {
         List<String> strange = strangeFiles(path);
         boolean hasFormat = Files.exists(path.resolve(FORMAT_FILE));
-        if (STORES.stream().anyMatch(store -> new LmdbFile(path.resolve(store)).isUsed())
-            || (hasFormat && !strange.isEmpty())) {
+        if (hasUsedStore(path) || (hasFormat && !strange.isEmpty())) {
           throw new StoreUnusable(
               path
                   + " holds the data of a server. Start that with --cluster and --node, or name an"
@@ -286,7 +301,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     sync(unfinished);
     sync(path);
-    if (STORES.stream().noneMatch(store -> new LmdbFile(path.resolve(store)).isUsed())) {
+    if (!hasUsedStore(path)) {
       makeStores(path);
     }
     Files.move(unfinished, path.resolve(ASIDE_FOLDER), StandardCopyOption.ATOMIC_MOVE);
