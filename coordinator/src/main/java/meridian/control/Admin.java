@@ -156,11 +156,11 @@ public final class Admin {
     if (state == State.RETIRED && host.self().filter(id::equals).isPresent()) {
       // A retired server cannot reach the directory any more.
       local.note("an operator wants " + id + " retired");
-      retire(id);
+      retire(id, false);
       return result;
     }
     if (state == State.RETIRED) {
-      retire(id);
+      retire(id, false);
     } else {
       local.change(map -> in(state, id, map));
     }
@@ -168,9 +168,15 @@ public final class Admin {
     return result;
   }
 
+  /// Retires a server that another has replaced, unless an operator undrains it first.
+  void retireReplaced(NodeId id) throws Refused {
+    retire(id, true);
+    local.note(id + " is retired");
+  }
+
   /// An order that names the server may be under way, or may have been carried out unrecorded. The
   /// shard first goes on to its next configuration, with which that order expires (rule N7).
-  private void retire(NodeId id) throws Refused {
+  private void retire(NodeId id, boolean isReplaced) throws Refused {
     boolean hasJoined = host.roster().contains(id);
     local.refresh();
     Reports reports = local.reports();
@@ -188,6 +194,9 @@ public final class Admin {
         });
     local.change(
         map -> {
+          if (isReplaced && !Succession.finished(map).contains(id)) {
+            throw new Refused(id + " is no longer ready to be retired");
+          }
           checkEmpty(id, map, reports);
           List<Planner.Order> open = OpenOrders.expiring(map, id);
           if (!open.isEmpty()) {

@@ -101,7 +101,7 @@ public final class Stewardship {
     for (NodeId replaced : Succession.finished(map)) {
       if (new Planner(map, host::isUp, reports).complaintAboutRetiring(replaced).isEmpty()) {
         NodeId holder = Succession.holder(map, replaced);
-        new Admin(host, local).set(replaced, ClusterMap.State.RETIRED);
+        new Admin(host, local).retireReplaced(replaced);
         local.note(holder + " has replaced " + replaced);
       }
     }

@@ -13,6 +13,7 @@ import meridian.control.Admin;
 import meridian.control.Host;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap.State;
+import meridian.directory.OpenOrders;
 import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
@@ -230,6 +231,55 @@ class AdminScheduleTest {
                 () -> operator.map().node(lost).orElseThrow().state() == State.RETIRED);
           }
         });
+  }
+
+  /// N8: the other four founders have created the cluster, and s2 waits for the fifth.
+  @Test
+  void aFounderIsNotReplacedBeforeItsShardsHaveStarted() {
+    for (int replicas : new int[] {3, 1}) {
+      ControlCluster cluster =
+          new ControlCluster(1, ControlPlan.of(5, replicas, Tuning.DEFAULT, 1_000), Trace.silent());
+      try {
+        Operator operator = new Operator(cluster, 25 * SECONDS);
+        NodeId late = operator.map().shard(new ShardId(2)).orElseThrow().members().getLast();
+        cluster.world().machine(late).crash();
+        operator.pause(3 * SECONDS);
+        assertEquals(Optional.empty(), operator.ask(N1, replacing(cluster.site(late))));
+
+        cluster.world().machine(late).boot();
+        operator.awaitIntactReplicas();
+      } finally {
+        cluster.close();
+      }
+    }
+  }
+
+  /// N7: the steward has begun the retirement, and waits for an order to expire.
+  @Test
+  void anUndrainStopsTheRetirementOfAReplacedServer() {
+    play(
+        (cluster, operator) -> {
+          NodeId old = operator.join(new RegionId("r3"));
+          var order = new Planner.Order(S1, 0, List.of(old));
+          operator.change("an order", map -> OpenOrders.with(map, order));
+          cluster.world().machine(old).crash();
+          operator.pause(SECONDS);
+          List.of(N1, N2, N3).forEach(id -> cluster.site(id).setWithheld(Optional.of(S1)));
+          cluster.add(operator.ask(N1, replacing(cluster.site(old))).orElseThrow());
+          operator.pause(SECONDS);
+          cluster.world().machine(old).boot();
+          assertTrue(operator.ask(N2, server -> server.admin().set(old, State.IN)).isPresent());
+
+          List.of(N1, N2, N3).forEach(id -> cluster.site(id).setWithheld(Optional.empty()));
+          operator.pause(6 * SECONDS);
+          assertEquals(State.IN, operator.map().node(old).orElseThrow().state());
+        });
+  }
+
+  private static Operator.Command<Site> replacing(Site lost) {
+    var candidate =
+        new Succession.Candidate(lost.region(), ControlPlan.address(100), 100, NodeId.NONE);
+    return server -> server.enroll(candidate, new Replaces.Server(lost.id()));
   }
 
   /// Two new servers ask n1 and n2. Each starts two seconds after it is admitted.
