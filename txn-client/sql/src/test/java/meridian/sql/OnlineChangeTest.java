@@ -458,6 +458,68 @@ class OnlineChangeTest {
   }
 
   @Test
+  void aConversionDoesNotMisreadYearsOrLoseBytes() throws SQLException {
+    each(c, "update t set s = '04-03-21'", "alter table t add b bytea default '\\xff'");
+    for (String value : List.of("s::date", "s::timestamp", "s::timestamptz", "date(s)")) {
+      assertEquals("22007", state(c, "alter table t alter s type date using " + value));
+    }
+    assertEquals("22007", state(c, "select array[s]::date[] from t"));
+    assertEquals("0A000", state(c, "alter table t alter b type text"));
+    assertEquals("0A000", state(c, "alter table t alter b type text using b::text"));
+  }
+
+  @Test
+  void aShorterTextIsMeasuredLikeAnAssignment() throws SQLException {
+    each(c, "update t set s = '😀😀'");
+    assertEquals("22001", state(c, "alter table t alter s type varchar(3)"));
+    each(c, "alter table t alter s type varchar(4)", "update t set u = 0");
+  }
+
+  @Test
+  void aFormerDefaultCountsOnlyWhileARowHasIt() throws SQLException {
+    each(c, "alter table t add v text default 'none'", "alter table t alter v drop default");
+    assertEquals("22018", state(c, "alter table t alter v type int"));
+    each(c, "update t set v = '1'", "alter table t alter v type int");
+    assertEquals("20", rows(c, "select sum(v) from t"));
+  }
+
+  @Test
+  void aNameThatContainsUsingDoesNotPreventSteps() throws SQLException {
+    each(c, "alter table t rename column u to housing");
+    AtomicBoolean stepped = atReport(1, () -> {});
+    each(c, "alter table t alter housing type numeric(9, 2) /* using steps */");
+    assertTrue(stepped.get());
+  }
+
+  @Test
+  void aTimeOfDayDoesNotReferenceItsDate() throws SQLException {
+    String key = "alter table t add foreign key(v) references d";
+    each(
+        c,
+        "create table d(k date primary key)",
+        "insert into d values ('2024-01-01')",
+        "alter table t add v timestamp default '2024-01-01 10:00:00'");
+    assertEquals("23506", state(c, key));
+    each(c, "update t set v = '2024-01-01'", key);
+    assertEquals("23506", state(c, "insert into t(id) values (0)"));
+  }
+
+  @Test
+  void aCascadeToAnotherTypeLeavesNoOrphans() throws SQLException {
+    each(
+        c,
+        "create table d(n numeric(5, 2) primary key, k char(4) unique)",
+        "insert into d values (1, 'a'), (1.2, 'b')",
+        "create table e(n int references d on update cascade, k text references d(k) on update cascade)",
+        "insert into e values (1, 'a ')",
+        "delete from d where n = 1.2");
+    assertEquals("23506", state(c, "update d set n = 2.5"));
+    assertEquals("23506", state(c, "update d set k = 'c'"));
+    each(c, "update d set n = 2");
+    assertEquals("2", rows(c, "select n from e"));
+  }
+
+  @Test
   void aTextDefaultIsReadAsJsonAfterAConversion() throws SQLException {
     each(
         c,

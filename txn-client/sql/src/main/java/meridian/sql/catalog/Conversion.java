@@ -38,8 +38,9 @@ public sealed interface Conversion {
       return new Rewrite(false);
     }
     return switch (old.name()) {
-      case "CHARACTER VARYING" -> ofLengths(old, next, "CHAR_LENGTH");
-      case "BINARY VARYING" -> ofLengths(old, next, "OCTET_LENGTH");
+      // LEFT counts UTF-16 code units, as the type does; CHAR_LENGTH counts code points.
+      case "CHARACTER VARYING" -> ofLengths(old, next, "%%s = LEFT(%%<s, %s)");
+      case "BINARY VARYING" -> ofLengths(old, next, "OCTET_LENGTH(%%s) <= %s");
       case "TIME" -> ofFractions(old, next, 0);
       case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE" -> ofFractions(old, next, 6);
       default -> new Rewrite(false);
@@ -64,11 +65,11 @@ public sealed interface Conversion {
         && next.precision().orElseThrow() - next.scale() >= old.precision().get() - old.scale();
   }
 
-  private static Conversion ofLengths(Type old, Type next, String function) {
+  private static Conversion ofLengths(Type old, Type next, String template) {
     int length = next.precision().orElse(Integer.MAX_VALUE);
     return length >= old.precision().orElse(Integer.MAX_VALUE)
         ? new Widening()
-        : new Narrowing(function + "(%s) <= " + length, "22001");
+        : new Narrowing(template.formatted(length), "22001");
   }
 
   private static Conversion ofFractions(Type old, Type next, int defaultDigits) {

@@ -147,6 +147,7 @@ final class Corrections implements DatabaseEventListener {
         case CastSpecification cast when corrected.add(cast) -> {
           ArrayElements.readTexts(cast, engine.session());
           JoinedTexts.correct(cast);
+          TextInput.checkOperand(cast, engine.isConverting());
         }
         case IntervalOperation sum when DateSums.dropsTime(sum) -> dateSums.add(sum);
         case OperationN join when JoinedTexts.isJoin(join) && corrected.add(join) ->

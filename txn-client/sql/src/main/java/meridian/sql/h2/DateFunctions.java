@@ -48,8 +48,10 @@ public final class DateFunctions {
     return date == null ? null : date.getDayOfWeek().getValue() % 7 + 1;
   }
 
-  public static @Nullable LocalDate date(@Nullable LocalDate date) {
-    return date;
+  public static @Nullable LocalDate date(Connection connection, Value date) {
+    return isNull(date)
+        ? null
+        : JSR310Utils.valueToLocalDate(TextInput.checkedYear(date), session(connection));
   }
 
   public static @Nullable LocalDate makeDate(Value year, Value month, Value day) {

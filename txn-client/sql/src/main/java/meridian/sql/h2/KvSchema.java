@@ -187,7 +187,7 @@ final class KvSchema extends Schema {
       if (source.doesColumnExist(column.getName())) {
         int before = source.getColumn(column.getName()).getColumnId();
         places[i] = old.places()[before];
-        added[i] = old.added()[before].convertTo(column.getType(), engine.session());
+        added[i] = retyped(old.added()[before], column);
       } else {
         places[i] = placesUsed;
         placesUsed++;
@@ -203,6 +203,16 @@ final class KvSchema extends Schema {
         added,
         false,
         Optional.of(source));
+  }
+
+  /// The value for rows that are older than a column. If it does not fit the new type, the steps of
+  /// the change refuse any row that still has it.
+  private Value retyped(Value added, Column column) {
+    try {
+      return added.convertTo(column.getType(), engine.session());
+    } catch (DbException unfit) {
+      return ValueNull.INSTANCE;
+    }
   }
 
   private Value defaultOf(Column column) {

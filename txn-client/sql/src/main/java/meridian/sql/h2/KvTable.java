@@ -268,7 +268,7 @@ final class KvTable extends TableBase {
       if (!constraint.isBefore()) {
         Runnable check =
             () -> {
-              constraint.checkRow(session, this, oldRow, newRow);
+              MixedKeys.checkRow(this, constraint, oldRow, newRow);
               if (oldRow != null) {
                 Referrers.checkDefaults(this, constraint, newRow == null);
               }

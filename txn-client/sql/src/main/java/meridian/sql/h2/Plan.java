@@ -2,6 +2,7 @@ package meridian.sql.h2;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import meridian.sql.dialect.Dialect;
 
 /// What a statement is, as far as transactions are concerned.
@@ -27,6 +28,10 @@ public record Plan(
     boolean createsIndex,
     boolean readsCatalog,
     long definitions) {
+  /// The keyword, or a text or a name that may contain it.
+  private static final Pattern USING =
+      Pattern.compile("(?iU)(USING)(?![\\w$])|'[^']*'|\"[^\"]*\"|(?s:\\$\\$.*?\\$\\$)|[\\w$]+");
+
   public Plan(
       String sql,
       Dialect.Spoken spoken,
@@ -142,6 +147,10 @@ public record Plan(
 
   /// Whether an ALTER TABLE says how to convert rows.
   boolean converts() {
-    return alters && sql.toUpperCase(Locale.ROOT).contains("USING");
+    return alters
+        && USING
+            .matcher(Dialect.withoutComments(h2Sql()))
+            .results()
+            .anyMatch(one -> one.group(1) != null);
   }
 }

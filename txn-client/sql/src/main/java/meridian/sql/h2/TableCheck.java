@@ -22,7 +22,6 @@ import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
-import org.h2.value.DataType;
 import org.h2.value.ValueNull;
 
 /// Looks whether each row fits its constraints and has its index entries and its parents, and each
@@ -213,21 +212,12 @@ public final class TableCheck {
     var out = new TupleWriter().raw(index.prefix());
     for (Column column : index.getColumns()) {
       org.h2.value.Value value = row.getValue(own[referenced.indexOf(column)].column.getColumnId());
-      if (isRounded(value, column)
+      if (!MixedKeys.canReference(value, column, index.session())
           || !RowCodec.writeKey(out, value, column.getType(), index.session())) {
         return Optional.empty();
       }
     }
     return Optional.of(Key.wrap(out.toBytes()));
-  }
-
-  /// Whether a key of a column would make 2 of 1.6.
-  private static boolean isRounded(org.h2.value.Value value, Column column) {
-    int type = column.getType().getValueType();
-    return DataType.isNumericType(type)
-        && type != org.h2.value.Value.REAL
-        && type != org.h2.value.Value.DOUBLE
-        && value.getBigDecimal().stripTrailingZeros().scale() > column.getType().getScale();
   }
 
   private void checkEntries(KvIndex index, List<Entry> page) {

@@ -1,6 +1,9 @@
 package meridian.sql.h2;
 
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -11,6 +14,8 @@ import org.h2.engine.CastDataProvider;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
+import org.h2.expression.Operation1_2;
+import org.h2.expression.function.CastSpecification;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
@@ -27,6 +32,7 @@ import org.h2.value.ValueVarchar;
 /// `\x00ff`, make a JSON string of `{"a": 1}`, and place `04-03-21` in the year 4. It would also
 /// write `TRUE` and `5.0` into a text column.
 final class TextInput {
+  private static final Field OPERAND = H2Release.field(Operation1_2.class, "left");
   private static final Pattern SLASHES = Pattern.compile("^(\\d{4})/(\\d\\d?)/");
 
   private TextInput() {}
@@ -85,8 +91,45 @@ final class TextInput {
 
   private static Value assigned(Value value, Column column) {
     return DataType.isCharacterStringType(column.getType().getValueType())
-        ? TextFunctions.asText(value)
+        ? TextFunctions.asText(checkedBytes(value))
         : value;
+  }
+
+  /// Makes a cast refuse what an assignment refuses.
+  ///
+  /// @param replacesColumn whether the statement discards the original values
+  static void checkOperand(CastSpecification cast, boolean replacesColumn) {
+    Expression operand = cast.getSubexpression(0);
+    int type = cast.getType().getValueType();
+    if (DataType.isDateTimeType(type)) {
+      H2Release.write(
+          OPERAND, cast, new MappedValue(operand, operand.getType(), TextInput::checkedYear));
+    } else if (replacesColumn && DataType.isCharacterStringType(type)) {
+      H2Release.write(
+          OPERAND, cast, new MappedValue(operand, operand.getType(), TextInput::checkedBytes));
+    }
+  }
+
+  static Value checkedYear(Value value) {
+    try {
+      if (DataType.isCharacterStringType(value.getValueType())) {
+        Literals.checkYear(value.getString());
+      }
+      return value;
+    } catch (SQLException ambiguous) {
+      throw DbException.fromUser(ambiguous.getSQLState(), ambiguous.getMessage());
+    }
+  }
+
+  /// H2 replaces bytes that are not UTF-8 when it makes a text of them.
+  private static Value checkedBytes(Value value) {
+    if (DataType.isBinaryStringType(value.getValueType())
+        && !Arrays.equals(
+            value.getBytesNoCopy(), value.getString().getBytes(StandardCharsets.UTF_8))) {
+      throw DbException.fromUser(
+          "0A000", "bytes that are not UTF-8 cannot be stored as a text: use encode(value, 'hex')");
+    }
+    return value;
   }
 
   /// Corrects the value that H2 has generated for a column whose type is being changed.
@@ -161,7 +204,8 @@ final class TextInput {
           case Value.BINARY, Value.VARBINARY -> text -> bytes(text.getString());
           case Value.JSON -> text -> ValueJson.fromJson(text.getString());
           case Value.TIMESTAMP ->
-              text -> ValueVarchar.get(DateFunctions.withoutOffset(text.getString()));
+              text -> ValueVarchar.get(DateFunctions.withoutOffset(checkedYear(text).getString()));
+          case Value.DATE, Value.TIMESTAMP_TZ -> TextInput::checkedYear;
           default -> TextFunctions::asText;
         };
     return ValueArray.get(
