@@ -32,6 +32,7 @@ final class ControlClients implements Observer {
   private final SimClient.Setting setting;
   private final List<NodeId> roaming;
   private final SortedMap<NodeId, SimClient> running = new TreeMap<>();
+  private boolean trustsClocks;
 
   ControlClients(ControlCluster cluster) {
     ControlPlan plan = cluster.plan();
@@ -73,6 +74,11 @@ final class ControlClients implements Observer {
 
   private static NodeId own(NodeId node) {
     return new NodeId(OWN_FROM + node.number());
+  }
+
+  /// From now on, clients read by the clock while a bound is in force.
+  void trustClocks() {
+    trustsClocks = true;
   }
 
   Stage stage() {
@@ -128,6 +134,7 @@ final class ControlClients implements Observer {
             setting,
             boot.chance().split("client"),
             boot.id().equals(roaming.getFirst()));
+    client.followBound(() -> trustsClocks && ControlPlan.rule(cluster.map()).bound().isKnown());
     running.put(boot.id(), client);
     return client;
   }

@@ -21,6 +21,10 @@ final class ControlFaults {
   private final Nemesis nemesis;
   private final long gapMicrosMax;
   private final Ambush ambush;
+
+  /// Reads by the clock are strict only in runs whose clocks stay within every bound.
+  private final boolean sparesClocks;
+
   private boolean isOn;
 
   ControlFaults(ControlCluster cluster, Operator operator) {
@@ -30,12 +34,20 @@ final class ControlFaults {
     this.chance = world.chance("faults");
     this.nemesis = new Nemesis(world, rot -> {});
     this.gapMicrosMax = chance.pick(List.of(3 * SECONDS, 8 * SECONDS));
+    this.sparesClocks = world.chance("correct clocks").percent(30);
     this.ambush = new Ambush(world, cluster, nemesis, cluster.interference());
     world.observe(new Marks(world, ambush::reached));
     strike();
   }
 
+  boolean sparesClocks() {
+    return sparesClocks;
+  }
+
   void start() {
+    if (sparesClocks) {
+      cluster.clients().trustClocks();
+    }
     isOn = true;
     update();
   }
@@ -88,7 +100,11 @@ final class ControlFaults {
                   "lossy",
                   new Rule(List.of(node), others, 200_000, 100_000, SECONDS, 0, true),
                   micros));
-      case 5 -> nemesis.begin(FaultPlan.wrongClock(chance, node, micros));
+      case 5 -> {
+        if (!sparesClocks) {
+          nemesis.begin(FaultPlan.wrongClock(chance, node, micros));
+        }
+      }
       default -> breakMapFile(node, 3 * micros);
     }
   }

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import meridian.model.Invariant;
 import meridian.model.Isolation;
@@ -31,6 +32,7 @@ import meridian.simulate.Workload.Sent;
 import meridian.txn.Attempt;
 import meridian.txn.Body;
 import meridian.txn.ClientMessage;
+import meridian.txn.InvalidRequest;
 import meridian.txn.Moment;
 import meridian.txn.Output;
 import meridian.txn.ProgramResult;
@@ -94,6 +96,9 @@ final class SimClient implements Node {
   /// Names this life of the client in the history.
   private final long name;
 
+  /// Whether it may read by a clock bound that an operator has set.
+  private BooleanSupplier hasLiveBound = () -> false;
+
   private boolean busy;
   private long commits;
   private long nowMicros;
@@ -141,6 +146,11 @@ final class SimClient implements Node {
     this.chance = chance;
     this.runsErrands = runsErrands;
     this.keeping = chance.split("keeping");
+  }
+
+  /// Reads by the clock whenever a bound is in force, although the cluster began without one.
+  void followBound(BooleanSupplier isInForce) {
+    hasLiveBound = isInForce;
   }
 
   @Override
@@ -277,7 +287,7 @@ final class SimClient implements Node {
     if (isStrict && script.isSingleRead()) {
       options = options.reading(TxnOptions.Reads.STRICT);
     }
-    if (setting.readsByClock()
+    if ((setting.readsByClock() || hasLiveBound.getAsBoolean())
         && isStrict
         && !isErrand
         && script.isReadOnly()
@@ -489,9 +499,18 @@ final class SimClient implements Node {
           record(trial, End.ABORTED, Optional.empty());
         }
         case TxnEnd.Unknown unknown -> record(trial, End.UNKNOWN, Optional.empty());
+        case TxnEnd.Failed failed when lacksBound(failed.error()) ->
+            record(trial, End.ABORTED, Optional.empty());
         case TxnEnd.Failed failed ->
             throw new IllegalStateException("a script failed", failed.error());
       }
+    }
+
+    /// Whether the coordinator has not heard of an operator's bound yet, or the bound has ended.
+    private boolean lacksBound(Throwable error) {
+      return !setting.readsByClock()
+          && error instanceof InvalidRequest
+          && String.valueOf(error.getMessage()).contains("cannot be read by the clock");
     }
   }
 
