@@ -36,6 +36,8 @@ public final class ControlSimulation {
             seed, ControlPlan.draw(chance), printer.map(Trace::to).orElseGet(Trace::silent));
     try {
       play(cluster, chance);
+      long presents = cluster.oracles().promises().presents();
+      cluster.world().tally().count("reads of the present by the clock", presents);
       return cluster.oracles().summary(seed, "control", cluster.world());
     } catch (World.Failure | Invariant.Broken failure) {
       throw new SimulationFailed(
@@ -67,6 +69,9 @@ public final class ControlSimulation {
       episodes.play(Kind.UNMOUNT);
     } else if (chance.percent(35)) {
       episodes.play(chance.pick(List.of(Kind.EMPTY_DISK, Kind.EMPTY_DISK, Kind.UNMOUNT)));
+    }
+    if (faults.sparesClocks()) {
+      episodes.play(Kind.CLOCKS);
     }
     if (chance.percent(40)) {
       episodes.play(Kind.AUTOMATE);
