@@ -54,6 +54,9 @@ public final class Router {
   /// Nodes that did not answer in time, and until when they come last.
   private final Map<NodeId, Long> slowUntilMicros = new TreeMap<>();
 
+  /// Nodes that do not even answer probes, and until when they come after the slow ones.
+  private final Map<NodeId, Long> silentUntilMicros = new TreeMap<>();
+
   /// Nodes that refused a read of the directory, and until when they come last for its reads.
   private final Map<NodeId, Long> refusedUntilMicros = new TreeMap<>();
 
@@ -231,11 +234,12 @@ public final class Router {
   public List<NodeId> nearest(ShardId shard, long nowMicros) {
     List<NodeId> near = byDistance.computeIfAbsent(shard, this::byDistance);
     boolean hasRefusals = shard.equals(ShardId.DIRECTORY) && !refusedUntilMicros.isEmpty();
-    if (slowUntilMicros.isEmpty() && !hasRefusals) {
+    if (slowUntilMicros.isEmpty() && silentUntilMicros.isEmpty() && !hasRefusals) {
       return near;
     }
     List<NodeId> order = new ArrayList<>(near);
     order.sort(Comparator.comparing(node -> slowUntilMicros.getOrDefault(node, 0L) > nowMicros));
+    order.sort(Comparator.comparing(node -> silentUntilMicros.getOrDefault(node, 0L) > nowMicros));
     if (hasRefusals) {
       refusedUntilMicros.values().removeIf(until -> until <= nowMicros);
       order.sort(Comparator.comparing(refusedUntilMicros::containsKey));
@@ -267,6 +271,12 @@ public final class Router {
     slowUntilMicros.put(node, untilMicros);
   }
 
+  /// A node does not answer probes. As a witness it makes every leader look slow, so it must come
+  /// after them (rule S17).
+  void silent(NodeId node, long untilMicros) {
+    silentUntilMicros.put(node, untilMicros);
+  }
+
   /// A node may have left the directory. Only the map tells, and it takes several requests to read.
   /// If each began with that node, they could together exceed their timeout (rule C10).
   void refusedDirectory(NodeId node, long nowMicros) {
@@ -275,5 +285,6 @@ public final class Router {
 
   void answered(NodeId node) {
     slowUntilMicros.remove(node);
+    silentUntilMicros.remove(node);
   }
 }

@@ -13,7 +13,7 @@ import meridian.node.Now;
 /// that themselves: a reply names no leader, a snapshot may wait at a healthy replica, and a read
 /// with a short timeout ends before it asks a second replica.
 final class SilentReplicas {
-  /// A replica answers `WhoLeads` at once. After this long it counts as slow, and is asked again.
+  /// A replica answers `WhoLeads` at once. After this long it comes last, and is asked again.
   private static final long PROBE_MICROS = 600_000;
 
   /// The id of the questions. No read has it, so none takes an answer for a witness's (rule S6).
@@ -72,7 +72,7 @@ final class SilentReplicas {
         continue;
       }
       if (router.replicas(question.shard()).contains(probe.getKey())) {
-        router.slow(probe.getKey(), micros + Fetches.SLOW_MICROS);
+        router.silent(probe.getKey(), micros + Fetches.SLOW_MICROS);
         probe.setValue(new Probe(question, micros + PROBE_MICROS));
         out.send(probe.getKey(), question);
       } else {

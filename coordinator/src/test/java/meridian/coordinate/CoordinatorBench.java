@@ -77,7 +77,7 @@ final class CoordinatorBench {
   final List<String> contradictions = new ArrayList<>();
   final Set<Feature> unused = EnumSet.noneOf(Feature.class);
   private final Hlc hlc = new Hlc(Timestamp.ZERO, 500);
-  private final Coordinator coordinator;
+  final Coordinator coordinator;
   private long micros = 1;
   private long requests;
   private long sequence;

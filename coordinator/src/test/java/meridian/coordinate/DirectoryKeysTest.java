@@ -80,6 +80,10 @@ class DirectoryKeysTest {
         .forEach(node -> bench.from(node, answer));
     bench.pass(5_000_000);
     assertNotEquals(dead, readDirectory(2));
+    // Reads that wait for it as a witness make the others look slow.
+    Router router = bench.coordinator.router();
+    router.replicas(ShardId.DIRECTORY).forEach(node -> router.slow(node, Long.MAX_VALUE));
+    assertNotEquals(dead, readDirectory(3));
   }
 
   private NodeId readDirectory(long id) {
