@@ -1,6 +1,7 @@
 package meridian.simulate;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.codec.MessageCodec;
+import meridian.control.Chore;
 import meridian.model.Invariant;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -162,10 +164,18 @@ final class Cluster extends Fleet {
     return known;
   }
 
-  /// A swarm run has only seconds for its changes.
+  /// A swarm run has only seconds for its changes. With its tiny pieces, a transfer of the
+  /// directory copies fewer reports per second than production's servers write.
   @Override
-  int pollRate() {
-    return plan.isSwarm() && plan.changesMap() ? 3 : 1;
+  Duration pauseAfter(Chore chore) {
+    if (!plan.isSwarm()) {
+      return chore.pause();
+    }
+    return switch (chore.name()) {
+      case "map-sync" -> chore.pause().dividedBy(3);
+      case "survey" -> chore.pause().multipliedBy(10);
+      default -> chore.pause();
+    };
   }
 
   FaultPlan.Targets targets() {

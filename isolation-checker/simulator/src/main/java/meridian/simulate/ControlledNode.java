@@ -136,8 +136,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
 
   private void startControlPlane() {
     spawn(local::begin);
-    Chore poll = new MapSync(this, local).chore();
-    Chore sync = new Chore(poll.name(), poll.pause().dividedBy(cluster.pollRate()), poll.work());
+    Chore sync = new MapSync(this, local).chore();
     spawn(() -> repeat(sync, () -> cluster.interference().withholdsMapsFrom(site.id())));
     if (site.id().isServer()) {
       new Stewardship(this, local, site.volume().stores().storedBytes(), traffic)
@@ -225,7 +224,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
       } catch (Refused | MeridianException notNow) {
         log(Level.DEBUG, chore.name() + " has to wait: " + notNow.getMessage());
       }
-      sleep(chore.pause());
+      sleep(cluster.pauseAfter(chore));
     }
   }
 

@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.control.Chore;
 import meridian.directory.ClusterMap;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
@@ -61,9 +63,9 @@ abstract sealed class Fleet implements Observer, Topology permits Cluster, Contr
     return node.isServer() ? Map.of(node, 0L) : Map.of();
   }
 
-  /// How many times more often than in production nodes poll the directory for the map.
-  int pollRate() {
-    return 1;
+  /// How long a node waits before it repeats a chore.
+  Duration pauseAfter(Chore chore) {
+    return chore.pause();
   }
 
   @Override
