@@ -107,7 +107,11 @@ record Joining(
   private static boolean mustBeReplaced(NodeConfig founder, Section top) {
     List<HostPort> founders =
         founder.cluster().nodes().stream().map(Cluster.Member::address).toList();
-    return !founders.containsAll(servers(top))
+    // Several founders may share `--replaces auto` and a load balancer's address at their first
+    // start.
+    boolean mayBeFirstStart = founders.size() > 1 && replaces(top) instanceof Replaces.AtAddress;
+    return !mayBeFirstStart
+        && !founders.containsAll(servers(top))
         && DataDirectory.isUnused(founder.data().orElseThrow());
   }
 
@@ -119,7 +123,7 @@ record Joining(
     } catch (IOException refused) {
       throw new IOException(
           "the data directory is empty, and --join names a server outside the cluster file, so this"
-              + " server creates no cluster: "
+              + " server creates no cluster (leave out --join at a cluster's first start): "
               + refused.getMessage(),
           refused);
     }

@@ -61,7 +61,7 @@ public final class ServerCommand implements Callable<Integer> {
           "The lost server, such as n3, whose replicas this one takes over; or 'auto' for the server"
               + " that had this address. It applies only to an empty data directory, so it can stay"
               + " in a unit file. With --cluster and --node, the server replaces itself if it must,"
-              + " and always if --join names a server outside the cluster file.")
+              + " and always if it is named and --join has a server outside the cluster file.")
   private Optional<String> replaces = Optional.empty();
 
   @Option(names = "--region", paramLabel = "NAME", description = "Where a new server stands.")

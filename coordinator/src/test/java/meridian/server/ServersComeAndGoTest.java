@@ -233,6 +233,14 @@ class ServersComeAndGoTest {
     assertEquals(2, node("n2").map().map().replicasOf(new NodeId(4)));
   }
 
+  @Test
+  void oneOfSeveralFoundersMustBeNamedToBeReplacedThroughAnotherAddress() throws Exception {
+    found(3);
+    String founder = "cluster: cluster.yaml, node: 1, join: '%s'".formatted(address(4));
+    assertFalse(Joining.isDue(told("new", founder + ", replaces: auto")));
+    assertTrue(Joining.isDue(told("new", founder + ", replaces: n1")));
+  }
+
   /// I3: no other founder can refuse the empty disk. The old server keeps running, since moving its
   /// replicas takes seconds.
   @Test
