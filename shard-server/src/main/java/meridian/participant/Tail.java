@@ -36,9 +36,8 @@ final class Tail {
   private final NavigableMap<Key, Version> writes = new TreeMap<>();
 
   /// The newest unapplied copy of each inherited key. A new leader's log may go on with
-  /// transactions on those keys (rule H2). Votes need them only in `latest`: a leader casts none on
-  /// their keys before they are applied, and they precede the slot of every read and the timestamp
-  /// of every vote that a candidate adopts (rule H5).
+  /// transactions on those keys (rule H2). A leader casts no vote on their keys before they are
+  /// applied, but a candidate validates reads against them (rule B2).
   private final NavigableMap<Key, Version> copies = new TreeMap<>();
 
   /// Programs that were run in the unapplied part of the log, with the slot that ran them.
@@ -319,11 +318,12 @@ final class Tail {
     }
   }
 
-  /// The same, within a budget.
+  /// The same for a validation: within a budget, and with the unapplied copies. It may also visit
+  /// the version that a copy replaces.
   ///
   /// @return the key from which to go on, if the budget has ended the scan
   Optional<Key> scan(KeyRange range, ScanBudget budget, VersionStore.Visitor visitor) {
-    if (!scanUnapplied(range, visitor)) {
+    if (!scanUnapplied(range, visitor) || !scanCopies(range, visitor)) {
       return Optional.empty();
     }
     List<Key> unvisited = new ArrayList<>(1);
@@ -350,6 +350,14 @@ final class Tail {
       }
     }
     return true;
+  }
+
+  /// A page of a snapshot names a slot before the copies that are newer than it (rule S1).
+  ///
+  /// @return whether the visitor wants more
+  private boolean scanCopies(KeyRange range, VersionStore.Visitor visitor) {
+    return LockTable.within(copies, range).keySet().stream()
+        .allMatch(key -> visitor.visit(key, latest(key).orElseThrow()));
   }
 
   /// Whether something undecided or unapplied writes within a range: what is applied may not be the
