@@ -1,17 +1,13 @@
 package meridian.control;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.directory.ClusterMap;
-import meridian.directory.MapText;
 import meridian.directory.Refused;
 import meridian.directory.Succession;
 import meridian.directory.Succession.Candidate;
-import meridian.ledger.StateMessage.Holding;
 import meridian.model.NodeId;
-import meridian.model.ShardId;
 import meridian.storage.Feature;
 
 /// Decides a new server's request to join, with or without `--replaces`.
@@ -47,9 +43,7 @@ public record Enrollment(Host host, LocalMap local) {
   /// Makes the cluster's first change. A replacement does not wait for other servers that are down,
   /// since they may be lost too, unless a shard needs them. One that returns must be upgraded.
   private void beginChanges(Admin admin, List<NodeId> replaced) throws Refused {
-    if (!replaced.isEmpty()) {
-      checkShardsHaveStarted();
-    }
+    new FirstChange(host, local).checkShardsHaveStarted();
     try {
       host.begin(Feature.CONFIGURATIONS, replaced);
     } catch (Refused unsupported) {
@@ -63,34 +57,6 @@ public record Enrollment(Host host, LocalMap local) {
           Feature.CONFIGURATIONS,
           map.nodes().keySet().stream().filter(server -> !host.isUp(server)).toList());
     }
-  }
-
-  /// A shard needs all its members for its first start (rule M4), and after the first change none
-  /// of them can start with an empty disk (rule N8).
-  private void checkShardsHaveStarted() throws Refused {
-    ClusterMap map = local.map();
-    var answers = host.census().takeAll(host, map.shards().keySet(), local.servers(), false);
-    for (ClusterMap.Shard shard : map.shards().values()) {
-      ShardId id = shard.shard().id();
-      List<NodeId> down = shard.members().stream().filter(any -> !host.isUp(any)).toList();
-      if (!down.isEmpty() && lacksLog(shard.members(), answers.getOrDefault(id, Map.of()))) {
-        throw new Refused(
-            ("%1$s cannot start without %2$s, and no new server can take its place yet: start %2$s"
-                    + " with --cluster and --node, on an empty disk if necessary")
-                .formatted(id, MapText.names(down)));
-      }
-    }
-  }
-
-  /// A server of an earlier release answers no census, and may be in no roster.
-  private boolean lacksLog(List<NodeId> members, Map<NodeId, Holding> answers) {
-    List<NodeId> up = members.stream().filter(host::isUp).toList();
-    if (up.isEmpty()) {
-      return host.isInUse(Feature.IDENTITIES)
-          && members.stream().noneMatch(host.roster()::contains);
-    }
-    return answers.keySet().containsAll(up)
-        && answers.values().stream().allMatch(answer -> answer.slotLast() == 0);
   }
 
   /// The replacement whose place the candidate would take, if that has no replica yet. It gets time

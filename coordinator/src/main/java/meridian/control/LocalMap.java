@@ -274,8 +274,11 @@ public final class LocalMap {
 
   /// Makes the cluster use a feature, and with it changes of members.
   ///
-  /// @throws Refused if a server does not support them
+  /// @throws Refused if a server does not support them, or a shard cannot start
   public void use(Feature feature) throws Refused {
+    if (!host.isInUse(Feature.CONFIGURATIONS)) {
+      new FirstChange(host, this).checkShardsHaveStarted();
+    }
     // The later one first: if that is refused, nothing has changed.
     for (Feature each : List.of(feature, Feature.CONFIGURATIONS)) {
       if (!host.isInUse(each)) {

@@ -51,7 +51,9 @@ public final class Identities {
     if (!kept.equals(Optional.of(memory))) {
       store.keep(memory);
     }
-    var seat = new Gatekeeper.Seat(self, founders(config), config.holdsSoleReplica());
+    var groups =
+        config.cluster().layout().shards().stream().map(shard -> shard.replicas()).toList();
+    var seat = new Gatekeeper.Seat(self, founders(config), config.holdsSoleReplica(), groups);
     return new Features(new Gatekeeper(seat, memory, data.features(), store));
   }
 

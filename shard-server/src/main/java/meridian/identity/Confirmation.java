@@ -1,5 +1,6 @@
 package meridian.identity;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +21,13 @@ import meridian.storage.Feature;
 ///
 /// @param founders all of them, this one too
 /// @param holdsSoleReplica whether the cluster file gives this server the only replica of a shard
+/// @param groups the members that the cluster file gives each shard
 /// @param peers the current greetings of connected servers that are not refused
 record Confirmation(
     NodeId self,
     SortedSet<NodeId> founders,
     boolean holdsSoleReplica,
+    List<List<NodeId>> groups,
     SortedMap<NodeId, Greeting> peers) {
 
   /// Why this disk can never be confirmed, if the greetings show a reason.
@@ -85,8 +88,10 @@ record Confirmation(
   String obstacle(NodeIdentity own) {
     if (committed().map(Roster::cluster).distinct().count() > 1) {
       return "the other servers belong to different clusters";
-    } else if (isMajorityLost(known(own), own)) {
+    } else if (isMajorityLost(founders, known(own), own)) {
       return "a majority of the servers has lost its disks";
+    } else if (isMajorityLost(known(own), own)) {
+      return "a majority of a shard's members has lost its disks";
     }
     return missing().isEmpty()
         ? "the other servers have not recorded it yet"
@@ -175,13 +180,21 @@ record Confirmation(
   }
 
   /// Empty servers that took the identity of a surviving minority would carry it into the cluster
-  /// that replaces the lost one (rule I3).
+  /// that replaces the lost one (rule I3). The empty majority of a shard cannot serve it, and would
+  /// shut out the previous disks, which may only be unmounted.
   private boolean isMajorityLost(Roster roster, NodeIdentity own) {
+    return isMajorityLost(founders, roster, own)
+        || groups.stream()
+            .anyMatch(group -> group.contains(self) && isMajorityLost(group, roster, own));
+  }
+
+  private boolean isMajorityLost(Collection<NodeId> group, Roster roster, NodeIdentity own) {
     long lost =
         answering().stream()
+            .filter(group::contains)
             .filter(peer -> hadOtherDisk(roster, peer, greeting(peer).identity()))
             .count();
-    return hadOtherDisk(roster, self, own) && 2 * (lost + 1) > founders.size();
+    return hadOtherDisk(roster, self, own) && 2 * (lost + 1) > group.size();
   }
 
   /// Rosters without an identity count too: they show that this server had a disk before.

@@ -40,7 +40,16 @@ public final class Gatekeeper {
   ///
   /// @param founders the servers of the cluster file
   /// @param holdsSoleReplica whether it gives this node the only replica of a shard
-  public record Seat(NodeId self, SortedSet<NodeId> founders, boolean holdsSoleReplica) {}
+  /// @param groups the members that it gives each shard
+  public record Seat(
+      NodeId self,
+      SortedSet<NodeId> founders,
+      boolean holdsSoleReplica,
+      List<List<NodeId>> groups) {
+    public Seat(NodeId self, SortedSet<NodeId> founders, boolean holdsSoleReplica) {
+      this(self, founders, holdsSoleReplica, List.of());
+    }
+  }
 
   private final Seat seat;
   private final NodeId self;
@@ -274,7 +283,7 @@ public final class Gatekeeper {
   }
 
   private Confirmation confirmation() {
-    return new Confirmation(self, seat.founders(), seat.holdsSoleReplica(), peers);
+    return new Confirmation(self, seat.founders(), seat.holdsSoleReplica(), seat.groups(), peers);
   }
 
   private Optional<Dismissal> dismissalOfMember() {

@@ -174,6 +174,25 @@ class GatekeeperTest {
   }
 
   @Test
+  void twoUnmountedVolumesDoNotShutOutTheMajorityOfAShard() {
+    for (int seed = 0; seed < 10; seed++) {
+      World five = new World(5, seed);
+      five.groups.add(List.copyOf(five.founders).subList(2, 5));
+      List<Run> all = five.found();
+      five.stop(all.get(3), all.get(4));
+      Run fourth = five.startEmpty(4);
+      Run fifth = five.startEmpty(5);
+      five.meet(five.running);
+
+      five.stop(fourth);
+      Run remounted = five.restart(all.get(3));
+      five.meet(five.running);
+      assertEquals(Optional.empty(), remounted.dismissed());
+      assertTrue(five.talk(remounted, fifth), "one empty disk is a minority");
+    }
+  }
+
+  @Test
   void anEmptyDiskDoesNotStandInForTheOnlyReplicaOfAShard() {
     world.hasSoleReplicas = true;
     List<Run> all = world.found();

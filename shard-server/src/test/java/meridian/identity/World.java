@@ -88,6 +88,7 @@ final class World {
   final List<Run> running = new ArrayList<>();
   final List<Wire> wires = new ArrayList<>();
   boolean hasSoleReplicas;
+  final List<List<NodeId>> groups = new ArrayList<>();
 
   World(int size, long seed) {
     LongStream.rangeClosed(1, size).mapToObj(NodeId::new).forEach(founders::add);
@@ -105,7 +106,7 @@ final class World {
             volume.joined,
             random.nextLong());
     volume.keep(memory);
-    var seat = new Gatekeeper.Seat(id, founders, hasSoleReplicas);
+    var seat = new Gatekeeper.Seat(id, founders, hasSoleReplicas, groups);
     running.add(new Run(id, volume, new Gatekeeper(seat, memory, volume.noted, volume)));
     return running.getLast();
   }

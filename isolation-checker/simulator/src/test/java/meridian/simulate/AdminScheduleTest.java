@@ -254,6 +254,37 @@ class AdminScheduleTest {
     }
   }
 
+  /// N8: the others have admitted the founder, but its replica of s2 has not answered them.
+  @Test
+  void nothingChangesWhileAShardAwaitsALostFounder() {
+    ControlCluster cluster =
+        new ControlCluster(1, ControlPlan.of(5, 3, Tuning.DEFAULT, 1_000), Trace.silent());
+    try {
+      Operator operator = new Operator(cluster, 25 * SECONDS);
+      ShardId shard = new ShardId(2);
+      NodeId late = operator.map().shard(shard).orElseThrow().members().getLast();
+      cluster.site(late).setWithheld(Optional.of(shard));
+      operator.pause(3 * SECONDS);
+      cluster.world().machine(late).crash();
+      operator.pause(SECONDS);
+      var candidate =
+          new Succession.Candidate(new RegionId("r3"), ControlPlan.address(100), 100, NodeId.NONE);
+      Operator.Command<?> setting = server -> Operator.changed(server, "a setting", map -> map);
+      assertEquals(
+          Optional.empty(), operator.ask(N1, server -> server.enroll(candidate, Replaces.NONE)));
+      assertEquals(Optional.empty(), operator.ask(N1, setting));
+
+      cluster.site(late).setWithheld(Optional.empty());
+      cluster.world().machine(late).boot();
+      operator.awaitIntactReplicas();
+      cluster.world().machine(late).crash();
+      operator.pause(SECONDS);
+      assertTrue(operator.ask(N1, setting).isPresent());
+    } finally {
+      cluster.close();
+    }
+  }
+
   /// N7: the steward has begun the retirement, and waits for an order to expire.
   @Test
   void anUndrainStopsTheRetirementOfAReplacedServer() {
