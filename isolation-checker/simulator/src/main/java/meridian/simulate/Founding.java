@@ -12,6 +12,7 @@ import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.node.Input;
@@ -55,7 +56,11 @@ interface Founding {
   default Gatekeeper.Seat seat(NodeId server) {
     boolean holdsSoleReplica =
         layout().shards().stream().anyMatch(shard -> shard.replicas().equals(List.of(server)));
-    return new Gatekeeper.Seat(server, founders(), holdsSoleReplica);
+    return new Gatekeeper.Seat(
+        server,
+        founders(),
+        holdsSoleReplica,
+        layout().shards().stream().map(ShardMap.Shard::replicas).toList());
   }
 
   default ClockRule clockRule(ClusterMap map) {
