@@ -33,6 +33,26 @@ class JoinBoundsTest extends Cases {
   }
 
   @Test
+  void aCharFindsEveryVarcharThatAddsBlanks() throws SQLException {
+    run(
+        "create table p(n int primary key, k char(5))",
+        "create table t(id int primary key, v varchar(9))",
+        "insert into p values (1, 'b'), (2, 'a'), (3, 'a  b')",
+        "insert into t values (1, 'a'), (2, 'a '), (3, 'a  '), (4, 'b '), (5, 'a  b')");
+    for (String index : new String[] {"id", "v", "v, id"}) {
+      run("create unique index i on t(" + index + ")");
+      gives("15", "select sum(id) from p left join t on v = k");
+      gives("6", "select sum(id) from p left join t on v = k where n = 2");
+      gives("15", "select sum((select sum(id) from t where v = k)) from p");
+      gives("15", "select sum(id) from p left join t on v in (k, k)");
+      gives("15", "select sum(id) from t where v in (select k from p)");
+      gives("15", "select sum((select sum(id) from t where v = k and v >= 'a')) from p");
+      gives("3", "select sum(id) from p left join t on (v, id) in ((k, 1), (k, 2))");
+      run("drop index i");
+    }
+  }
+
+  @Test
   void aJoinedWindowIsComputedOnce() throws SQLException {
     c.setNetworkTimeout(Runnable::run, 30_000); // once for each row takes many minutes
     String ranked =

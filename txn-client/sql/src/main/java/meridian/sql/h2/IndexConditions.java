@@ -167,14 +167,35 @@ final class IndexConditions {
     return H2Release.<List<IndexCondition>>read(CONDITIONS, filter).orElseThrow();
   }
 
+  private static boolean ignoresBlanks(Column[] columns, Expression row) {
+    return row.getSubexpressionCount() == columns.length
+        && IntStream.range(0, columns.length)
+            .anyMatch(
+                i ->
+                    TrailingBlanks.areIgnored(
+                        columns[i], row.getSubexpression(i).getType().getValueType()));
+  }
+
   /// If several values of IN or ANY convert to one value of the column, H2 would return the row for
-  /// each. It would also look up JSON by its text.
+  /// each. It would also look up JSON by its text, and miss a VARCHAR that adds blanks to a CHAR.
   private static boolean isInexact(IndexCondition condition) {
     if (condition.isCompoundColumns()) { // H2 fails on `(a, a) IN (...)`
-      return Set.copyOf(List.of(condition.getColumns())).size() < condition.getColumns().length;
+      return Set.copyOf(List.of(condition.getColumns())).size() < condition.getColumns().length
+          || condition.getExpressionList().stream()
+              .anyMatch(row -> ignoresBlanks(condition.getColumns(), row));
     }
     if (condition.isAlwaysFalse()) {
       return false;
+    }
+    // Reading a list of withoutDuplicates would run its query, whose type has been checked.
+    if (condition.getCompareType() == Comparison.IN_LIST
+        && !(condition.getExpressionList() instanceof AbstractSequentialList)
+        && condition.getExpressionList().stream()
+            .anyMatch(
+                one ->
+                    TrailingBlanks.areIgnored(
+                        condition.getColumn(), one.getType().getValueType()))) {
+      return true;
     }
     int column = condition.getColumn().getType().getValueType();
     TypeInfo sought =
@@ -185,6 +206,8 @@ final class IndexConditions {
               (TypeInfo) condition.getExpression().getType().getExtTypeInfo();
           default -> condition.getColumn().getType();
         };
-    return column == Value.JSON || (column != sought.getValueType() && COARSE.contains(column));
+    return column == Value.JSON
+        || TrailingBlanks.areIgnored(condition.getColumn(), sought.getValueType())
+        || (column != sought.getValueType() && COARSE.contains(column));
   }
 }

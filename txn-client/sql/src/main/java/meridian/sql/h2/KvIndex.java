@@ -173,8 +173,8 @@ final class KvIndex extends Index {
     }
     var low = new TupleWriter().raw(prefix);
     var high = new TupleWriter().raw(prefix);
-    int lows = writeBound(low, reverse ? to : from);
-    int highs = writeBound(high, reverse ? from : to);
+    int lows = writeBound(low, reverse ? to : from, false);
+    int highs = writeBound(high, reverse ? from : to, true);
     byte[] first = low.toBytes();
     byte[] last = high.toBytes();
     boolean isOneEntry =
@@ -223,12 +223,16 @@ final class KvIndex extends Index {
   }
 
   /// Appends the columns that a search names, up to the first that it leaves open.
-  private int writeBound(TupleWriter out, @Nullable SearchRow row) {
+  private int writeBound(TupleWriter out, @Nullable SearchRow row, boolean isUpper) {
     if (row == null || indexType.isScan()) {
       return 0;
     }
     for (int i = 0; i < columns.length; i++) {
       org.h2.value.Value value = row.getValue(columnIds[i]);
+      if (isUpper && value != null && TrailingBlanks.areIgnored(columns[i], value.getValueType())) {
+        out.text(TrailingBlanks.upperBound(value).getString());
+        return i;
+      }
       if (value == null || !RowCodec.writeKey(out, value, columns[i].getType(), kv.session())) {
         return i;
       }

@@ -68,6 +68,10 @@ final class MemoryIndex extends TransientIndex {
     if (from.containsNull() || to.containsNull()) {
       return new Rows(table.with(from.containsNull() ? from : to));
     }
+    if (TrailingBlanks.areIgnored(column, from.getValueType())
+        || TrailingBlanks.areIgnored(column, to.getValueType())) {
+      return new Rows(TrailingBlanks.between(table.filled(table.sorted), from, to));
+    }
     int order = from.equals(to) ? 0 : session.compare(from, to);
     return new Rows(
         order == 0 ? table.with(from) : order > 0 ? List.of() : table.between(from, to));

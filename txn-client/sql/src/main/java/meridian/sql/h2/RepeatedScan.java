@@ -60,7 +60,8 @@ final class RepeatedScan extends TransientIndex {
       return scan.find(session, null, null, false);
     }
     // H2 merges the equality and any range into one pair of bounds, and checks each row again.
-    Value sought = to.containsNull() ? to : from;
+    boolean isWider = !from.containsNull() && TrailingBlanks.areIgnored(column, to.getValueType());
+    Value sought = to.containsNull() || isWider ? to : from;
     if (seen.isEmpty()) {
       engine.afterRun(() -> seen = Optional.empty()); // H2 keeps plans, and this with them
     }
@@ -76,7 +77,10 @@ final class RepeatedScan extends TransientIndex {
       }
       known.isLoaded = true;
     }
-    Iterator<Row> rows = known.byValue.getOrDefault(sought, List.of()).iterator();
+    Iterator<Row> rows =
+        TrailingBlanks.areIgnored(column, sought.getValueType())
+            ? TrailingBlanks.between(known.byValue, sought, sought).iterator()
+            : known.byValue.getOrDefault(sought, List.of()).iterator();
     return new SuppliedRows(() -> rows.hasNext() ? Optional.of(rows.next()) : Optional.empty());
   }
 
