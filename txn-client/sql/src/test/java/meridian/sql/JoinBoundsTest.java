@@ -47,7 +47,7 @@ class JoinBoundsTest extends Cases {
       gives("15", "select sum(id) from p left join t on v in (k, k)");
       gives("15", "select sum(id) from t where v in (select k from p)");
       gives("15", "select sum((select sum(id) from t where v = k and v >= 'a')) from p");
-      gives("3", "select sum(id) from p left join t on (v, id) in ((k, 1), (k, 2))");
+      gives("3", "select sum(id) from p left join t on (v, id) in ((k, 2), (k, 1))");
       run("drop index i");
     }
   }

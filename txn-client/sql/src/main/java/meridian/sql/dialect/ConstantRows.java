@@ -61,8 +61,9 @@ final class ConstantRows {
     for (List<Node> field : fields) {
       if (isAnyField || !isColumn(field)) {
         children.subList(start, start + field.size()).clear();
+        // COALESCE would make a VARCHAR of a CHAR.
         children.addAll(
-            start, Node.sql("COALESCE(#, CASE WHEN @none IS NULL THEN NULL END)", field));
+            start, Node.sql("CASE WHEN @none IS NOT DISTINCT FROM @none THEN # END", field));
         nodes.set(position, row.with(children));
         break;
       }
