@@ -1,7 +1,9 @@
 package meridian.control;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapText;
 import meridian.directory.Refused;
@@ -12,34 +14,51 @@ import meridian.storage.Feature;
 
 /// The precondition of a cluster's first change.
 record FirstChange(Host host, LocalMap local) {
+  /// A command may arrive before a new cluster's first elections have ended.
+  private static final Duration WAIT = Duration.ofSeconds(4);
+
   /// A shard needs all its members for its first start (rule M4), and after the first change none
-  /// of them can start with an empty disk (rule N8).
+  /// of them can start with an empty disk (rule N8). A member that is connected may still be lost.
   void checkShardsHaveStarted() throws Refused {
-    ClusterMap map = local.map();
-    if (map.nodes().keySet().stream().allMatch(host::isUp)) {
-      return;
-    }
-    var answers = host.census().takeAll(host, map.shards().keySet(), local.servers(), false);
-    for (ClusterMap.Shard shard : map.shards().values()) {
-      ShardId id = shard.shard().id();
-      List<NodeId> down = shard.members().stream().filter(any -> !host.isUp(any)).toList();
-      if (!down.isEmpty() && lacksLog(shard.members(), answers.getOrDefault(id, Map.of()))) {
-        throw new Refused(
-            ("%1$s cannot start without %2$s, and the cluster cannot change until then: start %2$s"
-                    + " with --cluster and --node, on an empty disk if necessary")
-                .formatted(id, MapText.names(down)));
+    long due = host.monotonicNanos() + WAIT.toNanos();
+    for (Optional<String> why = complaint(); why.isPresent(); why = complaint()) {
+      if (host.monotonicNanos() - due >= 0) {
+        throw new Refused(why.get());
       }
     }
   }
 
+  private Optional<String> complaint() throws Refused {
+    ClusterMap map = local.map();
+    var census = host.census().takeAll(host, map.shards().keySet(), local.servers(), false);
+    for (ClusterMap.Shard shard : map.shards().values()) {
+      ShardId id = shard.shard().id();
+      Map<NodeId, Holding> answers = census.getOrDefault(id, Map.of());
+      if (lacksLog(shard.members(), answers)) {
+        return Optional.of(
+            remedy(id, shard.members().stream().filter(any -> !answers.containsKey(any)).toList()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String remedy(ShardId id, List<NodeId> silent) {
+    return silent.isEmpty()
+        ? ("%s has not started, and the cluster cannot change until then: check that its members"
+                + " reach each other, and repeat this command")
+            .formatted(id)
+        : ("%1$s cannot start without %2$s, and the cluster cannot change until then: start %2$s"
+                + " with --cluster and --node, on an empty disk if necessary")
+            .formatted(id, MapText.names(silent));
+  }
+
   /// A server of an earlier release answers no census, and may be in no roster.
   private boolean lacksLog(List<NodeId> members, Map<NodeId, Holding> answers) {
-    List<NodeId> up = members.stream().filter(host::isUp).toList();
-    if (up.isEmpty()) {
-      return host.isInUse(Feature.IDENTITIES)
-          && members.stream().noneMatch(host.roster()::contains);
+    boolean isUpgraded = host.isInUse(Feature.IDENTITIES);
+    if (members.stream().noneMatch(answers::containsKey)) {
+      return isUpgraded && members.stream().noneMatch(host.roster()::contains);
     }
-    return answers.keySet().containsAll(up)
+    return (isUpgraded || members.stream().filter(host::isUp).allMatch(answers::containsKey))
         && answers.values().stream().allMatch(answer -> answer.slotLast() == 0);
   }
 }
