@@ -64,7 +64,7 @@ final class Ceding {
   /// shard has lost, and they would reappear with the cession (rule N11).
   private boolean wasInDoubt;
 
-  /// When the heir last had all that it was sent.
+  /// When the heir last had all that it was sent, and the cutoff was near.
   private OptionalLong progressMicros = OptionalLong.empty();
 
   Ceding(Group group, Ledger ledger, Voter voter, RandomGenerator random) {
@@ -114,7 +114,7 @@ final class Ceding {
           .filter(plan -> plan.from().equals(ledger.shard()))
           .ifPresent(
               plan -> {
-                if (isToBeWithdrawn(cessions, isInDoubt, now)) {
+                if (isToBeWithdrawn(cessions, isInDoubt, clock, now)) {
                   end(map.withdrawn(), out);
                 } else if (awaitsHeir) {
                   probeHeir(cessions, clock, now, out);
@@ -160,8 +160,8 @@ final class Ceding {
 
   /// While a plan stands the shard collects no versions, so that deleting keys frees no space. A
   /// stalled plan may hold versions back for as long again as they are kept in any case.
-  private boolean isToBeWithdrawn(Cessions logged, boolean isInDoubt, Now now) {
-    if (progressMicros.isEmpty() || call.isIdle()) {
+  private boolean isToBeWithdrawn(Cessions logged, boolean isInDoubt, Timestamp clock, Now now) {
+    if (progressMicros.isEmpty() || (call.isIdle() && isCutoffNear(clock))) {
       progressMicros = OptionalLong.of(now.monotonicMicros());
     }
     Cessions told = group.map().cessions();
@@ -208,16 +208,19 @@ final class Ceding {
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
       send(piece, map.cessions(), now, out);
-    } else if (isClosed) {
+    } else if (isClosed && isCutoffNear(clock)) {
       end(map.ceded(voter.tail().beginMax()), out);
     }
   }
 
-  /// Nobody could use the keys until the cutoff, so that must not be far ahead.
   private boolean mayClose(Timestamp clock) {
-    return hasCaughtUp
-        && call.isIdle()
-        && voter.tail().beginMax().isBefore(clock.plusMillis(Limits.AHEAD_MILLIS_MAX));
+    return hasCaughtUp && call.isIdle() && isCutoffNear(clock);
+  }
+
+  /// Nobody could write the keys until the cutoff (rule H6). A refused transaction from a wrong
+  /// clock can put it far ahead, even while the keys are closed.
+  private boolean isCutoffNear(Timestamp clock) {
+    return voter.tail().beginMax().isBefore(clock.plusMillis(Limits.AHEAD_MILLIS_MAX));
   }
 
   private void tell(ShardMap map, Cessions.Made made, Now now, Effects out) {

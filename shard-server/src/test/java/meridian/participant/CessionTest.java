@@ -211,6 +211,31 @@ class CessionTest {
     assertTrue(bench.isPrepared(later.txn()));
   }
 
+  /// H6: the shard refuses the transaction while the keys are closed.
+  @Test
+  void aTransactionFromTheFutureDoesNotBecomeTheCutoff() {
+    TxnPart holder = bench.prepared(bench.txn(), List.of(), put("h", "1"));
+    begin(PLANNED);
+    copy();
+    bench.decide(new TxnId(bench.clock().plusMillis(3_600_000), 7, 1, 0), LeaderBench.ABORT);
+    bench.commit(holder.txn(), bench.ts(holder.txn()));
+    bench.chooseAll();
+    copy();
+    assertFalse(hasCeded(), "nobody can write the keys for an hour");
+    bench.pass(3_200_000);
+    bench.prepared(bench.txn(), List.of(), put("h", "2"));
+  }
+
+  /// H10: the heir has every piece, so the copy itself has not stalled.
+  @Test
+  void aPlanThatWaitsForADistantCutoffIsWithdrawn() {
+    bench.decide(new TxnId(bench.clock().plusMillis(3_600_000), 7, 1, 0), LeaderBench.ABORT);
+    begin(ShardMap.of(2, PLANNED.all(), PLANNED.cessions().with(Cessions.Withdrawal.IF_STALLED)));
+    copy();
+    pass(120);
+    assertTrue(bench.ledger().map().orElseThrow().isDissolved(HEIR));
+  }
+
   @Test
   void aStrictReadDoesNotPassACessionThatIsLoggedAndNotApplied() {
     begin(PLANNED);
