@@ -37,6 +37,20 @@ class QueriesTest extends Cases {
   }
 
   @Test
+  void aRealIsWidenedBesideAnotherType() throws SQLException {
+    run(
+        "create table t(r real, s smallint, b bigint)",
+        "insert into t values (9.8, 10, 10)",
+        "create view v as select r * s x from t");
+    gives("98.00000190734863", "select x from v");
+    gives("99 99 99", "select ceil(s * r)::int, ceil(r * b)::int, ceil(-r * -10.0)::int from t");
+    gives("98.00000190734863", "select x * s from (select max(r) x, s from t group by s) g");
+    gives("106.04000091552734", "select s + r * r from t");
+    gives("10.780001 9.0", "select (r * 1.1)::real, floor(r) + 30000000::real - 30000000 from t");
+    gives("96.04 98.0", "select r * r, r * s::real from t");
+  }
+
+  @Test
   void aRecursiveUnionIsRefused() throws SQLException {
     fails(
         "0A000",

@@ -38,7 +38,8 @@ final class Operators extends Arithmetic {
 
   /// Translates the expressions of one level, whose inner levels have been translated.
   static List<Node> translated(List<Node> level, ColumnTypes columns) throws SQLException {
-    return Term.nodes(Calendars.corrected(run(Terms.of(level, columns), columns), columns));
+    List<Term> terms = Reals.widened(Terms.of(level, columns), columns);
+    return Term.nodes(Calendars.corrected(run(terms, columns), columns));
   }
 
   private static List<Term> run(List<Term> terms, ColumnTypes columns) throws SQLException {

@@ -16,6 +16,7 @@ sealed interface Source {
     TEXT,
     /// A float or a NUMERIC without a precision, whose text in H2 is not PostgreSQL's.
     FLOAT,
+    REAL,
     /// The result of a function such as `sqrt`, which may be a NUMERIC to PostgreSQL.
     COMPUTED_FLOAT,
     /// A NUMERIC without a precision.
@@ -50,6 +51,7 @@ sealed interface Source {
                 || name.startsWith("DOUBLE")
                 || name.startsWith("REAL")
                 || name.startsWith("FLOAT");
+        case REAL -> name.matches("REAL|FLOAT4|FLOAT ?\\((1?\\d|2[0-4])\\)");
         case UNLIMITED -> name.startsWith("DECFLOAT") && name.matches("\\w+(\\(\\d{3,}\\))?");
         case PERCENTILE -> name.matches("NUMERIC\\(\\d+, ?\\d{5,}\\)");
         case COMPUTED_FLOAT, DAYS, PARAMETER -> false;
@@ -104,6 +106,7 @@ sealed interface Source {
               switch (trait) {
                 case TEXT -> ExpressionTypes.isText(value, columns);
                 case FLOAT -> Numbers.isFloat(value);
+                case REAL -> Reals.isReal(value, columns);
                 case UNLIMITED -> Numbers.isUnlimited(value, columns);
                 case PERCENTILE -> Numbers.isPercentile(value, columns);
                 case COMPUTED_FLOAT -> Numbers.computesFloat(value);
@@ -145,7 +148,7 @@ sealed interface Source {
       return traits.computeIfAbsent(
           trait,
           any ->
-              trait == Trait.TEXT
+              (trait == Trait.TEXT || trait == Trait.REAL)
                   ? operands.stream().allMatch(one -> one.has(trait))
                   : operands.stream().anyMatch(one -> one.has(trait)));
     }

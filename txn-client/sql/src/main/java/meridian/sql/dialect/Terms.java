@@ -50,6 +50,11 @@ final class Terms {
     return new Terms(level, columns, false).all();
   }
 
+  /// The terms of a level, without translating them.
+  static List<Term> unchanged(List<Node> level, ColumnTypes columns) throws SQLException {
+    return new Terms(level, columns, true).all();
+  }
+
   private List<Term> all() throws SQLException {
     var terms = new ArrayList<Term>(level.size());
     while (at < level.size()) {

@@ -1,0 +1,153 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// Casts a REAL to DOUBLE PRECISION in arithmetic with another type, as PostgreSQL does. H2 would
+/// keep seven digits beside a SMALLINT, and use the REAL's text beside a NUMERIC or a BIGINT.
+final class Reals {
+  private static final Set<String> NAMES = Set.of("REAL", "FLOAT4");
+
+  /// These have the type of their first argument.
+  private static final Set<String> KEEP_TYPE =
+      Set.of("MIN MAX ABS NULLIF LAG LEAD FIRST_VALUE LAST_VALUE NTH_VALUE".split(" "));
+
+  private static final Set<String> CHOICES = Set.of("COALESCE", "GREATEST", "LEAST");
+
+  /// Of a REAL, these are a REAL to H2 and a DOUBLE PRECISION to PostgreSQL.
+  private static final Set<String> ROUNDING = Set.of("ROUND", "TRUNC", "CEIL", "CEILING", "FLOOR");
+
+  private final List<Term> in;
+  private final List<Term> out = new ArrayList<>();
+  private final ColumnTypes columns;
+  private int at;
+
+  private Reals(List<Term> in, ColumnTypes columns) {
+    this.in = in;
+    this.columns = columns;
+  }
+
+  static List<Term> widened(List<Term> level, ColumnTypes columns) throws SQLException {
+    var reals = new Reals(level, columns);
+    while (reals.at < level.size()) {
+      if (Arithmetic.isOperand(level.get(reals.at))
+          && reals.isOperator(reals.at + 1, Arithmetic.ARITHMETIC)) {
+        var unused = reals.operation(true);
+      } else {
+        reals.out.add(level.get(reals.at++));
+      }
+    }
+    return reals.out;
+  }
+
+  /// Whether a position has one of some operators, and an operand follows it.
+  private boolean isOperator(int position, Set<String> operators) {
+    if (!Term.at(in, position).isAny(operators)) {
+      return false;
+    }
+    int operand = position + (Term.at(in, position + 1).isAny(Arithmetic.SUMS) ? 2 : 1);
+    return operand < in.size() && Arithmetic.isOperand(in.get(operand));
+  }
+
+  /// Translates a sum or a product, and returns whether it is a REAL.
+  private boolean operation(boolean isSum) throws SQLException {
+    int start = out.size();
+    boolean isReal = isSum ? operation(false) : factor();
+    while (isOperator(at, isSum ? Arithmetic.SUMS : Arithmetic.PRODUCTS)) {
+      int operator = out.size();
+      out.add(in.get(at++));
+      if (isReal != (isSum ? operation(false) : factor())) {
+        List<Term> right = out.subList(operator + 1, out.size());
+        List<Term> other = isReal ? right : out.subList(start, operator);
+        if (other.size() == 1 && other.getFirst().is(Node.Kind.STRING)) {
+          isReal = true; // a text takes the type of the other operand
+        } else if (other.size() == 1 && other.getFirst().is(Node.Kind.PARAMETER)) {
+          isReal = false; // its value may be a REAL too, so H2 decides
+        } else {
+          boolean isDecimal = Arithmetic.typeOf(other) == SqlType.NUMERIC;
+          if (isDecimal || !isReal) {
+            widen(right);
+          }
+          if (isDecimal || isReal) {
+            widen(out.subList(start, operator));
+          }
+          isReal = false;
+        }
+      }
+    }
+    return isReal;
+  }
+
+  private boolean factor() throws SQLException {
+    if (in.get(at).isAny(Arithmetic.SUMS)) {
+      out.add(in.get(at++));
+    }
+    out.add(in.get(at++));
+    List<Node> term = out.getLast().nodes();
+    if (term.size() == 2
+        && term.getFirst().isAny(ROUNDING)
+        && isReal(term.getLast().children(), columns)) {
+      widen(out.subList(out.size() - 1, out.size()));
+    }
+    return isRealTerm(out.getLast().nodes(), columns);
+  }
+
+  private static void widen(List<Term> operand) throws SQLException {
+    List<Node> cast = Node.sql("CAST(# AS DOUBLE PRECISION)", Term.nodes(operand));
+    operand.clear();
+    operand.add(Term.of(cast, SqlType.UNKNOWN));
+  }
+
+  /// Whether the statement shows that an expression is a REAL.
+  static boolean isReal(List<Node> value, ColumnTypes columns) {
+    columns.work.spend(value.size());
+    if (Node.at(value, 0).is("SELECT")) {
+      return Select.allOf(value).stream()
+          .allMatch(select -> isReal(Groupings.valueOf(select.items().getFirst()), columns));
+    }
+    try {
+      List<Term> operands =
+          Terms.unchanged(value, columns).stream()
+              .filter(term -> !term.isAny(Arithmetic.ARITHMETIC))
+              .toList();
+      for (Term operand : operands) {
+        if (!isRealTerm(operand.nodes(), columns)) {
+          return false;
+        }
+      }
+      return !operands.isEmpty();
+    } catch (SQLException refused) {
+      return false; // the translation of the expression reports it
+    }
+  }
+
+  private static boolean isRealTerm(List<Node> term, ColumnTypes columns) {
+    Node first = term.getFirst();
+    if (first.is("CASE") && term.getLast().is("END")) {
+      return areReal(CaseResults.values(Node.from(term, 1), columns), columns);
+    }
+    if (Node.find(term, 0, "::") < term.size()) {
+      return term.getLast().isAny(NAMES);
+    }
+    if (first.is("(")) {
+      return term.size() == 1 && isReal(first.children(), columns);
+    }
+    if (!Node.at(term, 1).is("(")) {
+      return Operators.isColumn(term) && term.getLast().source().has(Source.Trait.REAL);
+    }
+    List<Node> arguments = term.get(1).children();
+    if (first.is("CAST")) {
+      return Node.at(arguments, arguments.size() - 1).isAny(NAMES);
+    }
+    return first.isAny(CHOICES)
+        ? areReal(Node.split(arguments, ","), columns)
+        : first.isAny(KEEP_TYPE) && isReal(Node.split(arguments, ",").getFirst(), columns);
+  }
+
+  private static boolean areReal(List<List<Node>> values, ColumnTypes columns) {
+    return !values.isEmpty() && values.stream().allMatch(one -> isReal(one, columns));
+  }
+}
