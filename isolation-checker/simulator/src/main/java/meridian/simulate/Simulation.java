@@ -341,6 +341,15 @@ public final class Simulation {
 
   /// After all changes, each shard survives the loss of any server.
   private void loseServer() {
+    // A replica's state may equal the others' before its log counts as repaired (rule M2).
+    await(
+        RECOVERY,
+        () ->
+            cluster
+                .replicas()
+                .filter(one -> one.replica().isDamaged())
+                .findFirst()
+                .map(one -> "a log of " + one.shard().id() + " stays damaged"));
     NodeId lost = world.chance("server that is lost").pick(plan.servers());
     world.machine(lost).destroy();
     runFor(SECONDS);
