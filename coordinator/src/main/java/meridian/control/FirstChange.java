@@ -35,14 +35,18 @@ record FirstChange(Host host, LocalMap local) {
       ShardId id = shard.shard().id();
       Map<NodeId, Holding> answers = census.getOrDefault(id, Map.of());
       if (lacksLog(shard.members(), answers)) {
-        return Optional.of(
-            remedy(id, shard.members().stream().filter(any -> !answers.containsKey(any)).toList()));
+        return Optional.of(remedy(id, shard.members(), answers));
       }
     }
     return Optional.empty();
   }
 
-  private static String remedy(ShardId id, List<NodeId> silent) {
+  private static String remedy(ShardId id, List<NodeId> members, Map<NodeId, Holding> answers) {
+    List<NodeId> silent = members.stream().filter(any -> !answers.containsKey(any)).toList();
+    if (members.size() > 1 && silent.equals(members)) {
+      return "no member of %s answers, and the cluster cannot change until one does: start %s"
+          .formatted(id, MapText.names(silent));
+    }
     return silent.isEmpty()
         ? ("%s has not started, and the cluster cannot change until then: check that its members"
                 + " reach each other, and repeat this command")
@@ -56,7 +60,8 @@ record FirstChange(Host host, LocalMap local) {
   private boolean lacksLog(List<NodeId> members, Map<NodeId, Holding> answers) {
     boolean isUpgraded = host.isInUse(Feature.IDENTITIES);
     if (members.stream().noneMatch(answers::containsKey)) {
-      return isUpgraded && members.stream().noneMatch(host.roster()::contains);
+      // Only a sole member starts its shard as soon as it has a disk.
+      return isUpgraded && (members.size() > 1 || !host.roster().containsAll(members));
     }
     return (isUpgraded || members.stream().filter(host::isUp).allMatch(answers::containsKey))
         && answers.values().stream().allMatch(answer -> answer.slotLast() == 0);

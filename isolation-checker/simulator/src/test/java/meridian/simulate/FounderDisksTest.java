@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import meridian.directory.ClusterMap.State;
+import meridian.directory.Succession;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.runtime.NodeAdmission.Replaces;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class FounderDisksTest {
   private static final ShardId S2 = new ShardId(2);
   private static final NodeId N1 = new NodeId(1);
+  private static final NodeId N3 = new NodeId(3);
   private static final NodeId N4 = new NodeId(4);
   private static final NodeId N5 = new NodeId(5);
 
@@ -45,6 +48,25 @@ class FounderDisksTest {
           startEmpty(cluster, List.of(N5));
           operator.awaitIntactReplicas();
           assertTrue(operator.ask(N1, setting).isPresent());
+        });
+  }
+
+  /// N8: n5 has never run, and the members that could say so are down.
+  @Test
+  void nothingChangesWhileNoMemberOfAShardAnswers() {
+    play(
+        (cluster, operator) -> {
+          cluster.world().machine(N5).crash();
+          operator.pause(3 * SECONDS);
+          List.of(N3, N4).forEach(id -> cluster.world().machine(id).crash());
+          Site lost = cluster.site(N5);
+          var candidate = new Succession.Candidate(lost.region(), lost.address(), 100, NodeId.NONE);
+          Operator.Command<?> replacing =
+              server -> server.enroll(candidate, new Replaces.Server(N5));
+          assertFalse(operator.ask(N1, replacing).isPresent());
+
+          List.of(N3, N4, N5).forEach(id -> cluster.world().machine(id).boot());
+          operator.awaitIntactReplicas();
         });
   }
 
