@@ -51,6 +51,14 @@ class QueriesTest extends Cases {
   }
 
   @Test
+  void aQuotientBesideARealKeepsItsDigits() throws SQLException {
+    run("create table t(r real, i int)", "insert into t values (3000, 1)");
+    gives("1000.0 3000.3333333333335", "select i / 3.0 * r, r + 1 / 3.0 from t");
+    run("update t set r = i / 3.0 * r");
+    gives("1000.0", "select r from t");
+  }
+
+  @Test
   void aRecursiveUnionIsRefused() throws SQLException {
     fails(
         "0A000",

@@ -42,7 +42,7 @@ final class Operators extends Arithmetic {
     return Term.nodes(Calendars.corrected(run(terms, columns), columns));
   }
 
-  private static List<Term> run(List<Term> terms, ColumnTypes columns) throws SQLException {
+  static List<Term> run(List<Term> terms, ColumnTypes columns) throws SQLException {
     var operators = new Operators(terms, columns);
     while (operators.at < operators.in.size()) {
       operators.step();

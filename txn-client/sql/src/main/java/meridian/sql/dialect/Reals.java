@@ -95,8 +95,10 @@ final class Reals {
     return isRealTerm(out.getLast().nodes(), columns);
   }
 
-  private static void widen(List<Term> operand) throws SQLException {
-    List<Node> cast = Node.sql("CAST(# AS DOUBLE PRECISION)", Term.nodes(operand));
+  /// Translates the operators of the operand first, because later steps do not look into the cast.
+  private void widen(List<Term> operand) throws SQLException {
+    List<Term> translated = Operators.run(new ArrayList<>(operand), columns);
+    List<Node> cast = Node.sql("CAST(# AS DOUBLE PRECISION)", Term.nodes(translated));
     operand.clear();
     operand.add(Term.of(cast, SqlType.UNKNOWN));
   }
