@@ -59,6 +59,12 @@ class QueriesTest extends Cases {
   }
 
   @Test
+  void aRealIsWidenedBesideSeveralSigns() throws SQLException {
+    run("create table t(r real, s smallint)", "insert into t values (9.8, 10)");
+    gives("98.00000190734863", "select r * - -s from t");
+  }
+
+  @Test
   void aRecursiveUnionIsRefused() throws SQLException {
     fails(
         "0A000",

@@ -48,7 +48,10 @@ final class Reals {
     if (!Term.at(in, position).isAny(operators)) {
       return false;
     }
-    int operand = position + (Term.at(in, position + 1).isAny(Arithmetic.SUMS) ? 2 : 1);
+    int operand = position + 1;
+    while (Term.at(in, operand).isAny(Arithmetic.SUMS)) {
+      operand++;
+    }
     return operand < in.size() && Arithmetic.isOperand(in.get(operand));
   }
 
@@ -82,7 +85,7 @@ final class Reals {
   }
 
   private boolean factor() throws SQLException {
-    if (in.get(at).isAny(Arithmetic.SUMS)) {
+    while (in.get(at).isAny(Arithmetic.SUMS)) {
       out.add(in.get(at++));
     }
     out.add(in.get(at++));
