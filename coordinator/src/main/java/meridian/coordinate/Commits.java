@@ -205,8 +205,9 @@ final class Commits implements TwoPhaseCommit.Owner {
   public void decided(TwoPhaseCommit txn, Decision decision, Now now, Effects out) {
     if (decision instanceof Decision.Commit) {
       committed = committed.plus(txn.isProvenFast());
+      // After an abort, parts may occupy their links until all shards have acknowledged (rule R4).
+      large.arrived(txn.id());
     }
-    large.arrived(txn.id());
     contention.decided(decision, now);
     txn.votes.forEach((shard, vote) -> admission.voted(shard, vote, now));
     answer(txn, outcome(decision), now, out);

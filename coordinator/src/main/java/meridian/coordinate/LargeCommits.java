@@ -38,7 +38,7 @@ final class LargeCommits {
   private final TreeMap<TxnId, Long> underWay = new TreeMap<>();
   private final SequencedMap<TxnId, Waiting> waiting = new LinkedHashMap<>();
 
-  /// The sizes of the medium and large transactions that are undecided, and their sum.
+  /// The sizes of the medium and large transactions that may be in transit, and their sum.
   private final TreeMap<TxnId, Long> inTransit = new TreeMap<>();
 
   private long inTransitBytes;
@@ -54,7 +54,7 @@ final class LargeCommits {
 
   /// Counts a commit as sent.
   ///
-  /// @return how long it may take on a slow link, behind the undecided ones (rule R4); 0 if it is
+  /// @return how long it may take on a slow link, behind those in transit (rule R4); 0 if it is
   ///   small, or if all of them together are not large
   long send(ClientMessage.Commit commit) {
     long bytes = bytes(commit);

@@ -54,16 +54,13 @@ class SlowLinkTest {
     return List.of(servers.ballot(new ShardId(1)), servers.ballot(new ShardId(2)));
   }
 
-  @Test
-  void aLargeTransactionCommitsAtItsFirstAttemptAndDeposesNoLeader() {
-    cluster.world.network().tamper(this::transfer);
-    List<Ballot> before = ballots();
+  private TxnResult commitMegabytes(int count) {
     List<TxnResult> results = new ArrayList<>();
     cluster.transact(
         0,
         TxnOptions.within(25 * SECONDS),
         attempt -> {
-          for (int i = 0; i < 9; i++) {
+          for (int i = 0; i < count; i++) {
             attempt.put(Key.utf8("b" + i), MEGABYTE);
           }
           attempt.addBlind(Key.utf8("y"), 1);
@@ -71,9 +68,36 @@ class SlowLinkTest {
         },
         results::add);
     servers.await("the transaction", () -> !results.isEmpty());
+    return results.getFirst();
+  }
 
-    assertInstanceOf(TxnEnd.Committed.class, results.getFirst().end());
-    assertEquals(1, results.getFirst().attempts());
+  @Test
+  void aLargeTransactionCommitsAtItsFirstAttemptAndDeposesNoLeader() {
+    cluster.world.network().tamper(this::transfer);
+    List<Ballot> before = ballots();
+    TxnResult result = commitMegabytes(9);
+
+    assertInstanceOf(TxnEnd.Committed.class, result.end());
+    assertEquals(1, result.attempts());
     assertEquals(before, ballots());
+  }
+
+  @Test
+  void aRetryAllowsForTheLargePartOfTheAbortedAttempt() {
+    cluster.world.network().tamper(this::transfer);
+    // This older transaction holds the counter, so the small part is refused at once.
+    cluster.transact(
+        0,
+        TxnOptions.within(25 * SECONDS),
+        attempt -> {
+          attempt.put(Key.utf8("a"), Value.number(1));
+          attempt.put(Key.utf8("y"), Value.number(1));
+          attempt.commit();
+        },
+        result -> {});
+    TxnResult result = commitMegabytes(5);
+
+    assertInstanceOf(TxnEnd.Committed.class, result.end(), result::toString);
+    assertEquals(2, result.attempts());
   }
 }
