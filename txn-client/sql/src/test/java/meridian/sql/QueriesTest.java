@@ -65,6 +65,49 @@ class QueriesTest extends Cases {
   }
 
   @Test
+  void aLeadingSignBesideARealAppliesToItsOwnOperand() throws SQLException {
+    run("create table t(r real, n numeric(6, 2), i int)", "insert into t values (0.5, 10, 3)");
+    gives("-6.5 3.0", "select -n + i + r, -r + r + i from t");
+    gives("-6.5", "select distinct on (i) -n + i + r from t");
+    run("update t set n = -n + i + r where -r + r + i = 3");
+    gives("-6.50", "select n from t");
+  }
+
+  @Test
+  void aDivisorWithSeveralSignsKeepsTheDigitsOfTheQuotient() throws SQLException {
+    gives("2.333333 -2.333333", "select round(7 / - -3.0, 6), round(7 / + - +3.0, 6)");
+  }
+
+  @Test
+  void aSignDoesNotHideTheOperandsBeforeIt() throws SQLException {
+    run(
+        "create table t(n numeric(6, 2), i int, d date)",
+        "insert into t values (12.35, 7, '2024-03-01')");
+    gives("-2.45 -1", "select n * -i % 4, d + -1 - d from t");
+    gives("-1.5", "select round(extract(month from d) * -1 / 2, 1) from t");
+    gives("22:15", "select to_char(d + interval '1' hour * -i / 4, 'HH24:MI') from t");
+  }
+
+  @Test
+  void aFractionOfAComputedNumberOfMonthsIsRefused() throws SQLException {
+    run("create table t(i int, d date)");
+    for (String half :
+        new String[] {
+          "interval '1 month' * i * 0.5",
+          "interval '1 month' * -i / -2",
+          "-0.5 * i * -interval '1 month'",
+          "(i * interval '1 month') / 2",
+          "0.5 * (i * interval '1 month')"
+        }) {
+      String query = "select (d + " + half + ")::date from t";
+      run("delete from t", "insert into t values (4, '2024-03-01')");
+      gives("2024-05-01", query);
+      run("update t set i = 3");
+      fails("0A000", "a fraction of a month", query);
+    }
+  }
+
+  @Test
   void aRecursiveUnionIsRefused() throws SQLException {
     fails(
         "0A000",

@@ -115,8 +115,13 @@ abstract sealed class Arithmetic permits Operators {
   /// The terms at the end of the output that some operators hold together.
   List<Term> operandSoFar(Set<String> operators) {
     int first = out.size() - 1;
-    while (first >= 2 && out.get(first - 1).isAny(operators) && isOperand(out.get(first - 2))) {
-      first -= 2;
+    while (first >= 2) {
+      boolean isSigned = out.get(first - 1).isAny(SUMS) && !isOperand(out.get(first - 2));
+      int left = first - (isSigned ? 3 : 2);
+      if (left < 0 || !out.get(left + 1).isAny(operators) || !isOperand(out.get(left))) {
+        break;
+      }
+      first = left;
     }
     columns.work.spend((out.size() - first) / 2);
     return out.subList(first, out.size());
@@ -141,11 +146,11 @@ abstract sealed class Arithmetic permits Operators {
   /// `1 / 7.0`. A factor of one widens the type and keeps an integer division an integer division.
   /// H2 folds constants, though, and then the dividend has to be widened.
   void divide(Term operator) throws SQLException {
-    if (dividesMonths(operator)) {
-      return;
-    }
     if (columns.mentionsInterval()) {
       addSeconds(operandSoFar(PRODUCTS));
+    }
+    if (dividesMonths(operator)) {
+      return;
     }
     int start = at;
     int operand = next(0).isAny(SUMS) ? 1 : 0;
@@ -231,9 +236,9 @@ abstract sealed class Arithmetic permits Operators {
   }
 
   void multiply(Term operator) throws SQLException {
-    Optional<List<Node>> left = Intervals.wholeUnits(last(1));
-    Optional<List<Node>> right = Intervals.wholeUnits(next(0));
+    Optional<List<Node>> left = unitsSoFar();
     int signs = next(0).isAny(SUMS) ? 1 : 0;
+    Optional<List<Node>> right = units(next(signs));
     if (columns.mentionsInterval() && mayBeFraction(next(signs))) {
       addSeconds(operandSoFar(PRODUCTS));
     }
@@ -259,17 +264,9 @@ abstract sealed class Arithmetic permits Operators {
 
   /// Translates a division if its dividend is a multiple of an interval of months.
   private boolean dividesMonths(Term operator) throws SQLException {
-    List<Term> product = operandSoFar(PRODUCTS);
-    boolean hasMonths = false;
-    for (Term term : product) {
-      hasMonths |= Intervals.wholeUnits(term).isPresent();
-    }
-    if (!hasMonths || next(0).type() == SqlType.INTERVAL) {
+    Optional<List<Node>> units = unitsSoFar();
+    if (units.isEmpty() || next(0).type() == SqlType.INTERVAL) {
       return false;
-    }
-    var units = new ArrayList<Node>();
-    for (Term term : product) {
-      units.addAll(Node.sql("#", Intervals.wholeUnits(term).orElse(term.nodes())));
     }
     out.add(operator);
     if (next(0).first().is("MERIDIAN_DIVISOR")) {
@@ -277,8 +274,52 @@ abstract sealed class Arithmetic permits Operators {
     }
     int start = at;
     at = Math.min(at + (next(0).isAny(SUMS) ? 2 : 1), in.size());
-    emit(SqlType.INTEGER, "MERIDIAN_DIVISOR(#, #)", Term.nodes(in.subList(start, at)), units);
+    emit(SqlType.INTEGER, "MERIDIAN_DIVISOR(#, #)", Term.nodes(in.subList(start, at)), units.get());
     return true;
+  }
+
+  /// The number of months or years in the product so far, if it is an interval of those.
+  private Optional<List<Node>> unitsSoFar() throws SQLException {
+    if (!columns.mentionsInterval()) {
+      return Optional.empty();
+    }
+    var product = new ArrayList<Node>();
+    int intervals = 0;
+    for (Term term : operandSoFar(PRODUCTS)) {
+      Optional<List<Node>> units = units(term);
+      intervals += units.isPresent() ? 1 : 0;
+      product.addAll(Node.sql("#", units.orElse(term.nodes())));
+    }
+    return intervals == 1 ? Optional.of(product) : Optional.empty();
+  }
+
+  /// The same for a literal, or for an interval that is computed from literals of months or years.
+  private static Optional<List<Node>> units(Term term) throws SQLException {
+    List<Node> nodes = term.nodes();
+    if (term.first().is("INTERVAL")) {
+      return Intervals.wholeUnits(term);
+    }
+    boolean hasMonths = hasLiteral(nodes, "MONTH");
+    if ((!hasMonths && !hasLiteral(nodes, "YEAR")) || term.type() != SqlType.INTERVAL) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        hasMonths
+            ? Node.sql("(12 * EXTRACT(YEAR FROM #) + EXTRACT(MONTH FROM #))", nodes, nodes)
+            : Node.sql("EXTRACT(YEAR FROM #)", nodes));
+  }
+
+  /// Whether an expression has an interval literal with some field.
+  private static boolean hasLiteral(List<Node> nodes, String field) {
+    for (int i = 0; i < nodes.size(); i++) {
+      boolean isLiteral =
+          nodes.get(i).is("INTERVAL")
+              && (Node.at(nodes, i + 2).is(field) || Node.startsWith(nodes, i + 3, "TO", field));
+      if (isLiteral || hasLiteral(nodes.get(i).children(), field)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// H2 cuts a product or a quotient to the last field of its interval: `interval '1' hour / 4`
@@ -294,7 +335,7 @@ abstract sealed class Arithmetic permits Operators {
 
   /// Unlike [#mayHaveFraction], this counts every factor that is not known to be an integer.
   private static boolean mayBeFraction(Term factor) {
-    return !factor.isAny(PRODUCTS) && factor.type() != SqlType.INTEGER;
+    return !factor.isAny(ARITHMETIC) && factor.type() != SqlType.INTEGER;
   }
 
   private boolean mayHaveFraction(Term factor) {
@@ -354,11 +395,7 @@ abstract sealed class Arithmetic permits Operators {
         || (product.stream().anyMatch(one -> one.type() == SqlType.INTERVAL)
             && product.stream()
                 .anyMatch(
-                    one ->
-                        one.is("/")
-                            || (one.type() != SqlType.INTERVAL
-                                && !one.isAny(SUMS)
-                                && mayBeFraction(one))));
+                    one -> one.is("/") || (one.type() != SqlType.INTERVAL && mayBeFraction(one))));
   }
 
   /// Makes a timestamp of the sum so far if that is a date: H2 would drop the time of day.

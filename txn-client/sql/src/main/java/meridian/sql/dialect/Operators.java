@@ -38,8 +38,26 @@ final class Operators extends Arithmetic {
 
   /// Translates the expressions of one level, whose inner levels have been translated.
   static List<Node> translated(List<Node> level, ColumnTypes columns) throws SQLException {
-    List<Term> terms = Reals.widened(Terms.of(level, columns), columns);
+    List<Term> terms = Reals.widened(withSingleSigns(Terms.of(level, columns)), columns);
     return Term.nodes(Calendars.corrected(run(terms, columns), columns));
+  }
+
+  /// Leaves at most one sign after an arithmetic operator, which is what the rules expect.
+  private static List<Term> withSingleSigns(List<Term> terms) {
+    var out = new ArrayList<Term>(terms.size());
+    for (Term term : terms) {
+      if (!term.isAny(SUMS)
+          || !Term.at(out, out.size() - 1).isAny(SUMS)
+          || !Term.at(out, out.size() - 2).isAny(ARITHMETIC)) {
+        out.add(term);
+      } else if (term.is("-")) {
+        Term earlier = out.removeLast();
+        if (earlier.is("+")) {
+          out.add(term);
+        }
+      }
+    }
+    return out;
   }
 
   static List<Term> run(List<Term> terms, ColumnTypes columns) throws SQLException {

@@ -33,8 +33,7 @@ final class Reals {
   static List<Term> widened(List<Term> level, ColumnTypes columns) throws SQLException {
     var reals = new Reals(level, columns);
     while (reals.at < level.size()) {
-      if (Arithmetic.isOperand(level.get(reals.at))
-          && reals.isOperator(reals.at + 1, Arithmetic.ARITHMETIC)) {
+      if (reals.startsOperation()) {
         var unused = reals.operation(true);
       } else {
         reals.out.add(level.get(reals.at++));
@@ -43,15 +42,29 @@ final class Reals {
     return reals.out;
   }
 
+  /// An operation includes its leading signs: outside a cast, they would apply to a whole sum.
+  private boolean startsOperation() {
+    if (Term.at(in, at - 1).is("ON") && Term.at(in, at - 2).is("DISTINCT")) {
+      return false; // a sign after these parentheses starts the select list
+    }
+    int operand = afterSigns(at);
+    return isOperator(operand + 1, Arithmetic.ARITHMETIC) && Arithmetic.isOperand(in.get(operand));
+  }
+
+  private int afterSigns(int start) {
+    int end = start;
+    while (Term.at(in, end).isAny(Arithmetic.SUMS)) {
+      end++;
+    }
+    return end;
+  }
+
   /// Whether a position has one of some operators, and an operand follows it.
   private boolean isOperator(int position, Set<String> operators) {
     if (!Term.at(in, position).isAny(operators)) {
       return false;
     }
-    int operand = position + 1;
-    while (Term.at(in, operand).isAny(Arithmetic.SUMS)) {
-      operand++;
-    }
+    int operand = afterSigns(position + 1);
     return operand < in.size() && Arithmetic.isOperand(in.get(operand));
   }
 
