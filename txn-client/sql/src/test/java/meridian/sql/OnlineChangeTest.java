@@ -514,7 +514,8 @@ class OnlineChangeTest {
         "insert into e values (1, 'a ')",
         "delete from d where n = 1.2");
     assertEquals("23506", state(c, "update d set n = 2.5"));
-    assertEquals("23506", state(c, "update d set k = 'c'"));
+    each(c, "update d set k = 'c'");
+    assertEquals("c", rows(c, "select k from e"));
     each(c, "update d set n = 2");
     assertEquals("2", rows(c, "select n from e"));
   }

@@ -34,7 +34,7 @@ final class Reals {
     var reals = new Reals(level, columns);
     while (reals.at < level.size()) {
       if (reals.startsOperation()) {
-        var unused = reals.operation(true);
+        var _ = reals.operation(true);
       } else {
         reals.out.add(level.get(reals.at++));
       }
