@@ -13,6 +13,7 @@ import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.shard.Tuning;
+import meridian.sim.SimNetwork;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.txn.Answer;
@@ -95,7 +96,13 @@ class CorrectedClocksTest {
       step(cluster.world(), List.of(first), 3_600 * SECONDS);
       NodeId joined = operator.join(cluster.site(first).region());
       step(cluster.world(), List.of(joined), 3_600 * SECONDS);
-      operator.pause(3 * SECONDS);
+      NodeId late = cluster.servers().get(2);
+      SimNetwork network = cluster.world().network();
+      network.tamper(
+          (from, to, message) -> from.equals(late) && to.equals(joined) ? List.of() : List.of(0L));
+      operator.pause(2 * SECONDS);
+      network.tamper((from, to, message) -> List.of(0L));
+      operator.pause(SECONDS);
       step(cluster.world(), List.of(first, joined), -3_600 * SECONDS);
 
       operator.restart(List.of(joined));
