@@ -28,6 +28,9 @@ public final class Stewardship {
   private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
   private static final Duration PLAN_EVERY = Duration.ofMillis(500);
 
+  /// Differs from every report, since each has its server's distances.
+  private static final Written<Reports> UNKNOWN = new Written<>(Reports.NONE, 0);
+
   /// A row that this server has written. A rebuild of the directory may lose it.
   private record Written<T>(T row, int generation) {}
 
@@ -38,7 +41,7 @@ public final class Stewardship {
   private final ClockSteward clockSteward = new ClockSteward();
   private Mover mover = new Mover();
   private CutSteward cutSteward = new CutSteward();
-  private Written<Reports> reported = new Written<>(Reports.NONE, 0);
+  private Written<Reports> reported = UNKNOWN;
   private Written<ClockRule> confirmed = new Written<>(ClockRule.UNCHANGED, 0);
 
   public Stewardship(Host host, LocalMap local, StoredBytes stored, Traffic traffic) {
@@ -65,6 +68,8 @@ public final class Stewardship {
     }
     Written<Reports> next = new Written<>(own, Rebuilds.generation(local.map()));
     if (local.sharesReports() && !next.equals(reported)) {
+      // A write that times out may still replace the row (rule N10).
+      reported = UNKNOWN;
       ReportRows.write(host.directory(), self, own);
       reported = next;
     }

@@ -2,6 +2,7 @@ package meridian.simulate;
 
 import static meridian.simulate.Operator.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import meridian.commit.CoordinatorMessage;
 import meridian.control.Admin;
 import meridian.control.Host;
 import meridian.directory.Automation;
@@ -23,6 +25,7 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.shard.Tuning;
+import meridian.sim.SimNetwork;
 import meridian.sim.Trace;
 import org.junit.jupiter.api.Test;
 
@@ -91,10 +94,10 @@ class AdminScheduleTest {
           List.of(target, idle).forEach(id -> cluster.world().machine(id).crash());
           operator.insist("a rebuild", server -> server.admin().rebuild(ShardId.DIRECTORY));
           operator.set(idle, State.RETIRED);
+          operator.pause(5 * SECONDS); // The last report of n3 still shows the copy.
           assertEquals(0, operator.map().replicasOf(target));
-          assertEquals(
-              Optional.empty(),
-              operator.ask(N3, server -> server.admin().set(target, State.RETIRED)));
+          String refusal = refusalToRetire(operator, target);
+          assertTrue(refusal.contains("the rebuilt directory has not recorded"), refusal);
 
           cluster.world().machine(target).boot();
           operator.await("the shard's report", () -> operator.map().replicasOf(target) == 1);
@@ -305,6 +308,50 @@ class AdminScheduleTest {
           operator.pause(6 * SECONDS);
           assertEquals(State.IN, operator.map().node(old).orElseThrow().state());
         });
+  }
+
+  /// N10: a report of a copy commits although its write times out. The next report of the idle
+  /// server equals the last one that was acknowledged.
+  @Test
+  void anUnacknowledgedReportOfACopyDoesNotBlockARetirement() {
+    play(
+        (cluster, operator) -> {
+          NodeId leader = operator.join(new RegionId("r3"));
+          NodeId target = operator.join(new RegionId("r3"));
+          StalledChangeTest.move(operator, S1, List.of(leader));
+          operator.pause(12 * SECONDS); // The next flush changes the reported size.
+          cluster.site(target).setWithheld(Optional.of(S1));
+          SimNetwork network = cluster.world().network();
+          network.tamper(
+              (from, to, message) ->
+                  to.equals(leader) && message instanceof CoordinatorMessage
+                      ? List.of()
+                      : List.of(0L));
+          var _ = operator.ask(N1, Operator.ordering(planner -> planner.move(S1, leader, target)));
+          operator.pause(2 * SECONDS);
+          String refusal = refusalToRetire(operator, target);
+          assertTrue(refusal.contains("is copying s1"), refusal);
+
+          var cancel = new Planner.Order(S1, 1, List.of(leader));
+          var _ = operator.ask(N1, Operator.ordering(planner -> List.of(cancel)));
+          operator.pause(6 * SECONDS);
+          network.tamper((from, to, message) -> List.of(0L));
+
+          operator.await(
+              "the retirement",
+              () -> {
+                operator.pause(SECONDS);
+                return operator
+                    .ask(N1, server -> server.admin().set(target, State.RETIRED))
+                    .isPresent();
+              });
+        });
+  }
+
+  private static String refusalToRetire(Operator operator, NodeId id) {
+    Operator.Command<Refused> retiring =
+        server -> assertThrows(Refused.class, () -> server.admin().set(id, State.RETIRED));
+    return String.valueOf(operator.ask(N3, retiring).orElseThrow().getMessage());
   }
 
   private static Operator.Command<Site> replacing(Site lost) {
