@@ -99,12 +99,17 @@ abstract sealed class RowPrinter permits TablePrinter, TextPrinter, JsonPrinter 
     return count;
   }
 
-  private static Optional<String> cell(ResultSet rows, int i, Column column) throws SQLException {
+  private Optional<String> cell(ResultSet rows, int i, Column column) throws SQLException {
     if (column.kind() == Kind.BYTES) {
       return Optional.ofNullable(rows.getBytes(i))
-          .map(bytes -> "0x" + HexFormat.of().formatHex(bytes));
+          .map(bytes -> bytesPrefix() + HexFormat.of().formatHex(bytes));
     }
     return Optional.ofNullable(rows.getString(i));
+  }
+
+  /// What precedes the hexadecimal digits of bytes.
+  String bytesPrefix() {
+    return "0x";
   }
 
   abstract void begin(List<Column> columns);

@@ -249,7 +249,7 @@ final class SqlShell implements AutoCloseable {
       query.setFetchSize(Limits.PAGE_ROWS_MAX);
       try (ResultSet rows = query.executeQuery(sql);
           var csv = new PrintWriter(Files.newBufferedWriter(file, StandardCharsets.UTF_8))) {
-        RowPrinter.of(Mode.CSV, csv, false).print(rows, sql, () -> isCancelled);
+        TextPrinter.forCopy(csv).print(rows, sql, () -> isCancelled);
         if (csv.checkError()) {
           throw new IOException("not all rows could be written");
         }

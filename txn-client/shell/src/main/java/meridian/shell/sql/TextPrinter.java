@@ -17,13 +17,30 @@ final class TextPrinter extends RowPrinter {
   /// Whether a person reads it at a terminal.
   private final boolean isForPeople;
 
+  private final boolean isCopy;
+
   private boolean hasRows;
 
   TextPrinter(PrintWriter out, Mode mode, boolean isForPeople) {
+    this(out, mode, isForPeople, false);
+  }
+
+  private TextPrinter(PrintWriter out, Mode mode, boolean isForPeople, boolean isCopy) {
+    this.isCopy = isCopy;
     this.out = out;
     this.isCsv = mode != Mode.LINE;
     this.guardsFormulas = mode == Mode.SPREADSHEET;
     this.isForPeople = isForPeople;
+  }
+
+  /// CSV that PostgreSQL's COPY reads too.
+  static TextPrinter forCopy(PrintWriter out) {
+    return new TextPrinter(out, Mode.CSV, false, true);
+  }
+
+  @Override
+  String bytesPrefix() {
+    return isCopy ? "\\x" : super.bytesPrefix();
   }
 
   @Override

@@ -94,6 +94,16 @@ class CsvFilesTest {
   }
 
   @Test
+  void copyWritesBytesAsPostgresDoes() throws IOException {
+    Path file = folder.resolve("bytes.csv");
+    sql.run("create table b(id int primary key, v bytea)");
+    sql.run("insert into b values (1, X'00ff'), (2, X''), (3, null)");
+    sql.run("\\copy b to %1$s\ndelete from b;\n\\copy b from %1$s".formatted(file));
+    assertEquals(List.of("id,v", "1,\\x00ff", "2,\\x", "3,"), Files.readAllLines(file));
+    assertEquals("id,v\n1,0x00ff\n2,0x\n3,\n", sql.run("select * from b order by id"));
+  }
+
+  @Test
   void spreadsheetModeGuardsTextsAndLeavesNumbers() throws IOException {
     String query = "select '=1+1' \"@a\", ' +x' b, '-2' c, -2 d, 'a;=b' e, null f";
     assertEquals("@a,b,c,d,e,f\n=1+1,\" +x\",-2,-2,a;=b,\n", sql.run(query));
