@@ -188,7 +188,8 @@ class PostgresDifferentialTest {
     if (our.text.equals("0 changed") && their.state.equals("22003")) {
       return Verdict.LISTED; // PostgreSQL converts a constant even if no row is assigned it
     }
-    if (sql.tolerated().isPresent() && isListed(sql.tolerated().get(), our, their)) {
+    if (isListed(Difference.FLOAT_REMAINDER, our, their)
+        || (sql.tolerated().isPresent() && isListed(sql.tolerated().get(), our, their))) {
       return Verdict.LISTED;
     }
     wrong.add(
@@ -203,6 +204,9 @@ class PostgresDifferentialTest {
       case UNIQUE_PER_STATEMENT -> isRefused || their.state.equals("23505");
       case REFUSED_CHANGE -> isRefused;
       case ORDER_OF_EVALUATION -> our.state.equals("22012") || their.state.equals("22012");
+      case FLOAT_REMAINDER ->
+          their.state.equals("42883")
+              && their.text.matches(".*((real|double precision) % .*|% (real|double precision))");
     };
   }
 

@@ -22,7 +22,9 @@ final class Statements {
     /// Meridian refuses a change with 21000 or 23503.
     REFUSED_CHANGE("Some changes of several rows are refused"),
     /// Only one of them divides by zero.
-    ORDER_OF_EVALUATION("Operands are evaluated in another order");
+    ORDER_OF_EVALUATION("Operands are evaluated in another order"),
+    /// PostgreSQL has no such operator. Any statement may differ in this way.
+    FLOAT_REMAINDER("`%` and `mod` also take floats");
 
     final String heading;
 
