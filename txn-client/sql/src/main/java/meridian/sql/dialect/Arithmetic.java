@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import meridian.sql.dialect.Term.SqlType;
 
 /// The arithmetic part of [Operators], with the terms that it has yet to read and those that it has
@@ -51,53 +52,63 @@ abstract sealed class Arithmetic permits Operators {
     if (Set.of(SqlType.INTEGER, SqlType.NUMERIC).containsAll(types)) {
       return types.contains(SqlType.NUMERIC) ? SqlType.NUMERIC : SqlType.INTEGER;
     }
-    SqlType first = types.getFirst();
-    List<SqlType> rest = types.subList(1, types.size());
-    if (types.stream()
-        .filter(type -> type != SqlType.INTEGER)
-        .toList()
-        .equals(List.of(SqlType.DATE))) {
-      return SqlType.DATE;
-    }
-    if (first.isPoint() && types.size() == 2 && types.getLast().isPoint()) {
-      return SqlType.INTERVAL;
-    }
-    boolean subtractsTimestamp =
-        terms.size() == 3
-            && terms.get(1).is("-")
-            && Set.of(SqlType.TIMESTAMP, SqlType.TIMESTAMPTZ).contains(types.getLast());
-    if (subtractsTimestamp || isInterval(terms, types.iterator())) {
-      return SqlType.INTERVAL;
-    }
-    boolean isShifted = Set.of(SqlType.INTERVAL, SqlType.INTEGER).containsAll(rest);
-    if (first == SqlType.INTEGER && isShifted) {
-      return SqlType.INTERVAL;
-    }
-    return (isShifted && first != SqlType.DATE) ? first : SqlType.UNKNOWN;
+    return typeOfTimes(terms, types);
   }
 
-  /// Whether each summand is a multiple of an interval, whatever the types of the other factors.
+  /// Adds up the summands from left to right.
   ///
   /// @param types of the operands; asking each term again would take exponential time
-  private static boolean isInterval(List<Term> terms, Iterator<SqlType> types) {
-    boolean hasInterval = false;
-    for (int i = 0; i < terms.size(); i++) {
-      Term term = terms.get(i);
-      Term before = Term.at(terms, i - 1);
-      if (term.isAny(SUMS) && i > 0 && !before.isAny(ARITHMETIC)) {
-        if (!hasInterval) {
-          return false;
-        }
-        hasInterval = false;
-      } else if (!term.isAny(ARITHMETIC)) {
-        boolean isInterval = types.next() == SqlType.INTERVAL;
-        if ((i > 0 && !before.isAny(ARITHMETIC)) || (isInterval && before.is("/"))) {
-          return false;
-        }
-        hasInterval |= isInterval;
+  private static SqlType typeOfTimes(List<Term> terms, List<SqlType> types) {
+    Iterator<SqlType> operands = types.iterator();
+    var summands = new ArrayList<SqlType>();
+    var operators = new ArrayList<Term>();
+    for (int i = 0, previous = -1; i < terms.size(); i++) {
+      if (terms.get(i).isAny(ARITHMETIC)) {
+        continue;
       }
+      Term operator = terms.get(previous + 1);
+      if (previous < 0 || operator.isAny(SUMS)) {
+        summands.add(operands.next());
+        operators.add(operator);
+      } else if (operator.isAny(PRODUCTS)) {
+        summands.add(typeOfProduct(summands.removeLast(), operator, operands.next()));
+      } else {
+        return SqlType.UNKNOWN;
+      }
+      previous = i;
     }
-    return hasInterval;
+    SqlType sum = summands.getFirst();
+    for (int i = 1; i < summands.size(); i++) {
+      sum = typeOfSum(sum, operators.get(i), summands.get(i));
+    }
+    return sum;
+  }
+
+  private static SqlType typeOfProduct(SqlType left, Term operator, SqlType right) {
+    if (right == SqlType.INTERVAL) {
+      return operator.is("*") ? right : SqlType.UNKNOWN;
+    }
+    return left == SqlType.INTERVAL || left == right ? left : SqlType.UNKNOWN;
+  }
+
+  /// A date plus an interval is unknown: to H2 it is a date or a timestamp.
+  private static SqlType typeOfSum(SqlType left, Term operator, SqlType right) {
+    if (operator.is("-") && right.isPoint()) {
+      return left.isPoint() || right != SqlType.DATE ? SqlType.INTERVAL : SqlType.UNKNOWN;
+    }
+    if (left == SqlType.INTEGER
+        || (left == SqlType.INTERVAL && right.isPoint() && right != SqlType.DATE)) {
+      return right;
+    }
+    return right == SqlType.INTEGER || (right == SqlType.INTERVAL && left != SqlType.DATE)
+        ? left
+        : SqlType.UNKNOWN;
+  }
+
+  /// Whether a date or a timestamp is subtracted, which leaves neither of them, and no months.
+  private static boolean subtractsPoint(List<Term> terms) {
+    return IntStream.range(1, terms.size())
+        .anyMatch(i -> terms.get(i - 1).is("-") && terms.get(i).type().isPoint());
   }
 
   Term last(int back) {
@@ -123,13 +134,18 @@ abstract sealed class Arithmetic permits Operators {
       }
       first = left;
     }
+    while (operators.containsAll(SUMS) && Term.at(out, first - 1).isAny(SUMS)) {
+      first--; // a leading sign belongs to the first summand
+    }
     columns.work.spend((out.size() - first) / 2);
     return out.subList(first, out.size());
   }
 
   static boolean isOperand(Term term) {
     boolean isSign = term.is(Node.Kind.SIGN) && term.type() != SqlType.BINARY;
-    return !isSign && (!term.is(Node.Kind.WORD) || Terms.isFunction(term.first()));
+    return !isSign
+        && !term.first().is("ON")
+        && (!term.is(Node.Kind.WORD) || Terms.isFunction(term.first()));
   }
 
   void remainder(Term operator) throws SQLException {
@@ -173,6 +189,7 @@ abstract sealed class Arithmetic permits Operators {
     if (!divisor.is(Node.Kind.SIGN)
         && (isUnlimited
             || hasFloatingDividend()
+            || (!isInterval && Numbers.isMixedConstant(divisor.nodes(), columns))
             || (!isInterval && (byPercentile || Numbers.isUnlimited(divisor.nodes(), columns))))) {
       if (isUnlimited) {
         List<Node> dividend = Numbers.limited(Term.nodes(product));
@@ -185,15 +202,11 @@ abstract sealed class Arithmetic permits Operators {
     } else if ((!isWide || divisor.is(Node.Kind.PARAMETER) || divisor.is(Node.Kind.STRING))
         && (Numbers.hasFraction(Term.nodes(operandSoFar(PRODUCTS)), columns)
             || Numbers.hasFraction(divisor.nodes(), columns))) {
-      emit(SqlType.UNKNOWN, "*");
-      emit(SqlType.NUMERIC, WIDE_ONE);
-      out.add(operator);
+      widenQuotient(operator);
     } else if (isWide || divisor.type() == SqlType.INTEGER || divisor.type() == SqlType.INTERVAL) {
       out.add(operator);
     } else if (divisor.type() == SqlType.NUMERIC) {
-      emit(SqlType.UNKNOWN, "*");
-      emit(SqlType.NUMERIC, WIDE_ONE);
-      out.add(operator);
+      widenQuotient(operator);
     } else {
       at += operand + 1;
       out.add(operator);
@@ -201,11 +214,30 @@ abstract sealed class Arithmetic permits Operators {
     }
   }
 
+  /// A constant float times [#WIDE_ONE] would be a DECFLOAT without those zeros.
+  private void widenQuotient(Term operator) throws SQLException {
+    if (isConstantFloat(operandSoFar(PRODUCTS))) {
+      int start = at;
+      at = Math.min(at + (next(0).isAny(SUMS) ? 2 : 1), in.size());
+      out.add(operator);
+      out.add(Term.of(Numbers.limited(Term.nodes(in.subList(start, at))), SqlType.NUMERIC));
+    } else {
+      emit(SqlType.UNKNOWN, "*");
+      emit(SqlType.NUMERIC, WIDE_ONE);
+      out.add(operator);
+    }
+  }
+
   /// Whether the dividend is a DECFLOAT to H2, such as `1e3` or `2::numeric`. Such a constant drops
   /// its trailing zeros, so the quotient has to take its precision from the divisor.
   private boolean hasFloatingDividend() {
     List<Term> product = operandSoFar(PRODUCTS);
-    return Numbers.isFloating(Term.nodes(product)) && typeOf(product) == SqlType.NUMERIC;
+    return (Numbers.isFloating(Term.nodes(product)) && typeOf(product) == SqlType.NUMERIC)
+        || Numbers.isMixedConstant(Term.nodes(product), columns);
+  }
+
+  private static boolean isConstantFloat(List<Term> product) {
+    return ConstantFloats.matches(Term.nodes(product)) && typeOf(product) == SqlType.UNKNOWN;
   }
 
   /// Translates a subtraction if both operands are dates. Their difference is an interval to H2.
@@ -294,7 +326,7 @@ abstract sealed class Arithmetic permits Operators {
   }
 
   /// The same for a literal, or for an interval that is computed from literals of months or years.
-  private static Optional<List<Node>> units(Term term) throws SQLException {
+  private Optional<List<Node>> units(Term term) throws SQLException {
     List<Node> nodes = term.nodes();
     if (term.first().is("INTERVAL")) {
       return Intervals.wholeUnits(term);
@@ -303,10 +335,22 @@ abstract sealed class Arithmetic permits Operators {
     if ((!hasMonths && !hasLiteral(nodes, "YEAR")) || term.type() != SqlType.INTERVAL) {
       return Optional.empty();
     }
+    if (isDifference(term)) {
+      return Optional.empty();
+    }
     return Optional.of(
         hasMonths
             ? Node.sql("(12 * EXTRACT(YEAR FROM #) + EXTRACT(MONTH FROM #))", nodes, nodes)
             : Node.sql("EXTRACT(YEAR FROM #)", nodes));
+  }
+
+  /// Whether a term is a difference of times in parentheses. Its literals do not show its fields.
+  private boolean isDifference(Term term) throws SQLException {
+    if (!term.is("(")) {
+      return false;
+    }
+    List<Term> inner = Terms.unchanged(term.first().children(), columns);
+    return inner.size() == 1 ? isDifference(inner.getFirst()) : subtractsPoint(inner);
   }
 
   /// Whether an expression has an interval literal with some field.
@@ -338,9 +382,20 @@ abstract sealed class Arithmetic permits Operators {
     return !factor.isAny(ARITHMETIC) && factor.type() != SqlType.INTEGER;
   }
 
+  /// Whether a factor of months needs a check. A definition gets one only if it shows a fraction:
+  /// earlier drivers lack the function.
   private boolean mayHaveFraction(Term factor) {
-    return factor.type() == SqlType.NUMERIC
-        || (!factor.first().is("MERIDIAN_FACTOR") && Calls.hasFloat(factor, columns));
+    if (factor.first().is("MERIDIAN_FACTOR")) {
+      return false; // a dump has it already
+    }
+    if (factor.type() == SqlType.NUMERIC || Calls.hasFloat(factor, columns)) {
+      return true;
+    }
+    return mayBeFraction(factor)
+        && !columns.definesTable()
+        && (!columns.definesView()
+            || Node.any(
+                factor.nodes(), node -> node.is("AVG") || node.source().type() == SqlType.NUMERIC));
   }
 
   void add(Term operator) throws SQLException {
@@ -369,7 +424,7 @@ abstract sealed class Arithmetic permits Operators {
     } else if (isOperand(last(1))
         && !out.isEmpty()
         && addsTime()
-        && typeOf(operandSoFar(ARITHMETIC)) == SqlType.DATE) {
+        && operandSoFar(ARITHMETIC).stream().anyMatch(one -> one.type() == SqlType.DATE)) {
       widenDate();
     }
     if (Intervals.isMixed(right) && !isScaled && last(1).type() != SqlType.INTERVAL) {
@@ -403,6 +458,10 @@ abstract sealed class Arithmetic permits Operators {
     List<Term> sum = operandSoFar(ARITHMETIC);
     List<Node> nodes = Term.nodes(sum);
     SqlType type = typeOf(sum);
+    if (type == SqlType.UNKNOWN
+        && (subtractsPoint(sum) || sum.getFirst().type() == SqlType.TIMESTAMP)) {
+      return; // this is no date, and may be an interval
+    }
     boolean isWidened = sum.getFirst().first().is("COALESCE") && Node.any(nodes, n -> n.is("NULL"));
     if (type == SqlType.DATE) {
       sum.clear();

@@ -116,10 +116,11 @@ final class CaseResults {
       Node next = Node.at(level, i + 1);
       boolean isColumn =
           Terms.isFunction(node)
-              && !node.isAny(Set.of("TRUE", "FALSE", "NULL"))
+              && !node.isAny(Set.of("TRUE", "FALSE", "NULL", "TO"))
               && !next.is("(")
               && next.kind() != Node.Kind.STRING
-              && !Node.at(level, i - 1).isAny(Set.of("::", "AS"));
+              && !Node.at(level, i - 2).is("INTERVAL")
+              && !Node.at(level, i - 1).isAny(Set.of("::", "AS", "TO", "DOUBLE"));
       if (isColumn || readsName(node.children())) {
         return true;
       }

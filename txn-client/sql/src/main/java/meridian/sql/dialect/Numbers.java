@@ -139,6 +139,34 @@ final class Numbers {
     return false;
   }
 
+  /// Whether a constant combines a float with a NUMERIC or a BIGINT. H2 folds it into a DECFLOAT
+  /// with only as many digits as its value has.
+  static boolean isMixedConstant(List<Node> value, ColumnTypes columns) {
+    return ConstantFloats.matches(value)
+        && new Numbers(columns, (level, at) -> isDouble(typeWord(level, at))).hasOperand(value)
+        && new Numbers(columns, (level, at) -> isWideExact(typeWord(level, at))).hasOperand(value);
+  }
+
+  /// The literal, function or type at a position, unless a cast follows it.
+  private static Node typeWord(List<Node> level, int at) {
+    Node next = Node.at(level, at + 1);
+    if (Node.at(level, at + (next.is("(") || next.is("PRECISION") ? 2 : 1)).is("::")) {
+      return Node.NONE;
+    }
+    List<Node> cast = next.children();
+    return level.get(at).is("CAST") ? Node.at(cast, Node.find(cast, 0, "AS") + 1) : level.get(at);
+  }
+
+  private static boolean isDouble(Node word) {
+    return word.isAny(FLOAT_TYPES) || word.isAny(FLOAT_FUNCTIONS);
+  }
+
+  private static boolean isWideExact(Node word) {
+    return word.isAny(EXACT_TYPES)
+        || word.is("BIGINT")
+        || (word.kind() == Node.Kind.NUMBER && word.text().contains("."));
+  }
+
   /// Searches the operands that decide the type of a value.
   private boolean hasOperand(List<Node> value) {
     columns.work.spend(value.size());

@@ -44,9 +44,6 @@ final class Reals {
 
   /// An operation includes its leading signs: outside a cast, they would apply to a whole sum.
   private boolean startsOperation() {
-    if (Term.at(in, at - 1).is("ON") && Term.at(in, at - 2).is("DISTINCT")) {
-      return false; // a sign after these parentheses starts the select list
-    }
     int operand = afterSigns(at);
     return isOperator(operand + 1, Arithmetic.ARITHMETIC) && Arithmetic.isOperand(in.get(operand));
   }

@@ -196,6 +196,9 @@ final class Terms {
       at += (peek(1).is(".") && peek(2).isName()) ? 3 : 1;
       return Term.of(level.subList(start, at), SqlType.INTEGER);
     }
+    if (peek(-1).is("DISTINCT") && take("ON", "(")) {
+      return Term.of(level.subList(start, at), SqlType.UNKNOWN); // these are no operand
+    }
     at++;
     if (node.is("CASE")) {
       return caseExpression(start);
