@@ -46,7 +46,7 @@ public final class ClockRows {
 
   /// Records that a server has a rule on its disk.
   public static void confirm(Database directory, NodeId server, ClockRule rule) {
-    directory.put(confirmation(server), Value.number(rule.version()));
+    ServerRows.replace(directory, confirmation(server), Value.number(rule.version()));
   }
 
   /// Whether every server of a map has confirmed a rule.

@@ -33,7 +33,7 @@ public final class ReportRows {
     JsonObject row =
         JsonObject.of("shards", shards, "roundTripMicros", encode(reports.distances().from(by)));
     Optional.ofNullable(reports.spareBytes().get(by)).ifPresent(bytes -> row.put(SPARE, bytes));
-    directory.put(Key.tuple(REPORT, by.number()), Value.utf8(row.encode()));
+    ServerRows.replace(directory, Key.tuple(REPORT, by.number()), Value.utf8(row.encode()));
   }
 
   /// What the nodes have reported that are up.

@@ -324,7 +324,9 @@ class AdminScheduleTest {
           SimNetwork network = cluster.world().network();
           network.tamper(
               (from, to, message) ->
-                  to.equals(leader) && message instanceof CoordinatorMessage
+                  to.equals(leader)
+                          && message instanceof CoordinatorMessage
+                          && !(message instanceof CoordinatorMessage.ReadReply)
                       ? List.of()
                       : List.of(0L));
           var _ = operator.ask(N1, Operator.ordering(planner -> planner.move(S1, leader, target)));
