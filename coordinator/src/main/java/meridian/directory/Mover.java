@@ -49,7 +49,7 @@ public final class Mover {
       ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
     failures.removeIf(failure -> !isOpen(failure.order(), map));
     Optional<Step> planned =
-        plan(allowingBalance(map, reports), isUp, reports, nowMillis)
+        plan(allowingBalance(map, isUp, reports), isUp, reports, nowMillis)
             .map(step -> withUntriedTarget(step, map, isUp, reports, nowMillis));
     Optional<Attempt> open = attempt.filter(last -> isOpen(last.step().order(), map));
     if (open.isEmpty()) {
@@ -113,10 +113,14 @@ public final class Mover {
     return failures.stream().filter(any -> any.order().shard().equals(shard)).count();
   }
 
-  /// Balance waits for the copies of others, and leaves a cluster alone that is as its file says.
-  private static ClusterMap allowingBalance(ClusterMap map, Reports reports) {
+  /// Balance waits for the copies of others, and leaves a cluster alone that is as its file says. A
+  /// copy to a server that is down may never end: its withdrawal can be lost.
+  private static ClusterMap allowingBalance(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports) {
     boolean isCopying =
-        reports.shards().values().stream().anyMatch(shard -> !shard.copies().isEmpty());
+        reports.shards().values().stream()
+            .flatMap(shard -> shard.copies().keySet().stream())
+            .anyMatch(isUp);
     return map.changes() > 0 && !isCopying
         ? map
         : map.with(new Automation(map.automation().replaceAfter(), false));

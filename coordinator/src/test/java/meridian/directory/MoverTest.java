@@ -21,6 +21,7 @@ import meridian.directory.Planner.Order;
 import meridian.log.Ballot;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.paxos.Distances;
 import org.junit.jupiter.api.Test;
 
@@ -136,6 +137,18 @@ class MoverTest {
     assertEquals(DRAIN, next(0));
     map = in(State.DRAINING, 4, map);
     assertEquals(WITHDRAWAL, next(500));
+  }
+
+  @Test
+  void balancingWaitsForACopyOnlyWhileItsTargetIsUp() {
+    map = in(State.IN, 2, map);
+    var full = map.node(n(1)).orElseThrow();
+    var empty = new ClusterMap.Node(n(5), full.region(), new HostPort("h5", 1), 5, State.IN);
+    map = map.with(empty).with(new Automation(Duration.ZERO, true));
+    reportCopy(0, 700);
+    assertEquals(Optional.empty(), action(0));
+    down.add(n(4));
+    assertTrue(next(500).members().contains(n(5)));
   }
 
   @Test
