@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.time.LocalDate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,17 @@ class MixedArithmeticTest extends Cases {
     gives("2024-03-01 00:00:00", "select d + ? * interval '1 month' from t", 2);
     run("create view v as select max(d) + interval '1 month' * sum(n) x from t");
     fails("0A000", "fraction", "select * from v");
+  }
+
+  @Test
+  void aRateTimesTheDaysUntilAParameterIsNotTruncated() throws SQLException {
+    LocalDate today = LocalDate.of(2024, 1, 4);
+    fails("0A000", "?::date", "update t set n = n * (? - d)", today);
+    fails("0A000", "?::date", "select (coalesce(?, d) - d) / 2.0 from t", today);
+    fails("0A000", "?::date", "select (? - d) * ? from t", today, 1.5);
+    fails("0A000", "?::date", "select n * late from (select n, ? - d late from t) s", today);
+    gives("4.50", "select n * (?::date - d) from t", today);
+    gives("3", "select (i * (? - d) / 2)::int from t", today);
   }
 
   @Test

@@ -149,7 +149,7 @@ final class Corrections implements DatabaseEventListener {
           JoinedTexts.correct(cast);
           TextInput.checkOperand(cast, engine.isConverting());
         }
-        case IntervalOperation sum when DateSums.dropsTime(sum) -> dateSums.add(sum);
+        case IntervalOperation sum when DateSums.dropsFraction(sum) -> dateSums.add(sum);
         case OperationN join when JoinedTexts.isJoin(join) && corrected.add(join) ->
             JoinedTexts.correct(join, engine.session());
         case Comparison comparison -> compareJsonValues(comparison);
@@ -168,7 +168,7 @@ final class Corrections implements DatabaseEventListener {
               table ->
                   table.getTable() instanceof TableView ? List.of() : source(table, recursive))) {
         if (part instanceof IntervalOperation sum && dateSums.contains(sum) && corrected.add(sum)) {
-          DateSums.refuseTime(sum);
+          DateSums.refuseFraction(sum);
         }
       }
     }

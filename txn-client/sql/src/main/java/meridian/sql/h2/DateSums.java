@@ -2,6 +2,7 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.math.BigInteger;
+import java.util.function.UnaryOperator;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
 import org.h2.expression.Operation2;
@@ -14,23 +15,52 @@ import org.h2.value.ValueInterval;
 
 /// H2 adds only the whole days of an interval to a date. The dialect casts the date to a timestamp
 /// if the statement shows the types; this refuses the remaining sums that would lose a time of day.
+///
+/// Likewise, a difference of dates stays an interval if the statement does not show the types, and
+/// H2 cuts its products and quotients to whole days. Those with other numbers than integers are
+/// refused.
 final class DateSums {
-  private static final Field INTERVAL = H2Release.field(Operation2.class, "right");
+  private static final Field RIGHT = H2Release.field(Operation2.class, "right");
   private static final BigInteger DAY = BigInteger.valueOf(DateTimeUtils.NANOS_PER_DAY);
 
   private DateSums() {}
 
-  static boolean dropsTime(IntervalOperation sum) {
+  static boolean dropsFraction(IntervalOperation operation) {
+    return dropsTime(operation) || scalesDays(operation);
+  }
+
+  private static boolean scalesDays(IntervalOperation product) {
+    return product.getType().getValueType() == Value.INTERVAL_DAY
+        && isFractional(product.getSubexpression(1).getType().getValueType());
+  }
+
+  private static boolean isFractional(int type) {
+    return switch (type) {
+      case Value.NUMERIC, Value.DECFLOAT, Value.REAL, Value.DOUBLE -> true;
+      default -> false;
+    };
+  }
+
+  private static boolean dropsTime(IntervalOperation sum) {
     int interval = sum.getSubexpression(1).getType().getValueType();
     return sum.getType().getValueType() == Value.DATE
         && interval != Value.INTERVAL_DAY
         && !DataType.isYearMonthIntervalType(interval);
   }
 
-  static void refuseTime(IntervalOperation sum) {
-    Expression interval = sum.getSubexpression(1);
-    H2Release.write(
-        INTERVAL, sum, new MappedValue(interval, interval.getType(), DateSums::wholeDays));
+  static void refuseFraction(IntervalOperation operation) {
+    Expression right = operation.getSubexpression(1);
+    UnaryOperator<Value> check = dropsTime(operation) ? DateSums::wholeDays : DateSums::integer;
+    H2Release.write(RIGHT, operation, new MappedValue(right, right.getType(), check));
+  }
+
+  private static Value integer(Value factor) {
+    if (isFractional(factor.getValueType())) {
+      throw DbException.fromUser(
+          "0A000",
+          "a product or quotient of these days would lose its fraction: cast the dates, as in ?::date - d, or write interval '1 day'");
+    }
+    return factor;
   }
 
   private static Value wholeDays(Value value) {
