@@ -135,7 +135,7 @@ public final class Cutter {
 
   /// @param bytes that the new shard is to get
   private ClusterMap toNewShard(ShardId from, KeyRange keys, long bytes) throws Refused {
-    List<NodeId> founders = planner.founders(planner.shard(from), keys);
+    List<NodeId> founders = planner.founders(planner.shard(from), keys, bytes);
     planner.checkSpace(founders, bytes);
     return map.with(shards.planning(new Cessions.Plan(from, shards.nextId(), keys, founders)));
   }

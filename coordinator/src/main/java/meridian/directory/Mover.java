@@ -2,6 +2,7 @@ package meridian.directory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.directory.ClusterMap.Shard;
@@ -61,7 +62,8 @@ public final class Mover {
     Attempt present = progressed(open.get(), reports.of(shard.shard()), nowMillis);
     Optional<String> obstacle = obstacle(step, map, isUp, planned);
     if (obstacle.isEmpty() && nowMillis - present.progressMillis() > patience(shard, reports)) {
-      failures.add(new Failure(step.cause(), step.order(), targets(step, shard), nowMillis));
+      failures.add(
+          new Failure(step.cause(), step.order(), stalled(step, shard, reports), nowMillis));
       obstacle = Optional.of("the copy makes no progress");
     }
     attempt = obstacle.isEmpty() ? Optional.of(present) : Optional.empty();
@@ -181,6 +183,18 @@ public final class Mover {
 
   private static List<NodeId> targets(Step step, Shard shard) {
     return step.order().members().stream().filter(any -> !shard.members().contains(any)).toList();
+  }
+
+  /// The targets that are furthest behind. A policy may need the others in its next order too.
+  private static List<NodeId> stalled(Step step, Shard shard, Reports reports) {
+    Map<NodeId, Long> lags =
+        reports.of(shard.shard()).<Map<NodeId, Long>>map(Reports.Shard::copies).orElse(Map.of());
+    List<NodeId> targets = targets(step, shard);
+    long lagMax =
+        targets.stream().mapToLong(any -> lags.getOrDefault(any, Long.MAX_VALUE)).max().orElse(0);
+    return targets.stream()
+        .filter(any -> lags.getOrDefault(any, Long.MAX_VALUE) == lagMax)
+        .toList();
   }
 
   private static Action begin(Step step) {

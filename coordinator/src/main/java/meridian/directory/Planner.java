@@ -234,7 +234,7 @@ public final class Planner {
             "no server is in '%s', only in %s: is it misspelt?".formatted(region, there));
       }
     }
-    Optional<String> complaint = complaint(policy, fitted(policy, List.of()));
+    Optional<String> complaint = complaint(policy, fitted(policy, List.of(), any -> true));
     if (complaint.isPresent()) {
       throw new Refused(
           "the servers that are up cannot meet the policy, which %s: let more join, or ask for less"
@@ -246,7 +246,7 @@ public final class Planner {
   Optional<Order> conform(Shard shard) {
     return policy(shard)
         .filter(policy -> complaint(policy, shard.members()).isPresent())
-        .flatMap(policy -> meeting(policy, shard.members()))
+        .flatMap(policy -> meeting(policy, shard.members(), allowed(shard)))
         .filter(next -> next.stream().noneMatch(node -> isAvoided.test(shard.shard().id(), node)))
         .flatMap(next -> possible(shard, next));
   }
@@ -266,11 +266,16 @@ public final class Planner {
 
   /// The members of a new heir: those of the shard before it, unless a policy wants others. Whoever
   /// is the first of fewest shards comes first, and so leads.
-  List<NodeId> founders(Shard from, KeyRange keys) throws Refused {
+  ///
+  /// @param bytes of the copy: a policy prefers servers that have space for it
+  List<NodeId> founders(Shard from, KeyRange keys, long bytes) throws Refused {
     List<NodeId> members =
         map.wishes()
             .policy(keys)
-            .flatMap(policy -> meeting(policy, from.members()))
+            .flatMap(
+                policy ->
+                    meeting(policy, from.members(), node -> spareBytes(node) > bytes)
+                        .or(() -> meeting(policy, from.members(), any -> true)))
             .orElse(from.members());
     checkMajority(from.shard().id(), from.members());
     checkMajority(from.shard().id(), members);
@@ -321,7 +326,7 @@ public final class Planner {
   /// Refuses a copy for which a server has reported too little disk space (rule H10).
   void checkSpace(List<NodeId> servers, long bytes) throws Refused {
     for (NodeId server : servers) {
-      long spare = reports.spareBytes().getOrDefault(server, Long.MAX_VALUE);
+      long spare = spareBytes(server);
       if (spare <= bytes) {
         throw new Refused(
             "the copy needs about %d MiB on %s, which has %d MiB beyond its disk-headroom: free some space there"
@@ -330,18 +335,24 @@ public final class Planner {
     }
   }
 
+  private long spareBytes(NodeId server) {
+    return reports.spareBytes().getOrDefault(server, Long.MAX_VALUE);
+  }
+
   private long firstOf(NodeId node) {
     return map.shardMap().shards().stream()
         .filter(shard -> shard.replicas().getFirst().equals(node))
         .count();
   }
 
-  private Optional<List<NodeId>> meeting(Policy policy, List<NodeId> present) {
-    return Optional.of(fitted(policy, present)).filter(next -> complaint(policy, next).isEmpty());
+  private Optional<List<NodeId>> meeting(
+      Policy policy, List<NodeId> present, Predicate<NodeId> mayAdd) {
+    return Optional.of(fitted(policy, present, mayAdd))
+        .filter(next -> complaint(policy, next).isEmpty());
   }
 
   /// As near to a policy as can be, with as many of the present members as it allows.
-  private List<NodeId> fitted(Policy policy, List<NodeId> present) {
+  private List<NodeId> fitted(Policy policy, List<NodeId> present, Predicate<NodeId> mayAdd) {
     List<NodeId> members = new ArrayList<>();
     for (NodeId node : present) {
       boolean isCrowded =
@@ -354,7 +365,7 @@ public final class Planner {
       members.remove(mostSuperfluous(members));
     }
     for (int lacking = policy.replicas() - members.size(); lacking > 0; lacking--) {
-      best(map, members, node -> policy.allows(region(node))).ifPresent(members::add);
+      best(map, members, mayAdd.and(node -> policy.allows(region(node)))).ifPresent(members::add);
     }
     return members;
   }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner.Order;
 import meridian.log.Ballot;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
@@ -47,11 +49,13 @@ class MoverTest {
   }
 
   private void reportCopy(long bytes, long lag) {
+    reportCopies(bytes, Map.of(n(4), lag));
+  }
+
+  private void reportCopies(long bytes, Map<NodeId, Long> lags) {
     Reports.Amount size = new Reports.Amount(bytes, Optional.empty());
     Reports.Amount load = new Reports.Amount(0, Optional.empty());
-    var report =
-        new Reports.Shard(
-            Ballot.ZERO, KeyRange.ALL, size, 0, load, new TreeMap<>(Map.of(n(4), lag)));
+    var report = new Reports.Shard(Ballot.ZERO, KeyRange.ALL, size, 0, load, new TreeMap<>(lags));
     reports = new Reports(new TreeMap<>(Map.of(S0, report)), Distances.UNKNOWN, new TreeMap<>());
   }
 
@@ -63,6 +67,32 @@ class MoverTest {
     assertEquals(DRAIN, next(1_000 + PATIENCE_MILLIS));
     assertEquals(WITHDRAWAL, next(1_001 + PATIENCE_MILLIS));
     assertEquals(new Order(S0, 0, nodes(1, 5, 3)), next(1_002 + PATIENCE_MILLIS));
+  }
+
+  @Test
+  void aPolicyTriesAnotherServerAfterAStall() {
+    wantFiveReplicas(Key.EMPTY);
+    assertEquals(new Order(S0, 0, nodes(1, 2, 3, 4, 5)), next(0));
+    reportCopies(0, Map.of(n(4), 700L, n(5), 0L));
+    next(0);
+    assertEquals(WITHDRAWAL, next(PATIENCE_MILLIS + 1));
+    assertEquals(new Order(S0, 0, nodes(1, 2, 3, 5, 6)), next(PATIENCE_MILLIS + 2));
+  }
+
+  @Test
+  void aSplitForAPolicyAvoidsAFullServer() throws Refused {
+    Key prefix = Key.utf8("x");
+    wantFiveReplicas(prefix);
+    reports = new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>(Map.of(n(4), 0L)));
+    List<NodeId> founders =
+        new Planner(map, any -> true, reports)
+            .founders(map.shard(S2).orElseThrow(), KeyRange.prefix(prefix), 0);
+    assertEquals(nodes(1, 2, 3, 5, 6), founders.stream().sorted().toList());
+  }
+
+  private void wantFiveReplicas(Key prefix) {
+    map = Maps.ofServers(6);
+    map = map.with(map.wishes().with(prefix, Optional.of(new Policy(prefix, List.of(), 5, false))));
   }
 
   @Test
