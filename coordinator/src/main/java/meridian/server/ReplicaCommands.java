@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.directory.ClusterMap.State;
 import picocli.CommandLine.Command;
@@ -38,6 +41,11 @@ final class ReplicaCommands {
 
     /// Before the first group changes.
     void begin() throws IOException, InterruptedException {}
+
+    /// Runs before each order is sent.
+    ///
+    /// @throws IOException if another command has undone the change
+    void checkStillWanted() throws IOException, InterruptedException {}
 
     @Override
     int run() throws IOException, InterruptedException {
@@ -88,6 +96,7 @@ final class ReplicaCommands {
                   members);
       for (int look = 0; isHurried ? look == 0 : !isDone(order); look++) {
         if (look % LOOKS_PER_ORDER == 0) {
+          checkStillWanted();
           var _ = admin.call(at).send(look == 0 ? path + "&first" : path);
         }
         if (look > 0 && look % LOOKS_PER_LINE == 0) {
@@ -208,6 +217,9 @@ final class ReplicaCommands {
     @Option(names = "--region", paramLabel = "NAME", description = "All servers of a region.")
     private Optional<String> region = Optional.empty();
 
+    /// A server's map may show a drain late, so only a return to service counts as an undrain.
+    private final Set<String> seenDraining = new HashSet<>();
+
     @Override
     String wanted() {
       if (node.isPresent() == region.isPresent()) {
@@ -221,15 +233,34 @@ final class ReplicaCommands {
 
     @Override
     void begin() throws IOException, InterruptedException {
-      for (JsonObject any : MapCommands.rows(map(), "nodes")) {
-        boolean isMeant =
-            node.isPresent()
-                ? any.getString("node").equals(node.get())
-                : any.getString("region").equals(region.orElseThrow());
-        if (isMeant && any.getString("state").equals("in")) {
-          state(any.getString("node"), "DRAINING");
+      for (JsonObject server : servers()) {
+        if (server.getString("state").equals("in")) {
+          state(server.getString("node"), "DRAINING");
         }
       }
+    }
+
+    @Override
+    void checkStillWanted() throws IOException, InterruptedException {
+      for (JsonObject server : servers()) {
+        String name = server.getString("node");
+        if (!server.getString("state").equals("in")) {
+          seenDraining.add(name);
+        } else if (seenDraining.contains(name)) {
+          throw new IOException(
+              "the drain of %s was undone: a move that has begun may still finish".formatted(name));
+        }
+      }
+    }
+
+    private List<JsonObject> servers() throws IOException, InterruptedException {
+      return MapCommands.rows(map(), "nodes").stream().filter(this::isSelected).toList();
+    }
+
+    private boolean isSelected(JsonObject server) {
+      return node.isPresent()
+          ? MapFile.node(server.getString("node")).equals(MapFile.node(node.get()))
+          : server.getString("region").equals(region.orElseThrow());
     }
   }
 
