@@ -77,7 +77,7 @@ public final class Planner {
     return List.of(checked(shard, replaced(shard.members(), from, newcomer(shard, to))));
   }
 
-  /// All replicas of a node, which may be dead, go to another; those that it has already stay.
+  /// All replicas of a node, which may be dead, go to another that holds none of those shards.
   public List<Order> replace(NodeId gone, NodeId by) throws Refused {
     checkExists(gone);
     List<Order> orders = new ArrayList<>();
@@ -138,17 +138,22 @@ public final class Planner {
         .findFirst();
   }
 
-  /// One of two replicas in a region goes to a region that has none, if the shard survives the loss
-  /// of any region then, and does not now.
+  /// Moves replicas out of a crowded region, if the shard survives the loss of any region then, and
+  /// does not now.
   Optional<Order> spread(Shard shard) {
-    if (survivesRegions(shard.members())) {
-      return Optional.empty();
+    List<NodeId> next = shard.members();
+    for (int moves = 0; moves < next.size() && !survivesRegions(next); moves++) {
+      List<NodeId> before = next;
+      NodeId crowded = mostSuperfluous(before);
+      List<NodeId> staying = before.stream().filter(any -> !any.equals(crowded)).toList();
+      next =
+          best(map, staying, allowed(shard).and(any -> !shard.members().contains(any)))
+              .map(target -> replaced(before, crowded, target))
+              .orElse(before);
     }
-    NodeId crowded = mostSuperfluous(shard.members());
-    return best(map, others(shard, crowded), allowed(shard).and(any -> !any.equals(crowded)))
-        .map(next -> replaced(shard.members(), crowded, next))
-        .filter(this::survivesRegions)
-        .flatMap(next -> possible(shard, next));
+    return survivesRegions(next) && !next.equals(shard.members())
+        ? possible(shard, next)
+        : Optional.empty();
   }
 
   /// A node's replica of a shard goes to a node of the same region that has no more to bear than
@@ -244,10 +249,15 @@ public final class Planner {
 
   /// A shard comes to meet its policy, if it does not and can.
   Optional<Order> conform(Shard shard) {
+    // A dead member that stays may leave the next configuration without a majority.
+    return conform(shard, shard.members())
+        .or(() -> conform(shard, shard.members().stream().filter(isUp).toList()));
+  }
+
+  private Optional<Order> conform(Shard shard, List<NodeId> mayStay) {
     return policy(shard)
         .filter(policy -> complaint(policy, shard.members()).isPresent())
-        .flatMap(policy -> meeting(policy, shard.members(), allowed(shard)))
-        .filter(next -> next.stream().noneMatch(node -> isAvoided.test(shard.shard().id(), node)))
+        .flatMap(policy -> meeting(policy, mayStay, allowed(shard)))
         .flatMap(next -> possible(shard, next));
   }
 
@@ -423,14 +433,15 @@ public final class Planner {
 
   // ---- choosing
 
-  /// Whom to give a replica: a region that has none, then who is nearest to the other members, then
-  /// who has least to bear.
+  /// The server for a new replica. It prefers a region that has none, then free space, then a short
+  /// distance to the other members, then a low load.
   private Optional<NodeId> best(ClusterMap planned, List<NodeId> others, Predicate<NodeId> may) {
     return map.nodes().values().stream()
         .filter(node -> node.state() == State.IN && isUp.test(node.id()) && may.test(node.id()))
         .filter(node -> !others.contains(node.id()))
         .min(
             Comparator.<Node>comparingLong(node -> inRegion(others, node.region()))
+                .thenComparing(node -> spareBytes(node.id()) <= 0)
                 .thenComparingLong(node -> farness(node.region(), others))
                 .thenComparingDouble(node -> weight(planned, node.id())))
         .map(Node::id);

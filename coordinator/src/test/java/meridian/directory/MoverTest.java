@@ -83,11 +83,27 @@ class MoverTest {
   void aSplitForAPolicyAvoidsAFullServer() throws Refused {
     Key prefix = Key.utf8("x");
     wantFiveReplicas(prefix);
-    reports = new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>(Map.of(n(4), 0L)));
+    reports = new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>(Map.of(n(4), 9L)));
     List<NodeId> founders =
         new Planner(map, any -> true, reports)
-            .founders(map.shard(S2).orElseThrow(), KeyRange.prefix(prefix), 0);
+            .founders(map.shard(S2).orElseThrow(), KeyRange.prefix(prefix), 10);
     assertEquals(nodes(1, 2, 3, 5, 6), founders.stream().sorted().toList());
+  }
+
+  @Test
+  void aDrainPrefersAServerWithFreeSpace() {
+    reports = new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>(Map.of(n(4), 0L)));
+    assertEquals(new Order(S0, 0, nodes(1, 5, 3)), next(0));
+  }
+
+  @Test
+  void balancingSpreadsThreeReplicasThatShareARegion() {
+    var region = map.node(n(1)).orElseThrow().region();
+    for (int i : List.of(2, 3)) {
+      map = map.with(new ClusterMap.Node(n(i), region, new HostPort("h" + i, 1), i, State.IN));
+    }
+    map = map.with(new Automation(Duration.ZERO, true));
+    assertEquals(nodes(1, 4, 5), next(0).members().stream().sorted().toList());
   }
 
   private void wantFiveReplicas(Key prefix) {
