@@ -258,6 +258,8 @@ public final class Planner {
     return policy(shard)
         .filter(policy -> complaint(policy, shard.members()).isPresent())
         .flatMap(policy -> meeting(policy, mayStay, allowed(shard)))
+        // An order that only removes replicas must yield too, although it has no target.
+        .filter(next -> next.stream().allMatch(allowed(shard)))
         .flatMap(next -> possible(shard, next));
   }
 
@@ -467,12 +469,13 @@ public final class Planner {
         .sum();
   }
 
-  /// The dead first, then whose region has most.
+  /// The member to remove: a dead one, then one of the most crowded region, then a full one.
   private NodeId mostSuperfluous(List<NodeId> members) {
     return members.stream()
         .max(
             Comparator.<NodeId>comparingInt(node -> isUp.test(node) ? 0 : 1)
                 .thenComparingLong(node -> inRegion(members, region(node)))
+                .thenComparing(node -> spareBytes(node) <= 0)
                 .thenComparingInt(members::indexOf))
         .orElseThrow();
   }

@@ -106,6 +106,42 @@ class MoverTest {
     assertEquals(nodes(1, 4, 5), next(0).members().stream().sorted().toList());
   }
 
+  @Test
+  void aStalledRemovalOfReplicasYieldsToOtherShards() {
+    wantOneReplica();
+    assertEquals(new Order(S0, 0, nodes(1)), next(0));
+    assertEquals(WITHDRAWAL, next(2 * PATIENCE_MILLIS));
+    assertEquals(S0, next(2 * PATIENCE_MILLIS).shard());
+    assertEquals(WITHDRAWAL, next(5 * PATIENCE_MILLIS));
+    assertEquals(S1, next(5 * PATIENCE_MILLIS).shard());
+  }
+
+  @Test
+  void aStalledReplacementIsRetriedBeforeARemovalOfReplicas() {
+    wantOneReplica();
+    map = map.with(new Automation(Duration.ofMillis(REPLACE_AFTER_MILLIS), false));
+    map = map.with(S1, Maps.configuration(1, 1)).with(S2, Maps.configuration(1, 1));
+    down.add(n(2));
+    next(0);
+    assertEquals(WITHDRAWAL, next(REPLACE_AFTER_MILLIS));
+    assertEquals(DRAIN, next(REPLACE_AFTER_MILLIS));
+    assertEquals(WITHDRAWAL, next(2 * PATIENCE_MILLIS));
+    assertEquals(DRAIN, next(2 * PATIENCE_MILLIS + Mover.REST_MILLIS));
+  }
+
+  @Test
+  void aPolicyRemovesTheReplicaOfAFullServer() {
+    wantOneReplica();
+    reports = new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>(Map.of(n(1), 0L)));
+    assertEquals(new Order(S0, 0, nodes(2)), next(0));
+  }
+
+  private void wantOneReplica() {
+    var policy = new Policy(Key.EMPTY, List.of(), 1, false);
+    map = Maps.ofServers(4);
+    map = map.with(map.wishes().with(Key.EMPTY, Optional.of(policy)));
+  }
+
   private void wantFiveReplicas(Key prefix) {
     map = Maps.ofServers(6);
     map = map.with(map.wishes().with(prefix, Optional.of(new Policy(prefix, List.of(), 5, false))));
