@@ -223,7 +223,9 @@ public final class HostedNode {
 
   private static String replaceIt(NodeId self) {
     return ("The cluster has changed since it was created, so an empty disk cannot take the number"
-            + " %1$s. Move the data directory away, and start the server with --replaces %1$s")
+            + " %1$s. If this server has the only replica of a shard, keep the data directory: put a"
+            + " complete copy back, or save what is readable to another disk. Otherwise move it"
+            + " away, and start the server with --replaces %1$s")
         .formatted(self);
   }
 
