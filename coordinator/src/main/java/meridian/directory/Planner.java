@@ -144,7 +144,11 @@ public final class Planner {
     List<NodeId> next = shard.members();
     for (int moves = 0; moves < next.size() && !survivesRegions(next); moves++) {
       List<NodeId> before = next;
-      NodeId crowded = mostSuperfluous(before);
+      NodeId crowded =
+          mostSuperfluous(
+              before.stream()
+                  .filter(any -> 2 * inRegion(before, region(any)) >= before.size())
+                  .toList());
       List<NodeId> staying = before.stream().filter(any -> !any.equals(crowded)).toList();
       next =
           best(map, staying, allowed(shard).and(any -> !shard.members().contains(any)))

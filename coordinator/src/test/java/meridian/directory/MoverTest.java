@@ -91,6 +91,26 @@ class MoverTest {
   }
 
   @Test
+  void aPolicyDropsADeadMemberThatWouldLeaveNoMajority() {
+    map = Maps.ofServers(4);
+    var regions = nodes(3, 4).stream().map(id -> map.node(id).orElseThrow().region()).toList();
+    map =
+        map.with(
+            map.wishes().with(Key.EMPTY, Optional.of(new Policy(Key.EMPTY, regions, 1, false))));
+    down.add(n(3));
+    assertEquals(nodes(4), next(0).members());
+  }
+
+  @Test
+  void spreadingLeavesADeadMemberOfAnUncrowdedRegion() {
+    var region = map.node(n(1)).orElseThrow().region();
+    map = map.with(new ClusterMap.Node(n(2), region, new HostPort("h2", 1), 2, State.IN));
+    map = map.with(new Automation(Duration.ZERO, true));
+    down.add(n(3));
+    assertEquals(nodes(1, 4, 3), next(0).members());
+  }
+
+  @Test
   void aDrainPrefersAServerWithFreeSpace() {
     reports = new Reports(new TreeMap<>(), Distances.UNKNOWN, new TreeMap<>(Map.of(n(4), 0L)));
     assertEquals(new Order(S0, 0, nodes(1, 5, 3)), next(0));
