@@ -75,6 +75,7 @@ public record Enrollment(Host host, LocalMap local) {
   private ClusterMap joined(
       ClusterMap map, Candidate candidate, Function<ClusterMap, Optional<NodeId>> replaces)
       throws Refused {
+    candidate.checkRetry(map);
     Optional<NodeId> lost = replaces.apply(map);
     return lost.isPresent()
         ? Succession.replacing(map, lost.get(), candidate, host::isUp)

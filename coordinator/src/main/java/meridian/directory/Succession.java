@@ -19,7 +19,17 @@ public final class Succession {
   /// A server that asks to join.
   ///
   /// @param number that it asks for, or `NodeId.NONE` for the next
-  public record Candidate(RegionId region, HostPort address, long disk, NodeId number) {}
+  public record Candidate(RegionId region, HostPort address, long disk, NodeId number) {
+    /// Refuses a repeated request that names another region than the map has recorded.
+    public void checkRetry(ClusterMap map) throws Refused {
+      Optional<Node> joined = map.ofDisk(disk).filter(node -> !node.region().equals(region));
+      if (joined.isPresent()) {
+        throw new Refused(
+            "this data directory has already joined as %s in %s: start it with --region %2$s"
+                .formatted(joined.get().id(), joined.get().region()));
+      }
+    }
+  }
 
   /// The map with a new server in the place of `lost`, or of the server that has replaced `lost`
   /// since. So one command line serves for each loss of the same machine's disk.

@@ -93,4 +93,16 @@ class SuccessionTest {
     return String.valueOf(
         assertThrows(Refused.class, () -> replace(three(), lost, machine, 40)).getMessage());
   }
+
+  @Test
+  void aRepeatedJoinMustNameTheSameRegion() throws Refused {
+    ClusterMap joined = Maps.ofServers(4);
+    var server = joined.node(n(4)).orElseThrow();
+    new Succession.Candidate(server.region(), server.address(), server.disk(), NodeId.NONE)
+        .checkRetry(joined);
+    var moved =
+        new Succession.Candidate(new RegionId("r9"), server.address(), server.disk(), NodeId.NONE);
+    String refusal = assertThrows(Refused.class, () -> moved.checkRetry(joined)).getMessage();
+    assertTrue(refusal.contains("--region r4"), refusal);
+  }
 }
