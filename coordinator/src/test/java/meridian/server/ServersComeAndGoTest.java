@@ -281,6 +281,17 @@ class ServersComeAndGoTest {
   }
 
   @Test
+  void aJoinDoesNotEraseUnreadableStores() throws Exception {
+    found(1);
+    stop("n1");
+    for (String store : List.of("log", "state")) {
+      Files.write(folder.resolve("n1/" + store + "/data.mdb"), new byte[8192]);
+    }
+    assertThrows(StoreUnusable.class, () -> start("n1", joining(2)));
+    assertTrue(Files.exists(folder.resolve("n1/FORMAT")));
+  }
+
+  @Test
   void aCopyOfARunningServerIsRefusedAndStops() throws Exception {
     found(1);
     start("n2", joining(2));

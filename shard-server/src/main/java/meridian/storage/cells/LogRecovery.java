@@ -117,8 +117,8 @@ final class LogRecovery {
           "The log in "
               + place
               + " has a record of no known kind. If a newer version wrote it, start that. Otherwise"
-              + " it is damaged: move the data directory away and start again. The node gets"
-              + " everything from the others, once all of them are up.");
+              + " it is damaged: "
+              + StoreUnusable.START_EMPTY);
     }
   }
 

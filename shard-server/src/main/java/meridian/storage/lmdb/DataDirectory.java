@@ -131,8 +131,13 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /// A first start writes the format last. An unreadable store is half-created before that, and
+  /// damaged afterwards.
   private static boolean hasUsedStore(Path path) {
-    return STORES.stream().anyMatch(store -> new LmdbFile(path.resolve(store)).isUsed());
+    boolean hasFormat = Files.exists(path.resolve(FORMAT_FILE));
+    return STORES.stream()
+        .map(store -> new LmdbFile(path.resolve(store)))
+        .anyMatch(hasFormat ? LmdbFile::mayBeUsed : LmdbFile::isUsed);
   }
 
   /// Frees a directory for a node of any number, if no node has stored anything in it: a start that
@@ -301,7 +306,8 @@ public final class DataDirectory implements AutoCloseable {
     }
     sync(unfinished);
     sync(path);
-    if (!hasUsedStore(path)) {
+    // The damaged stores have moved, so an unreadable one is half-created.
+    if (STORES.stream().noneMatch(store -> new LmdbFile(path.resolve(store)).isUsed())) {
       makeStores(path);
     }
     Files.move(unfinished, path.resolve(ASIDE_FOLDER), StandardCopyOption.ATOMIC_MOVE);
@@ -488,10 +494,7 @@ public final class DataDirectory implements AutoCloseable {
   private static void check(Path path, Identity identity) throws IOException {
     Path file = path.resolve(IDENTITY_FILE);
     if (!Files.exists(file)) {
-      throw new StoreUnusable(
-          file
-              + " is missing. Put it back, or move the directory away and start again: the node gets"
-              + " everything from the others, once all of them are up.");
+      throw new StoreUnusable(file + " is missing. Put it back, or " + StoreUnusable.START_EMPTY);
     }
     String found = Files.readString(file);
     if (!found.equals(identityText(identity))) {

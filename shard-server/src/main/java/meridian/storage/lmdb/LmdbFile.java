@@ -74,10 +74,19 @@ final class LmdbFile {
 
   /// Whether it holds anything, as far as it can be read.
   boolean isUsed() {
+    return holdsData(/* ifUnreadable= */ false);
+  }
+
+  /// Whether it holds anything, or cannot be read.
+  boolean mayBeUsed() {
+    return holdsData(/* ifUnreadable= */ true);
+  }
+
+  private boolean holdsData(boolean ifUnreadable) {
     try {
       return Files.exists(path) && check().mainRoot() != NO_ROOT;
     } catch (StoreUnusable unreadable) {
-      return false;
+      return ifUnreadable;
     }
   }
 
@@ -118,10 +127,7 @@ final class LmdbFile {
       return check.of(new FailingDisk(file::read, pause));
     } catch (NoSuchFileException missing) {
       throw new StoreUnusable(
-          path
-              + " is missing. Put it back, or move the data directory away and start again: the"
-              + " node gets everything from the others, once all of them are up.",
-          missing);
+          path + " is missing. Put it back, or " + StoreUnusable.START_EMPTY, missing);
     } catch (FileSystemException refused) {
       throw new StoreUnusable(
           "Cannot open " + path + " (" + refused.getReason() + "). Check its owner and the disk.",

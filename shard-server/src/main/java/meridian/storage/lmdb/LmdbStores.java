@@ -117,9 +117,8 @@ public final class LmdbStores {
       new LmdbFile(folder).checkPages();
       throw new StoreUnusable(
           Objects.requireNonNullElse(failure.getCause(), failure).getMessage()
-              + ". All of its file can be read, so the next start may do better. If it does not, move"
-              + " the data directory away: the node gets everything from the others, once all of"
-              + " them are up.",
+              + ". All of its file can be read, so the next start may do better. If it does not, "
+              + StoreUnusable.START_EMPTY,
           failure);
     } catch (RuntimeException refused) {
       cells.close();
