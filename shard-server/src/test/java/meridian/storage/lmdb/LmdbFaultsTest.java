@@ -351,6 +351,27 @@ class LmdbFaultsTest {
     }
   }
 
+  /// Power was lost before the headers of a new store were synced.
+  @ParameterizedTest
+  @ValueSource(strings = {"log", "state"})
+  void aTornStoreOfAnInterruptedReplacementIsCreatedAgain(String store) throws IOException {
+    storeMuch();
+    Path aside = directory.setAside("a page");
+    directory.close();
+    Path oldFile = aside.resolve(store + "/data.mdb");
+    Path oldCopy = Files.copy(oldFile, folder.resolve("copy"));
+    Files.move(aside, folder.resolve("damaged.new"));
+    Files.write(folder.resolve(store + "/data.mdb"), new byte[4096]);
+
+    directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
+    assertTrue(directory.isReplacement());
+    assertEquals(-1, Files.mismatch(oldCopy, oldFile));
+    try (var opened = new Closing(LmdbStores.open(directory, SMALL, true))) {
+      assertTrue(opened.stores.log().recovered().isEmpty());
+      assertEquals(Optional.empty(), opened.stores.state().tables(SHARD));
+    }
+  }
+
   /// An older version knows nothing of replacements, and may have begun with the new stores.
   @Test
   void aReplacementThatIsInUseIsKept() throws IOException {
