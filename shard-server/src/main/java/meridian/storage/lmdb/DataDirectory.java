@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -281,6 +283,7 @@ public final class DataDirectory implements AutoCloseable {
       // Whoever can write this has the disk that the directory is on: it is not just gone.
       Path unfinished = Files.createDirectories(path.resolve(ASIDE_FOLDER + UNFINISHED));
       write(unfinished, ASIDE_REASON, reason(damage));
+      sync(path);
       replaceStores(path);
       return aside;
     } catch (IOException failure) {
@@ -357,6 +360,7 @@ public final class DataDirectory implements AutoCloseable {
       if (!Files.exists(path.resolve(FORMAT_FILE))) {
         make(path, identity);
       }
+      sync(path); // A process that was killed may have left a rename unsynced.
       SortedMap<Feature, String> features = features(path);
       check(path, identity);
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {
@@ -372,10 +376,15 @@ public final class DataDirectory implements AutoCloseable {
   private static Path made(Path where) throws IOException {
     if (Files.notExists(where)) {
       var ownerOnly = PosixFilePermissions.fromString("rwx------");
+      List<Path> missing = new ArrayList<>();
+      for (Path at = where.toAbsolutePath();
+          at != null && Files.notExists(at);
+          at = at.getParent()) {
+        missing.add(at);
+      }
       Files.createDirectories(where, PosixFilePermissions.asFileAttribute(ownerOnly));
-      Path parent = where.toAbsolutePath().getParent();
-      if (parent != null) {
-        sync(parent);
+      for (Path created : missing) {
+        sync(Objects.requireNonNull(created.getParent()));
       }
     }
     if (!Files.isDirectory(where)) {
@@ -414,10 +423,10 @@ public final class DataDirectory implements AutoCloseable {
     if (!strange.isEmpty()) {
       throw notEmpty(path, strange);
     }
-    if (new LmdbFile(path.resolve(LOG_FOLDER)).isUsed()) {
+    if (hasUsedStore(path)) {
       throw new StoreUnusable(
           path
-              + " holds a node's log, and its file "
+              + " holds a node's log or state, and its file "
               + FORMAT_FILE
               + " is missing. Put that back, or name an empty directory.");
     }

@@ -77,14 +77,14 @@ final class LmdbFile {
     return holdsData(/* ifUnreadable= */ false);
   }
 
-  /// Whether it holds anything, or cannot be read.
+  /// Whether it holds anything, is missing, or cannot be read.
   boolean mayBeUsed() {
     return holdsData(/* ifUnreadable= */ true);
   }
 
   private boolean holdsData(boolean ifUnreadable) {
     try {
-      return Files.exists(path) && check().mainRoot() != NO_ROOT;
+      return check().mainRoot() != NO_ROOT;
     } catch (StoreUnusable unreadable) {
       return ifUnreadable;
     }

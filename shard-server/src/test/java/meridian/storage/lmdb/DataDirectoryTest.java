@@ -117,6 +117,15 @@ class DataDirectoryTest {
   }
 
   @Test
+  void aDirectoryWithAMissingStoreIsNotClearedForAJoin() throws IOException {
+    Path nested = folder.resolve("a/b/data");
+    DataDirectory.open(nested, NODE).close();
+    Files.delete(nested.resolve("log/data.mdb"));
+    assertThrows(StoreUnusable.class, () -> DataDirectory.clearUnused(nested));
+    assertTrue(Files.exists(nested.resolve("FORMAT")));
+  }
+
+  @Test
   void refusesADirectoryWhoseIdentityIsLost() throws IOException {
     DataDirectory.open(folder, NODE).close();
     Files.delete(folder.resolve("IDENTITY"));

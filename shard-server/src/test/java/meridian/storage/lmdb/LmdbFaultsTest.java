@@ -351,6 +351,18 @@ class LmdbFaultsTest {
     }
   }
 
+  @Test
+  void aUsedStateIsKeptWhenTheFormatAndTheLogAreLost() throws IOException {
+    storeMuch();
+    directory.close();
+    Files.delete(folder.resolve("FORMAT"));
+    Files.write(folder.resolve("log/data.mdb"), new byte[8192]);
+    String refusal =
+        assertThrows(StoreUnusable.class, () -> DataDirectory.open(folder, LmdbStoresTest.NODE))
+            .getMessage();
+    assertTrue(refusal.contains("FORMAT is missing"), refusal);
+  }
+
   /// Power was lost before the headers of a new store were synced.
   @ParameterizedTest
   @ValueSource(strings = {"log", "state"})
