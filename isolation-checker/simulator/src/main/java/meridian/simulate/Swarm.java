@@ -3,6 +3,7 @@ package meridian.simulate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.participant.Budgets;
 import meridian.participant.Settings;
 import meridian.paxos.Timing;
@@ -21,6 +22,7 @@ public final class Swarm {
   private static final int BUSY_PERCENT = 3;
   private static final int LITTLE_MEMORY_PERCENT = 25;
   private static final long IDLE_ENTRY_BYTES = 64;
+  private static final long NEAR_ROUND_TRIP_MICROS = 80 * MILLIS;
 
   private Swarm() {}
 
@@ -41,7 +43,7 @@ public final class Swarm {
         full.delaysMicros(),
         full.layout(),
         memory(
-            tuning(full.tuning(), full.roundTripMicrosMax(), chance),
+            tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), chance),
             full.roundTripMicrosMax(),
             chance.split("memory")),
         chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
@@ -52,8 +54,16 @@ public final class Swarm {
         true);
   }
 
+  /// Every node polls the map, and a poll may wait at the leader for a round trip. Between distant
+  /// regions, polls alone would keep a queue of two full and starve reads of the whole map.
+  private static int fewWaiters(Plan plan) {
+    long pollers =
+        Stream.concat(plan.servers().stream(), plan.coordinators().stream()).distinct().count();
+    return 2 + (plan.roundTripMicrosMax() > NEAR_ROUND_TRIP_MICROS ? (int) pollers : 0);
+  }
+
   /// Limits grow with the distances, or no transaction could end within them.
-  private static Tuning tuning(Tuning full, long roundTripMicros, Chance chance) {
+  private static Tuning tuning(Tuning full, long roundTripMicros, int fewWaiters, Chance chance) {
     Settings usual = full.settings();
     long txnMillisMax = chance.pick(List.of(1_000L, 3_000L)) + 15 * roundTripMicros / MILLIS;
     Budgets budgets = budgets(chance.split("budgets"), roundTripMicros);
@@ -70,7 +80,7 @@ public final class Swarm {
                 ? 1_500L
                 : chance.pick(List.of(1_500L, 1_500L, usual.snapshotMillis())),
             usual.aheadMillisMax(),
-            chance.pick(List.of(2, usual.waitersMax())),
+            chance.pick(List.of(fewWaiters, usual.waitersMax())),
             chance.pick(List.of(8 + (int) (roundTripMicros / (10 * MILLIS)), usual.unappliedMax())),
             txnMillisMax,
             budgets);
@@ -113,7 +123,7 @@ public final class Swarm {
 
   /// Each page takes a round trip, and a node has five seconds to read the whole map.
   static Budgets budgets(Chance chance, long roundTripMicros) {
-    int scale = roundTripMicros > 80 * MILLIS ? 5 : 1;
+    int scale = roundTripMicros > NEAR_ROUND_TRIP_MICROS ? 5 : 1;
     Budgets base = Budgets.DEFAULT;
     return new Budgets(
         chance.pick(List.of(2 * scale, 5 * scale, base.scanKeysMax())),

@@ -3,9 +3,12 @@ package meridian.simulate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import meridian.sim.Chance;
 import org.junit.jupiter.api.Test;
 
 /// Short runs with tiny limits. More seeds by `meridian simulate --swarm --minutes 10`.
@@ -34,6 +37,24 @@ class SwarmTest {
   @Test
   void oneSeedIsOneRun() {
     assertEquals(run(9).trace(), run(9).trace());
+  }
+
+  @Test
+  void pollsOfTheMapCannotFillTheQueueOfADistantDirectory() {
+    int nearMin = Integer.MAX_VALUE;
+    for (long seed = 1; seed <= 200; seed++) {
+      Chance chance = new Chance(seed);
+      Plan full = Plan.draw(chance, Plan.Scale.SWARM, Optional.empty(), Optional.empty(), Set.of());
+      int waiters = Swarm.of(full, chance).tuning().settings().waitersMax();
+      if (full.roundTripMicrosMax() > 80_000) {
+        var pollers = new HashSet<>(full.servers());
+        pollers.addAll(full.coordinators());
+        assertTrue(waiters > pollers.size(), waiters + " places for " + pollers);
+      } else {
+        nearMin = Math.min(nearMin, waiters);
+      }
+    }
+    assertEquals(2, nearMin);
   }
 
   @Test
