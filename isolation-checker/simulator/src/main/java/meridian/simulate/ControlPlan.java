@@ -56,7 +56,9 @@ record ControlPlan(
     return new ControlPlan(
         Founding.mapOf(servers, layout),
         layout,
-        Swarm.memory(tuning, 2 * farMicros, chance.split("memory")),
+        // An episode may set a clock bound, and a node needs a second to flush twenty shards.
+        Swarm.memory(
+            tuning, (2 * farMicros + SECONDS) / ClockBound.CLOSE_MICROS, chance.split("memory")),
         farMicros,
         chance.percent(20),
         mix,

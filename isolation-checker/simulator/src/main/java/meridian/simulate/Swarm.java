@@ -36,6 +36,7 @@ public final class Swarm {
   }
 
   static Plan of(Plan full, Chance chance) {
+    Tuning tuning = tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), chance);
     return new Plan(
         full.servers(),
         full.coordinators(),
@@ -43,8 +44,8 @@ public final class Swarm {
         full.delaysMicros(),
         full.layout(),
         memory(
-            tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), chance),
-            full.roundTripMicrosMax(),
+            tuning,
+            (full.roundTripMicrosMax() + 300 * MILLIS) / tuning.settings().closeMicros(),
             chance.split("memory")),
         chance.pick(List.of(30 * MILLIS, 100 * MILLIS, 300 * MILLIS)),
         full.mixesLevels(),
@@ -101,13 +102,13 @@ public final class Swarm {
 
   /// In some runs a few entries fill a node (rule M7). Small flushes shrink the retained log too,
   /// so that followers need the archive (rule M13).
-  static Tuning memory(Tuning usual, long roundTripMicros, Chance chance) {
+  ///
+  /// @param idleEntries how many entries an idle shard has in flight or waiting for a flush; those
+  ///   must not fill a node
+  static Tuning memory(Tuning usual, long idleEntries, Chance chance) {
     if (!chance.percent(LITTLE_MEMORY_PERCENT)) {
       return usual;
     }
-    // The entries of idle shards, in flight or waiting for a flush, must not fill a node.
-    long heldMicros = roundTripMicros + 300 * MILLIS;
-    long idleBytes = IDLE_ENTRY_BYTES * (heldMicros / usual.settings().closeMicros());
     return new Tuning(
         usual.timing(),
         usual.settings(),
@@ -118,7 +119,7 @@ public final class Swarm {
         usual.clockOffsetMillisMax(),
         usual.fastPath(),
         usual.placement(),
-        idleBytes + chance.pick(List.of(64L, 128L, 512L)));
+        IDLE_ENTRY_BYTES * idleEntries + chance.pick(List.of(64L, 128L, 512L)));
   }
 
   /// Each page takes a round trip, and a node has five seconds to read the whole map.

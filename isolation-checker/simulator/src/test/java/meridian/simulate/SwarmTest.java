@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 import meridian.sim.Chance;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +56,17 @@ class SwarmTest {
       }
     }
     assertEquals(2, nearMin);
+  }
+
+  /// An episode may set a clock bound, under which an idle shard logs 40 entries per second.
+  @Test
+  void controlRunsHaveMemoryForTheEntriesOfAClockBound() {
+    long smallest =
+        LongStream.rangeClosed(1, 200)
+            .map(seed -> ControlPlan.draw(new Chance(seed)).tuning().bufferBytes())
+            .min()
+            .orElseThrow();
+    assertTrue(smallest >= 40 * 64 && smallest < 4_096, smallest + " bytes");
   }
 
   @Test
