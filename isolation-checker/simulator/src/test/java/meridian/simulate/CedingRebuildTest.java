@@ -302,8 +302,11 @@ class CedingRebuildTest {
     run.split();
     run.awaitEndOfPlan();
     run.loseMajority();
-    // The client hears the outcome from the other shard.
-    run.drop((from, to, m) -> m instanceof CoordinatorMessage.Status s && s.shard().equals(S2));
+    // The client hears the outcome from the other shard. An heir without the write would abort the
+    // attempt if it answered first.
+    List<ShardId> silent = isVoteReplicated ? List.of(S2) : List.of(S2, NEW);
+    run.drop(
+        (from, to, m) -> m instanceof CoordinatorMessage.Status s && silent.contains(s.shard()));
     List.of(NEW, S2).forEach(run::rebuild);
     run.await(result);
     run.drop((from, to, m) -> false);
