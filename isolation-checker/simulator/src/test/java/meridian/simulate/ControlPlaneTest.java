@@ -503,7 +503,11 @@ class ControlPlaneTest {
           operator.pause(3 * SECONDS);
           var rebuilt = operator.ask(n(5), server -> server.admin().rebuild(S0)).orElseThrow();
           assertEquals(nodes(1, 4), rebuilt.lost());
-          operator.pause(4 * SECONDS);
+          operator.await(
+              "the merge of the map of n5",
+              () ->
+                  Rebuilds.generation(operator.map()) == 1
+                      && !Rebuilds.awaitedServers(operator.map()).contains(n(5)));
           assertTrue(Rebuilds.awaitedServers(operator.map()).contains(n(2)));
           cluster.world().machine(n(2)).boot();
           nodes(1, 4).forEach(operator::joinInPlaceOf);
