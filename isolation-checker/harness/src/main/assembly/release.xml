@@ -18,11 +18,12 @@
       <includes>
         <include>LICENSE</include>
         <include>README.md</include>
+        <include>%regex[docs/.*\.(md|svg)]</include>
         <include>pom.xml</include>
         <include>.mvn/*.config</include>
         <include>.mvn/*.java</include>
         <include>.ci/simulations/pom.xml</include>
-        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?(pom\.xml|[^/]*\.(md|svg))]</include>
+        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?pom\.xml]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(java|kt|clj|proto)]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(txt|csv|sql|xml|properties|jsonl|gz|zst)]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*/META-INF/(services/[^/]*|spring\.factories)]</include>

@@ -61,7 +61,7 @@ public final class Survivors {
     if (canElect()) {
       throw new Refused(
           ("a majority of %s answers: `meridian admin replace` loses nothing, but needs a leader."
-                  + " If the shard elects none, see \"A majority is lost\" in RECOVERY.md")
+                  + " If the shard elects none, see \"A majority is lost\" in docs/operate/recovery.md")
               .formatted(id));
     }
     List<NodeId> candidates = candidates();

@@ -34,7 +34,7 @@ import meridian.txn.ClientMessage;
 public final class Logins implements Authenticator, Gate {
   private static final String STALE =
       "this node has not heard lately who the users are: try another one, or again. If s0 has lost"
-          + " its majority, see \"No administrator can log in\" in RECOVERY.md";
+          + " its majority, see \"No administrator can log in\" in docs/operate/recovery.md";
 
   private static final String BASIC = "Basic ";
   private static final String MAC = "HmacSHA256";

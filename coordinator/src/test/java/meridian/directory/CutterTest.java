@@ -262,7 +262,7 @@ class CutterTest {
   void onlyAShardWithoutAMajorityIsRebuilt() throws Refused {
     down.addAll(nodes(1));
     refuses(() -> planner().rebuild(S1), "loses nothing");
-    refuses(() -> planner().rebuild(S1), "RECOVERY.md");
+    refuses(() -> planner().rebuild(S1), "docs/operate/recovery.md");
     down.addAll(nodes(2));
     assertEquals(nodes(3), planner().rebuild(S1).members());
     down.addAll(nodes(3));

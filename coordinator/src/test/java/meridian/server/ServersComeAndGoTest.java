@@ -355,7 +355,8 @@ class ServersComeAndGoTest {
     stop("n1", "n2", "n3");
     founder(1);
     String refusal = run(new AdminCommand(), "rebuild s0 --force-data-loss");
-    assertTrue(refusal.contains("\"No administrator can log in\" in RECOVERY.md"), refusal);
+    assertTrue(
+        refusal.contains("\"No administrator can log in\" in docs/operate/recovery.md"), refusal);
 
     stop("n1");
     Path format = folder.resolve("n1/FORMAT");

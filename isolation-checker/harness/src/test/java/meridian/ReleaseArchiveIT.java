@@ -50,6 +50,7 @@ class ReleaseArchiveIT {
               ".ci",
               ".mvn",
               "coordinator",
+              "docs",
               "isolation-checker",
               "pom.xml",
               "shard-server",

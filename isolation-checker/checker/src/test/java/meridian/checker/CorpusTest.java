@@ -46,7 +46,7 @@ class CorpusTest {
       List.of("elle-cli/jepsen-long-fork.edn", "polysi/non_cc.yaml");
 
   /// Where the verdicts that differ are listed, each with its reason.
-  private static final Path EXPLAINED = Path.of("CORPUS.md");
+  private static final Path EXPLAINED = Path.of("../../docs/checker/corpus.md");
 
   private int compared;
 

@@ -13,7 +13,7 @@ class PageTest {
   void theExampleIsAHistoryThatHolds() throws IOException {
     String example =
         "builder.begin(\"t1\", 3, 10).append(\"k\", 5).readList(\"k\", 5).timestamp(31).commit(25);";
-    assertTrue(Files.readString(Path.of("README.md")).contains(example));
+    assertTrue(Files.readString(Path.of("../../docs/checker/reference.md")).contains(example));
     var builder = new HistoryBuilder();
     builder.begin("t1", 3, 10).append("k", 5).readList("k", 5).timestamp(31).commit(25);
     var report = Checker.check(builder.build(), Options.of(Level.STRICT_SERIALIZABLE));

@@ -88,8 +88,8 @@ class CertificateRotationIT {
 
   private static List<String> stepsOfTheManual() throws IOException {
     Path page =
-        Stream.of("../../coordinator", "coordinator")
-            .map(place -> Path.of(place, "CERTIFICATES.md"))
+        Stream.of("../../docs", "docs")
+            .map(place -> Path.of(place, "operate/certificates.md"))
             .filter(Files::exists)
             .findFirst()
             .orElseThrow();

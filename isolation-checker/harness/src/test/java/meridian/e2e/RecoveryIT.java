@@ -33,8 +33,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// Runs every command of `RECOVERY.md`, section by section, after the disaster that it is for. Only
-/// the ports are changed. A process has the name of its data directory, or of its command.
+/// Runs every command of `docs/operate/recovery.md`, section by section, after the disaster that it
+/// is for. Only the ports are changed. A process has the name of its data directory, or of its
+/// command.
 @Timeout(400)
 class RecoveryIT {
   private static final String PROGRAM = "./meridian ";
@@ -110,8 +111,8 @@ class RecoveryIT {
 
   private void readPage() throws IOException {
     Path page =
-        Stream.of("../../coordinator", "coordinator")
-            .map(place -> Path.of(place, "RECOVERY.md"))
+        Stream.of("../../docs", "docs")
+            .map(place -> Path.of(place, "operate/recovery.md"))
             .filter(Files::exists)
             .findFirst()
             .orElseThrow();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Does what the page says of a secured cluster, word for word but for the ports.
 @Timeout(120)
 class SecureClusterIT {
-  private static final Path PAGE = Path.of("..", "..", "coordinator", "README.md");
+  private static final Path PAGE = Path.of("../../docs/operate/deploy.md");
   private static final String COMMAND = "    ./meridian ";
   private static final String ADDRESS = "    meridian://";
   private static final int UNAVAILABLE = 69;

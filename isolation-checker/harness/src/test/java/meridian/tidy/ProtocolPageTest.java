@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// the page is one that nobody can look up.
 class ProtocolPageTest {
   private static final Path ROOT = Path.of("..", "..");
-  private static final Path PAGE = ROOT.resolve("shard-server/PROTOCOL.md");
+  private static final Path PAGE = ROOT.resolve("docs/internals/protocol.md");
 
   private static final int NAMES_LEAST = 60;
   private static final int CITATIONS_LEAST = 300;

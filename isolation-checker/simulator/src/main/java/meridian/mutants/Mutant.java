@@ -5,7 +5,7 @@ import java.util.Optional;
 /// One deliberate mistake in one place of one production class.
 ///
 /// @param name says what the mutant does wrong
-/// @param rule of PROTOCOL.md that it breaks
+/// @param rule of docs/internals/protocol.md that it breaks
 /// @param type the class, by its full name
 /// @param find the text in its source, which occurs once
 /// @param replace what stands there instead

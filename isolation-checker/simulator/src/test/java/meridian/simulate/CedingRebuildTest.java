@@ -267,7 +267,8 @@ class CedingRebuildTest {
     play(S2, run -> assertEquals(Optional.of(ONE), commitAcrossALostCession(run, true)));
   }
 
-  /// The limit that RECOVERY.md states. The survivor has the same vote as in the test above.
+  /// The limit that docs/operate/recovery.md states. The survivor has the same vote as in the test
+  /// above.
   @Test
   void aVoteThatOnlyTheSurvivorHadCommitsTheOtherHalf() {
     play(S2, run -> assertEquals(Optional.empty(), commitAcrossALostCession(run, false)));

@@ -43,8 +43,8 @@ import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
 /// What each kind of read and each level costs when nothing goes wrong and nobody is in the way:
-/// the table of `txn-client/CONSISTENCY.md`, printed. One client and one coordinator stand in the
-/// first of three regions; each of two shards is led from another of the other two.
+/// the table of `docs/benchmarks.md`, printed. One client and one coordinator stand in the first of
+/// three regions; each of two shards is led from another of the other two.
 class CostsTest {
   private static final Value VALUE = Value.utf8("v");
 

@@ -78,7 +78,7 @@ class HalfAppliedTest {
         });
   }
 
-  /// The limit that RECOVERY.md states.
+  /// The limit that docs/operate/recovery.md states.
   @Test
   void anAutomaticRetryRepeatsTheAppliedHalf() {
     play(

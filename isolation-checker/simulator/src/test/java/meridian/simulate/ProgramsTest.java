@@ -296,7 +296,7 @@ class ProgramsTest {
   }
 
   /// 64 clients in two regions move something between ten keys. These are the figures of
-  /// `coordinator/PROGRAMS.md`.
+  /// `docs/benchmarks.md`.
   @Test
   void whereAllWantTheSameKeysProgramsDoManyTimesAsMuch() {
     Pace interactive = new Pace(HOT_KEYS);
@@ -331,7 +331,7 @@ class ProgramsTest {
   }
 
   /// Four clients with interactive transactions beside 60 others, which do the same in the same way
-  /// or by programs. These are the figures of `txn-client/CONSISTENCY.md`.
+  /// or by programs. These are the figures of `docs/benchmarks.md`.
   @Test
   void besideProgramsInteractiveTransactionsComeThrough() {
     long seconds = duration(30);

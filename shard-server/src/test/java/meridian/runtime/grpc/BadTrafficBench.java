@@ -13,8 +13,7 @@ import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 
 /// Sends a node of its own several heaps of unfinished messages, on connections that stay open, and
-/// prints how long another client's messages take meanwhile. coordinator/SECURITY.md has the
-/// command.
+/// prints how long another client's messages take meanwhile. docs/benchmarks.md has the command.
 class BadTrafficBench {
   private static final NodeId CLIENT = new NodeId(-1);
   private static final int CONNECTIONS = 300;

@@ -19,7 +19,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Runs transactions on lists against PostgreSQL, and records what they saw in the form that the
-/// checker reads. One file that needs nothing but a driver: see CHECK-YOUR-OWN.md.
+/// checker reads. One file that needs nothing but a driver: see docs/checker/tutorial.md.
 ///
 ///     java -cp postgresql.jar RecordJdbc.java URL LEVEL FILE
 ///

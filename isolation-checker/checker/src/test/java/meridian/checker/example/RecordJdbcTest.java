@@ -38,7 +38,7 @@ class RecordJdbcTest {
 
   @Test
   void thePageShowsLinesThatAreRead() throws IOException {
-    var page = Files.readAllLines(Path.of("CHECK-YOUR-OWN.md"));
+    var page = Files.readAllLines(Path.of("../../docs/checker/tutorial.md"));
     var examples = page.stream().filter(line -> line.startsWith("{")).toList();
     assertEquals(3, examples.size());
     assertEquals(6, read(examples.toArray(String[]::new)).operations());
