@@ -117,6 +117,26 @@
       </dependency>
       <dependency>
         <groupId>dev.meridian</groupId>
+        <artifactId>meridian-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.meridian</groupId>
+        <artifactId>meridian-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.meridian</groupId>
+        <artifactId>meridian-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.meridian</groupId>
+        <artifactId>meridian-harness</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.meridian</groupId>
         <artifactId>meridian-simulator</artifactId>
         <version>${project.version}</version>
       </dependency>

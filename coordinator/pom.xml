@@ -10,92 +10,15 @@
     <version>0.1.0</version>
   </parent>
 
-  <artifactId>meridian-coordinator</artifactId>
-  <packaging>jar</packaging>
-  <name>Meridian: coordinator</name>
-  <description>Commit coordinator, and the server, dev and bench mains.</description>
+  <artifactId>meridian-coordination</artifactId>
+  <packaging>pom</packaging>
+  <name>Meridian: coordination</name>
+  <description>The coordinator, and the server, command line and distribution that are built on it.</description>
 
-  <dependencies>
-    <dependency>
-      <groupId>dev.meridian</groupId>
-      <artifactId>meridian-wire</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.meridian</groupId>
-      <artifactId>meridian-shard-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.meridian</groupId>
-      <artifactId>meridian-shell</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.meridian</groupId>
-      <artifactId>meridian-checker</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-  </dependencies>
-
-  <profiles>
-    <!-- The launcher builds without tests, and then there is no archive of them. -->
-    <profile>
-      <id>with-tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.meridian</groupId>
-          <artifactId>meridian-shard-server</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.meridian</groupId>
-          <artifactId>meridian-client</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
-
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The tests, which the bank of mutants runs. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <modules>
+    <module>core</module>
+    <module>server</module>
+    <module>cli</module>
+    <module>dist</module>
+  </modules>
 </project>

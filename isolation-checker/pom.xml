@@ -19,5 +19,6 @@
     <module>checker</module>
     <module>simulator</module>
     <module>harness</module>
+    <module>bench</module>
   </modules>
 </project>

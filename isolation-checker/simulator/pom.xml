@@ -24,7 +24,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>
-      <artifactId>meridian-coordinator</artifactId>
+      <artifactId>meridian-server</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.meridian</groupId>
@@ -64,6 +64,25 @@
         <dependency>
           <groupId>dev.meridian</groupId>
           <artifactId>meridian-coordinator</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.meridian</groupId>
+          <artifactId>meridian-server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.meridian</groupId>
+          <artifactId>meridian-cli</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.meridian</groupId>
+          <artifactId>meridian-cli</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

@@ -1,5 +1,5 @@
 import java.nio.file.Path;
-import meridian.server.ClusterFile;
+import meridian.config.ClusterFile;
 
 /// Prints where the server places each shard's replicas: `java -cp LIBRARIES Placement.java FILE`
 /// with a cluster file.

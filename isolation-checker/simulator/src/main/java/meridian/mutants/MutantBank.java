@@ -21,7 +21,9 @@ public final class MutantBank {
   /// Modules whose classes may be mutated.
   private static final List<String> SOURCES =
       List.of(
-          "coordinator/src/main/java",
+          "coordinator/cli/src/main/java",
+          "coordinator/core/src/main/java",
+          "coordinator/server/src/main/java",
           "shard-server/src/main/java",
           "txn-client/backup/src/main/java",
           "txn-client/client/src/main/java");

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import meridian.client.grpc.GrpcTransport;
 import meridian.model.AbortReason;
 import meridian.model.NodeId;
 import meridian.txn.Session;

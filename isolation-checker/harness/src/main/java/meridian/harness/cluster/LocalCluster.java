@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import meridian.config.ClusterFile;
 import meridian.dev.DevCluster;
 import meridian.dev.DevPlan;
 import meridian.model.Key;
@@ -15,7 +16,6 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.paxos.FastPath;
 import meridian.runtime.Cluster;
-import meridian.server.ClusterFile;
 
 /// Nodes in this process, each in a region of its own, on real files and streams; without the
 /// delays of the wide area.

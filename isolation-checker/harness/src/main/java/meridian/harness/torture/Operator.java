@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import meridian.cli.admin.AdminCommand;
 import meridian.harness.torture.Servers.Server;
-import meridian.server.AdminCommand;
 import meridian.server.ExitCode;
 import picocli.CommandLine;
 

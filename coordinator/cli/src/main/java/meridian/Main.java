@@ -1,0 +1,136 @@
+package meridian;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.backup.BackupCommand;
+import meridian.backup.ExportCommand;
+import meridian.backup.ImportCommand;
+import meridian.backup.RestoreCommand;
+import meridian.cli.CertCommand;
+import meridian.cli.CoordinatorCommand;
+import meridian.cli.ServerCommand;
+import meridian.cli.admin.AdminCommand;
+import meridian.cli.admin.InitUsersCommand;
+import meridian.client.Version;
+import meridian.dev.DevCommand;
+import meridian.shell.ShellCommand;
+import meridian.shell.Style;
+import meridian.shell.sql.SqlCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `meridian`: the command that every other is a subcommand of.
+///
+/// It ends with 0 when all went well, with 64 when it was called wrongly, and with 74 when its
+/// output could not be written; what else a number means, each subcommand says.
+@Command(
+    name = "meridian",
+    description = "A sharded, geo-distributed, transactional key-value store.",
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.ReleaseVersion.class,
+    exitCodeOnInvalidInput = Main.USAGE)
+public final class Main implements Runnable {
+  /// The exit code of a call that makes no sense (`EX_USAGE` of sysexits).
+  public static final int USAGE = 64;
+
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          DevCommand.class,
+          ServerCommand.class,
+          CoordinatorCommand.class,
+          AdminCommand.class,
+          CertCommand.class,
+          InitUsersCommand.class,
+          ShellCommand.class,
+          SqlCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          ExportCommand.class,
+          ImportCommand.class,
+          QuickStart.class);
+
+  /// Commands of modules that depend on this one. The release has all of them.
+  private static final List<String> TOOLS =
+      List.of(
+          "meridian.bench.BenchCommand",
+          "meridian.simulate.SimulateCommand",
+          "meridian.explore.ExploreCommand",
+          "meridian.checker.cli.CheckCommand",
+          "meridian.checker.cli.VerifyCertificateCommand",
+          "meridian.harness.torture.TortureCommand",
+          "meridian.harness.soak.SoakCommand");
+
+  @Spec private CommandSpec spec;
+
+  public static void main(String[] args) {
+    Typed.here(args)
+        .complaint()
+        .ifPresent(
+            complaint -> {
+              System.err.println("meridian: " + complaint);
+              System.exit(USAGE);
+            });
+    if (!Style.isWanted(System.getenv())) {
+      System.setProperty("picocli.ansi", "false"); // which knows of NO_COLOR only
+    }
+    Output output = Output.standard();
+    PrintWriter out = new PrintWriter(System.out, true, System.out.charset());
+    int code = commandLine(args).setOut(out).execute(args);
+    out.flush();
+    output.complaint().ifPresent(complaint -> System.err.println("meridian: " + complaint));
+    System.exit(output.exitCode(code));
+  }
+
+  /// The command that the arguments name, or else the whole tree. To read the options of all would
+  /// take a quarter of a shell's start.
+  static CommandLine commandLine(String... args) {
+    List<Class<?>> all =
+        Stream.concat(COMMANDS.stream(), TOOLS.stream().flatMap(Main::load)).toList();
+    List<Class<?>> named =
+        all.stream()
+            .filter(
+                command ->
+                    args.length > 0 && command.getAnnotation(Command.class).name().equals(args[0]))
+            .toList();
+    CommandLine line = new CommandLine(new Main());
+    (named.isEmpty() ? all : named).forEach(line::addSubcommand);
+    return line.setParameterExceptionHandler(Main::refuse);
+  }
+
+  private static Stream<Class<?>> load(String tool) {
+    try {
+      return Stream.of(Class.forName(tool, false, Main.class.getClassLoader()));
+    } catch (ClassNotFoundException notInstalled) {
+      return Stream.empty();
+    }
+  }
+
+  /// Says what is wrong and where help is, as the help itself would push that off the screen.
+  private static int refuse(ParameterException wrong, String[] args) {
+    CommandLine command = wrong.getCommandLine();
+    PrintWriter err = command.getErr();
+    err.println(wrong.getMessage());
+    CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+    err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
+    err.flush();
+    return USAGE;
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "Which command?");
+  }
+
+  /// Prints the version that the build put into `version.properties`.
+  static final class ReleaseVersion implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"meridian " + Version.CURRENT};
+    }
+  }
+}

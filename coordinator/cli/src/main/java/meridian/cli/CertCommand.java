@@ -1,0 +1,410 @@
+package meridian.cli;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
+import meridian.cert.Rotation;
+import meridian.config.BadConfig;
+import meridian.config.ClusterFile;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.runtime.Cluster;
+import meridian.server.ExitCode;
+import meridian.tls.Identity;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/// `meridian cert`: what a cluster needs for TLS.
+@Command(
+    name = "cert",
+    description = {
+      "Makes the certificates that a cluster and its clients need for TLS.",
+      "",
+      "The cluster's authority signs them. Keep its key, ca.key, away from servers: it can sign"
+          + " a certificate for any node or user. Only renew, revoke and rotate overwrite files."
+    },
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  meridian cert ca --cluster cluster.yaml",
+      "  meridian cert node --cluster cluster.yaml",
+      "  meridian cert node --region oregon --host 10.0.0.9 edge",
+      "  meridian cert client ana",
+      "  meridian cert user ada --days 30",
+      "  meridian cert renew node1",
+      "  meridian cert revoke ada",
+      "  meridian cert rotate begin"
+    })
+public final class CertCommand implements Runnable {
+  private static final String AUTHORITY_DAYS = "3650";
+  private static final String DAYS = "1825";
+
+  @Option(
+      names = "--in",
+      scope = ScopeType.INHERIT,
+      paramLabel = "DIR",
+      description = "The folder of the authority and of what it signs (${DEFAULT-VALUE}).",
+      defaultValue = "certs")
+  private Path folder = Path.of("certs");
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "say what to do: ca, node, client, user, renew, revoke or rotate");
+  }
+
+  /// `meridian cert ca`.
+  @Command(
+      name = "ca",
+      description = "Makes the authority of a cluster.",
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int ca(
+      @Option(
+              names = "--cluster",
+              required = true,
+              paramLabel = "FILE",
+              description = "The cluster file.")
+          Path cluster,
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "How long it is good (${DEFAULT-VALUE}).",
+              defaultValue = AUTHORITY_DAYS)
+          int days) {
+    return make(
+        () -> {
+          Authority.create(folder, ClusterFile.read(cluster).name(), Validity.ofDays(days));
+          say("ca", "the authority");
+        });
+  }
+
+  /// `meridian cert node`.
+  @Command(
+      name = "node",
+      description = {
+        "Makes certificates for servers and coordinators.",
+        "With --cluster, one for each server of that file, or of that file and region. Otherwise one for"
+            + " whichever node of a region shows it."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int node(
+      @Option(names = "--cluster", paramLabel = "FILE", description = "The cluster file.")
+          Optional<Path> cluster,
+      @Option(names = "--region", paramLabel = "REGION", description = "Where the node stands.")
+          Optional<String> region,
+      @Option(
+              names = "--node",
+              paramLabel = "N",
+              description =
+                  "Without --cluster: good only for the server that joins with this number.")
+          Optional<Long> number,
+      @Option(
+              names = "--host",
+              split = ",",
+              paramLabel = "HOST",
+              description =
+                  "A name or an address at which others find it; several with commas. This machine's own"
+                      + " are always among them.")
+          List<String> hosts,
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "How long it is good (${DEFAULT-VALUE}).",
+              defaultValue = DAYS)
+          int days,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "NAME",
+              description = "What to call its files, without --cluster.")
+          Optional<String> name) {
+    List<String> named = hosts == null ? List.of() : hosts;
+    boolean isOne = region.isPresent() && name.isPresent();
+    if (cluster.isPresent() == isOne || (cluster.isPresent() && name.isPresent())) {
+      throw new ParameterException(
+          spec.commandLine(), "want --cluster FILE, or --region REGION --host HOST NAME");
+    }
+    if (number.isPresent() && !(isOne && new NodeId(number.get()).isServer())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--node wants a number from 1 to " + NodeId.SERVER_MAX + ", --region and a NAME");
+    }
+    for (String host : named) {
+      HostPort.complaintAbout(host)
+          .ifPresent(
+              what -> {
+                throw new ParameterException(spec.commandLine(), "--host: " + what);
+              });
+    }
+    return make(
+        () -> {
+          Authority authority = Authority.open(folder);
+          if (isOne) {
+            authority.signNode(name.get(), region.get(), number, named, Validity.ofDays(days));
+            say(name.get(), "a node in " + region.get());
+            return;
+          }
+          List<Cluster.Member> nodes =
+              ClusterFile.read(cluster.orElseThrow()).nodes().stream()
+                  .filter(node -> region.isEmpty() || node.region().name().equals(region.get()))
+                  .toList();
+          if (nodes.isEmpty()) {
+            throw new IllegalArgumentException("the cluster has no nodes in " + region.orElse(""));
+          }
+          signAll(authority, nodes, named, days);
+        });
+  }
+
+  /// Whoever renews some of them has put only those aside.
+  private void signAll(
+      Authority authority, List<Cluster.Member> nodes, List<String> hosts, int days)
+      throws IOException {
+    Optional<FileAlreadyExistsException> there = Optional.empty();
+    int made = 0;
+    for (Cluster.Member node : nodes) {
+      try {
+        say(
+            authority.signNode(node, hosts, Validity.ofDays(days)),
+            node.id() + " in " + node.region());
+        made++;
+      } catch (FileAlreadyExistsException kept) {
+        there = Optional.of(kept);
+      }
+    }
+    if (made == 0 && there.isPresent()) {
+      throw there.get();
+    }
+  }
+
+  /// `meridian cert client`.
+  @Command(
+      name = "client",
+      description = "Makes a certificate for a client.",
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int client(
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "How long it is good (${DEFAULT-VALUE}).",
+              defaultValue = DAYS)
+          int days,
+      @Parameters(paramLabel = "NAME", description = "Who it is, and what to call the files.")
+          String name) {
+    return make(
+        () -> {
+          Authority.open(folder).signClient(name, Validity.ofDays(days));
+          say(name, "the client " + name);
+        });
+  }
+
+  /// `meridian cert user`.
+  @Command(
+      name = "user",
+      description = "Makes a certificate whose holder logs in as a user, without a password.",
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int user(
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "How long it is good (${DEFAULT-VALUE}).",
+              defaultValue = DAYS)
+          int days,
+      @Parameters(paramLabel = "NAME", description = "The user, and what to call the files.")
+          String name) {
+    return make(
+        () -> {
+          Authority.open(folder).signUser(name, Validity.ofDays(days));
+          say(name, "the user " + name);
+        });
+  }
+
+  /// `meridian cert renew`.
+  @Command(
+      name = "renew",
+      description = {
+        "Makes another key and certificate for whoever has these files, in their place.",
+        "Running processes read them within seconds, and connections stay."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int renew(
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "How long they are valid (default: as long as before).")
+          Optional<Integer> days,
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "NAME",
+              description = "What the files are called, such as node1.")
+          List<String> names) {
+    return make(
+        () -> {
+          Authority authority = Authority.open(folder);
+          names.forEach(authority::certificate); // a mistyped name changes nothing
+          for (String name : names) {
+            Identity holder =
+                days.isPresent()
+                    ? authority.renew(name, Validity.ofDays(days.get()))
+                    : authority.renew(name);
+            say(
+                name,
+                "again for %s, valid until %s, signed by %s"
+                    .formatted(
+                        holder,
+                        authority.certificate(name).getNotAfter().toInstant(),
+                        authority.name()));
+          }
+          warnAbout(authority, names);
+        });
+  }
+
+  private void warnAbout(Authority signer, List<String> renewed) {
+    PrintWriter err = spec.commandLine().getErr();
+    Instant end = signer.certificate().getNotAfter().toInstant();
+    if (renewed.stream()
+        .anyMatch(name -> signer.certificate(name).getNotAfter().toInstant().isAfter(end))) {
+      err.printf(
+          "meridian: the authority expires first, at %s: replace it by then with `meridian cert rotate`%n",
+          end);
+    }
+    signer
+        .successor()
+        .ifPresent(
+            newer ->
+                err.printf(
+                    "meridian: ca.crt also has the newer %s, but ca.key is the old key: see `meridian cert rotate --help`%n",
+                    newer.getSubjectX500Principal().getName()));
+    err.flush();
+  }
+
+  /// `meridian cert revoke`.
+  @Command(
+      name = "revoke",
+      description = {
+        "Adds certificates to the revocation list, ca.crl.",
+        "Copy that file beside ca.crt on every node. Within seconds a node then closes the"
+            + " connections of these certificates, and refuses new ones. To give the holder a new"
+            + " certificate, renew it afterwards."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int revoke(
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "NAME",
+              description =
+                  "What the files are called, which includes the certificates before a renewal; or the path of a file with certificates.")
+          List<String> names) {
+    return make(
+        () -> {
+          Authority authority = Authority.open(folder);
+          for (String name : names) {
+            for (X509Certificate revoked : authority.revoke(name)) {
+              print(
+                  "revoked %s, serial number %x"
+                      .formatted(
+                          revoked.getSubjectX500Principal().getName(), revoked.getSerialNumber()));
+            }
+          }
+          print("Copy %s beside ca.crt on every node.".formatted(folder.resolve("ca.crl")));
+        });
+  }
+
+  /// The steps of a [Rotation], as they are typed.
+  enum Step {
+    begin,
+    renew,
+    finish
+  }
+
+  /// `meridian cert rotate`.
+  @Command(
+      name = "rotate",
+      description = {
+        "Replaces the authority while the cluster runs, in three steps.",
+        "",
+        "  begin   creates the new authority, and adds it to ca.crt",
+        "  renew   renews every certificate in the folder with the new authority",
+        "  finish  removes the old authority from ca.crt",
+        "",
+        "After each step, copy the changed files to every node and client."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int rotate(
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "For begin: how long the new authority is valid (${DEFAULT-VALUE}).",
+              defaultValue = AUTHORITY_DAYS)
+          int days,
+      @Parameters(paramLabel = "STEP", description = "${COMPLETION-CANDIDATES}.") Step step) {
+    Rotation rotation = new Rotation(folder);
+    Path trusted = folder.resolve("ca.crt");
+    return make(
+        () ->
+            print(
+                switch (step) {
+                  case begin ->
+                      "%s now also trusts %s.%nCopy it to every node and client, then run `meridian cert rotate renew`."
+                          .formatted(trusted, rotation.begin(Validity.ofDays(days)).name());
+                  case renew ->
+                      "%s now signs.%nCopy each certificate and key to its holder, then run `meridian cert rotate finish`."
+                          .formatted(rotation.renew(name -> say(name, "renewed")).name());
+                  case finish ->
+                      "%s now trusts %s, and no longer the old authority.%nCopy it to every node and client."
+                          .formatted(trusted, rotation.finish().name());
+                }));
+  }
+
+  /// What a command does.
+  private interface Making {
+    void run() throws IOException, BadConfig;
+  }
+
+  private int make(Making making) {
+    PrintWriter err = spec.commandLine().getErr();
+    try {
+      making.run();
+      return ExitCode.OK;
+    } catch (FileAlreadyExistsException there) {
+      err.println("meridian: " + there.getFile() + " is there already, and nothing is overwritten");
+      return ExitCode.CANNOT_CREATE;
+    } catch (IllegalArgumentException wrong) {
+      err.println("meridian: " + wrong.getMessage());
+      return ExitCode.USAGE;
+    } catch (IOException | BadConfig failure) {
+      return ExitCode.report(failure, err);
+    }
+  }
+
+  private void say(String name, String whose) {
+    Path files = folder.resolve(name);
+    print("%s.crt, %s.key: %s".formatted(files, files, whose));
+  }
+
+  private void print(String line) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+}

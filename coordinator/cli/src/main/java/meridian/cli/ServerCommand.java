@@ -1,0 +1,128 @@
+package meridian.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import meridian.config.BadConfig;
+import meridian.config.JoinKeys;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.identity.Dismissal;
+import meridian.server.ExitCode;
+import meridian.server.Joining;
+import meridian.server.Logging;
+import meridian.storage.StoreUnusable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `meridian server`: a node of a cluster as a process.
+@Command(
+    name = "server",
+    description = {
+      "Runs one node of a cluster: replicas of shards, and a coordinator that answers clients.",
+      "",
+      "A node's configuration is a YAML file (node, cluster, data, listen, health, ...); each of its"
+          + " keys but tuning can also be given as a variable, MERIDIAN_LISTEN for listen, and most"
+          + " as a flag."
+          + " Without certificates it listens on loopback only. SIGTERM stops it."
+    },
+    mixinStandardHelpOptions = true,
+    exitCodeListHeading = "%nEnds with%n",
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_USAGE,
+      ExitCode.HELP_UNAVAILABLE,
+      ExitCode.HELP_INTERNAL,
+      ExitCode.HELP_CANNOT_CREATE,
+      ExitCode.HELP_IO,
+      ExitCode.HELP_CONFIG
+    },
+    exitCodeOnInvalidInput = ExitCode.USAGE)
+public final class ServerCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private Flags flags;
+
+  @Option(names = "--node", paramLabel = "N", description = "Which of the cluster's nodes this is.")
+  private Optional<String> node = Optional.empty();
+
+  @Option(names = "--data", paramLabel = "DIR", description = "The node's data directory.")
+  private Optional<String> data = Optional.empty();
+
+  @Option(
+      names = "--join",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where a running server listens, or several with commas: this one joins their cluster. It wants"
+              + " --region, --listen and --data, and gets the next number or that of --node.")
+  private Optional<String> join = Optional.empty();
+
+  @Option(
+      names = "--replaces",
+      paramLabel = "NODE",
+      description =
+          "The lost server, such as n3, whose replicas this one takes over; or 'auto' for the server"
+              + " that had this address. It applies only to an empty data directory, so it can stay"
+              + " in a unit file. With --cluster and --node, the server replaces itself if it must,"
+              + " and always if it is named and --join has a server outside the cluster file.")
+  private Optional<String> replaces = Optional.empty();
+
+  @Option(names = "--region", paramLabel = "NAME", description = "Where a new server stands.")
+  private Optional<String> region = Optional.empty();
+
+  @Option(
+      names = "--clock-fault",
+      hidden = true,
+      paramLabel = "FILE",
+      description = "For tests: how wrong the wall clock is, in milliseconds; on loopback only.")
+  private Optional<String> clockFault = Optional.empty();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try {
+      Overlay told =
+          flags.told(
+              Map.of(
+                  "node",
+                  node,
+                  "data",
+                  data,
+                  "clock-fault",
+                  clockFault,
+                  JoinKeys.JOIN,
+                  join,
+                  JoinKeys.REGION,
+                  region,
+                  JoinKeys.REPLACES,
+                  replaces));
+      if (flags.printConfig() && Joining.isDue(told)) {
+        throw new BadConfig(
+            List.of(
+                "--print-config: this server gets its configuration when it joins: start it once without this option"));
+      }
+      Logging.toStandardError(); // reading certificates may log
+      Joining.joinIfTold(told);
+      NodeConfig config = NodeConfig.server(told);
+      try {
+        return Launch.run(config, flags.printConfig(), spec);
+      } catch (Dismissal dismissal) {
+        if (dismissal.reason() != Dismissal.Reason.EMPTY_DISK
+            || !NodeConfig.isSelfReplacingFounder(told)) {
+          throw dismissal;
+        }
+      }
+      spec.commandLine()
+          .getOut()
+          .printf("meridian: %s has lost its disk, and joins under a new number%n", config.title())
+          .flush();
+      Joining.replaceFounder(told, config);
+      return Launch.run(NodeConfig.server(told), false, spec);
+    } catch (BadConfig | IOException | StoreUnusable | Dismissal failure) {
+      return ExitCode.report(failure, spec.commandLine().getErr());
+    }
+  }
+}

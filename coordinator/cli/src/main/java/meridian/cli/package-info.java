@@ -1,0 +1,3 @@
+/// The commands `server`, `coordinator` and `cert`.
+@org.jspecify.annotations.NullMarked
+package meridian.cli;

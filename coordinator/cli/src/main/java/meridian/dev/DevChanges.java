@@ -1,0 +1,145 @@
+package meridian.dev;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import meridian.client.MeridianException;
+import meridian.config.Contents;
+import meridian.directory.ClusterMap;
+import meridian.directory.Planner;
+import meridian.directory.Refused;
+import meridian.directory.Watched;
+import meridian.host.MapKeeper;
+import meridian.model.Cessions;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.net.HostPort;
+import meridian.runtime.RegionMatrix;
+import meridian.shell.Exit;
+import meridian.shell.KeyText;
+import meridian.shell.ShellError;
+import meridian.shell.Table;
+import meridian.storage.Feature;
+
+/// Adds nodes to an embedded cluster, and moves its replicas and keys, as `meridian admin` does for
+/// servers.
+final class DevChanges {
+  private static final long LOOK_MILLIS = 100;
+  private static final int LOOKS_MAX = 600;
+
+  private interface Change {
+    String make(MapKeeper keeper) throws Refused, IOException;
+  }
+
+  private final DevCluster cluster;
+
+  DevChanges(DevCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  Table add(String name) {
+    return change(
+        keeper -> {
+          RegionId region = new RegionId(name);
+          Optional<RegionMatrix> delays = cluster.plan().delays();
+          if (delays.isPresent() && !delays.get().regions().contains(region)) {
+            throw new Refused(
+                "nobody has measured how far '%s' is: name one of %s"
+                    .formatted(name, delays.get().regions()));
+          }
+          HostPort address = freeAddress();
+          long disk = new SecureRandom().nextLong() | 1;
+          keeper.use(Feature.CONFIGURATIONS);
+          ClusterMap.Node node =
+              keeper.change(map -> map.joined(region, address, disk)).ofDisk(disk).orElseThrow();
+          cluster.add(node);
+          await(() -> keeper.isUp(node.id()));
+          return "%s has joined in %s, at %s".formatted(node.id(), region, address);
+        });
+  }
+
+  private static HostPort freeAddress() throws IOException {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return new HostPort(free.getInetAddress().getHostAddress(), free.getLocalPort());
+    }
+  }
+
+  Table move(ShardId shard, NodeId from, NodeId to) {
+    return change(
+        keeper -> {
+          Planner.Order order = keeper.planner().move(shard, from, to).getFirst();
+          keeper.admin().order(order, false);
+          await(
+              () -> {
+                keeper.order(order);
+                return keeper
+                    .map()
+                    .shard(shard)
+                    .filter(now -> now.configuration() == order.present())
+                    .isEmpty();
+              });
+          return shard + " has its replicas on " + cluster.layout().replicas(shard);
+        });
+  }
+
+  Table drain(NodeId id) {
+    return change(
+        keeper -> {
+          var _ = keeper.planner().drain(List.of(id));
+          keeper.use(Feature.CONFIGURATIONS);
+          keeper.change(map -> map.with(map.node(id).orElseThrow().in(ClusterMap.State.DRAINING)));
+          await(() -> keeper.map().replicasOf(id) == 0);
+          return id + " has no replicas any more";
+        });
+  }
+
+  Table split(ShardId shard, String at) {
+    return change(keeper -> cut(keeper, map -> keeper.cutter(map).split(shard, KeyText.parse(at))));
+  }
+
+  Table merge(ShardId one, ShardId other) {
+    return change(keeper -> cut(keeper, map -> keeper.cutter(map).merge(one, other)));
+  }
+
+  private static String cut(MapKeeper keeper, Watched.Change<ClusterMap, Refused> change)
+      throws Refused {
+    var _ = change.apply(keeper.map()); // A mistake changes nothing.
+    keeper.use(Feature.CESSIONS);
+    Optional<Cessions.Plan> plan =
+        keeper.cut("an operator wants it", change).cuts().cessions().plan();
+    await(() -> !keeper.map().cuts().isChanging());
+    if (plan.isPresent() && keeper.map().cuts().cessions().last().orElseThrow().isWithdrawal()) {
+      throw new Refused(Contents.cession(plan.get()) + ": withdrawn");
+    }
+    return plan.map(made -> keeper.map().shardMap().owner(made.keys().start()))
+        .map(heir -> heir.id() + " has its keys: " + Contents.keys(heir.range()))
+        .orElse("there is nothing to do");
+  }
+
+  private Table change(Change change) {
+    try {
+      return Table.line(
+          change.make(
+              cluster.nodes().stream()
+                  .findFirst()
+                  .orElseThrow(() -> new Refused("no node is up"))
+                  .map()));
+    } catch (Refused | IOException | MeridianException | IllegalArgumentException failure) {
+      throw new ShellError(Exit.FAILED, String.valueOf(failure.getMessage()));
+    }
+  }
+
+  private static void await(BooleanSupplier isDone) throws Refused {
+    for (int look = 0; !isDone.getAsBoolean(); look++) {
+      if (look == LOOKS_MAX) {
+        throw new Refused("it is not done after a minute: \\shards and \\nodes show how far it is");
+      }
+      DevCommands.pauseFor(LOOK_MILLIS);
+    }
+  }
+}

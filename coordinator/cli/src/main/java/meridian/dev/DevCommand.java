@@ -1,0 +1,199 @@
+package meridian.dev;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
+import meridian.config.BadConfig;
+import meridian.history.Recorder;
+import meridian.latency.LatencyPlan;
+import meridian.latency.LatencyRow;
+import meridian.paxos.FastPath;
+import meridian.server.ExitCode;
+import meridian.server.Logging;
+import meridian.shell.ShellOptions;
+import meridian.shell.ShellRunner;
+import meridian.storage.StoreUnusable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `meridian dev`: a whole multi-region cluster in one process, with a shell that can break it.
+@Command(
+    name = "dev",
+    description = {
+      "Starts a whole multi-region cluster in this process, and opens a shell.",
+      "",
+      "Nodes are as real as a server's: their files, their streams on loopback, and on each stream"
+          + " the delay of the wide area between two regions. With -e or standard input it runs"
+          + " commands on a fresh cluster, prints what they answer, and ends."
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeListHeading = "%nEnds with%n",
+    exitCodeList = {
+      " 0:everything worked",
+      " 1:a command can never work as it was given; nothing of it happened",
+      " 2:a transaction did not commit, because of others or of time; nothing of it happened",
+      " 3:nobody said in time whether a transaction committed",
+      " 4:everything worked, but a cas met another value than it expected, and set nothing",
+      "64:it was called wrongly, or a command was not understood",
+      ExitCode.HELP_UNAVAILABLE,
+      ExitCode.HELP_INTERNAL,
+      ExitCode.HELP_CANNOT_CREATE,
+      ExitCode.HELP_IO,
+      ExitCode.HELP_CONFIG
+    },
+    exitCodeOnInvalidInput = ExitCode.USAGE,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  meridian dev",
+      "  meridian dev --regions oregon,iowa,sydney --rtt oregon-sydney=80ms --data ./try",
+      "  meridian dev -e 'put a 1; get a'",
+      "  meridian dev --secure",
+      "  meridian dev --headless --port 7101"
+    })
+public final class DevCommand implements Callable<Integer> {
+  private static final long LEADERS_MILLIS_MAX = 10_000;
+
+  /// All that makes a difference to a measurement.
+  private static final List<String> OF_LATENCY =
+      List.of("--latency", "--regions", "--electorate", "--rtt", "--format", "--color");
+
+  private static final List<String> OF_SHELL = List.of("--execute", "--keep-going", "--record");
+
+  @Spec private CommandSpec spec;
+  @Mixin private DevOptions options;
+  @Mixin private ShellOptions shell;
+
+  @Option(names = "--headless", description = "Only serve; no shell.")
+  private boolean headless;
+
+  @Option(
+      names = "--latency",
+      description = {
+        "Measure commits and reads between the regions, all six that are known if none are named,",
+        "as `simulate --latency` does in virtual time; -o json for a row a line. Takes two minutes."
+      })
+  private boolean latency;
+
+  private int measure() throws InterruptedException {
+    var commandLine = spec.commandLine();
+    try {
+      LatencyPlan.Regions regions = options.measured();
+      FastPath fastPath = options.fastPath();
+      Path folder = Files.createTempDirectory("meridian-latency-");
+      try (Stay stay = new Stay(folder, true, false, Optional.empty())) {
+        stay.endOnSignal(() -> {});
+        Logging.toFile(folder.resolve("dev.log"));
+        List<LatencyRow> rows = DevLatency.table(regions, fastPath, folder, stay);
+        boolean json = shell.wantsJson();
+        rows.forEach(row -> commandLine.getOut().println(json ? row.json() : row.line()));
+        commandLine.getOut().flush();
+        return ExitCode.OK;
+      }
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(commandLine, String.valueOf(wrong.getMessage()));
+    } catch (IOException | UncheckedIOException | StoreUnusable | MeridianException failure) {
+      return ExitCode.report(failure, commandLine.getErr());
+    }
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (latency) {
+      refuse("--latency", option -> !OF_LATENCY.contains(option));
+      return measure();
+    }
+    if (headless) {
+      refuse("--headless", OF_SHELL::contains);
+    }
+    long begun = System.nanoTime();
+    boolean script =
+        !headless
+            && (spec.commandLine().getParseResult().hasMatchedOption("--execute")
+                || !ShellRunner.isTerminal());
+    try {
+      DevPlan plan = options.plan(script);
+      Optional<PrintWriter> out =
+          script ? Optional.empty() : Optional.of(spec.commandLine().getOut());
+      try (Stay stay = new Stay(plan.data(), options.isDataNew(), options.keepsData(script), out)) {
+        // Who only serves is ended by a signal, and not as if something were wrong.
+        stay.endOnSignal(headless ? () -> Runtime.getRuntime().halt(ExitCode.OK) : () -> {});
+        Logging.toFile(plan.data().resolve("dev.log"));
+        if (options.isSecure() && Security.of(plan.data()).isEmpty()) {
+          Security.make(plan.data(), plan.cluster());
+        }
+        DevCluster cluster = stay.start(plan);
+        if (options.keepsData(script)) {
+          Files.writeString(
+              plan.data().resolve(DevOptions.CLUSTER_FILE), cluster.clusterFile().toYaml());
+        }
+        cluster.awaitLeaders(LEADERS_MILLIS_MAX);
+        Optional<Security> security = Security.of(plan.data());
+        if (security.isPresent()) {
+          security.get().addUsers(cluster.nodes().getFirst());
+        }
+        String banner = Banner.of(cluster, (System.nanoTime() - begun) / 1_000_000);
+        return headless ? serve(banner) : openShell(cluster, banner);
+      }
+    } catch (BadConfig
+        | IOException
+        | UncheckedIOException
+        | StoreUnusable
+        | MeridianException failure) {
+      return ExitCode.report(failure, spec.commandLine().getErr());
+    }
+  }
+
+  /// Refuses options that would be ignored: they were meant to do something.
+  private void refuse(String mode, Predicate<String> isIgnored) {
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (isIgnored.test(option.longestName())) {
+        throw new ParameterException(
+            spec.commandLine(),
+            option.longestName() + " does nothing with " + mode + ": leave out one of them");
+      }
+    }
+  }
+
+  private int openShell(DevCluster cluster, String banner) {
+    Optional<Recorder> recorder = shell.recorder();
+    Options how = Options.defaults().withRegion(cluster.members().getFirst().region().name());
+    try (Database database =
+        Meridian.connect(Banner.uri(cluster), recorder.map(how::withRecorder).orElse(how))) {
+      var commandLine = spec.commandLine();
+      return ShellRunner.run(
+          database,
+          new DevCommands(cluster),
+          shell,
+          banner,
+          commandLine.getOut(),
+          commandLine.getErr());
+    } finally {
+      recorder.ifPresent(Recorder::close);
+    }
+  }
+
+  private int serve(String banner) throws InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(banner);
+    out.flush();
+    new CountDownLatch(1).await();
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,166 @@
+package meridian.dev;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
+import meridian.cert.PrivateFile;
+import meridian.client.MeridianException;
+import meridian.config.ClusterFile;
+import meridian.config.TlsConfig;
+import meridian.host.HostedNode;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.runtime.Cluster;
+import meridian.tls.Certificates;
+import meridian.tls.TlsFiles;
+
+/// What a secured cluster of `dev` has besides: certificates, and two users with their passwords,
+/// in a folder among its files. A cluster whose files have that folder is a secured one.
+final class Security {
+  /// Somebody to be, and what he may do, for people.
+  private record Person(String name, boolean isAdmin, List<Grant> grants, String may) {}
+
+  private static final Person ROOT = new Person("root", true, List.of(), "may do everything");
+  private static final List<Person> PEOPLE =
+      List.of(
+          ROOT,
+          new Person(
+              "ada",
+              false,
+              List.of(
+                  new Grant(Right.READ, Key.utf8("price/")),
+                  new Grant(Right.WRITE, Key.utf8("cart/"))),
+              "may read keys that begin with price/, and write those with cart/"));
+
+  private static final int PASSWORD_BYTES = 8;
+  private static final int DAYS = 365;
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long PAUSE_MILLIS = 50;
+
+  private final Path folder;
+
+  private Security(Path folder) {
+    this.folder = folder;
+  }
+
+  /// That of the cluster in a folder, if it is a secured one.
+  static Optional<Security> of(Path data) {
+    return Optional.of(data.resolve("certs")).filter(Files::exists).map(Security::new);
+  }
+
+  /// Makes a cluster a secured one, from its next start on.
+  static void make(Path data, ClusterFile cluster) throws IOException {
+    Validity validity = Validity.ofDays(DAYS);
+    // Whoever is interrupted begins anew: half of it would keep the cluster from starting.
+    Path made = Files.createDirectories(data).resolve("certs.new");
+    Stay.remove(made);
+    Authority authority = Authority.create(made, cluster.name(), validity);
+    for (Cluster.Member node : cluster.nodes()) {
+      authority.signNode(node, List.of(), validity);
+    }
+    for (Person person : PEOPLE) {
+      authority.signClient(person.name, validity);
+      byte[] password = new byte[PASSWORD_BYTES];
+      new SecureRandom().nextBytes(password);
+      Path file = made.resolve(person.name + ".password");
+      PrivateFile.create(file);
+      Files.writeString(file, HexFormat.of().formatHex(password));
+    }
+    Files.move(made, data.resolve("certs"));
+  }
+
+  private TlsFiles files(String name) {
+    return TlsFiles.parse(name, folder);
+  }
+
+  private String password(Person person) {
+    try {
+      return Files.readString(folder.resolve(person.name + ".password")).strip();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /// Makes the certificate of a node that has joined, unless it has one.
+  void sign(Cluster.Member node) throws IOException {
+    if (files("node" + node.id().number()).cert().filter(Files::exists).isEmpty()) {
+      Authority.open(folder).signNode(node, List.of(), Validity.ofDays(DAYS));
+    }
+  }
+
+  /// How the port of a node is protected.
+  TlsConfig tls(NodeId node) {
+    Certificates own = Certificates.open(files("node" + node.number()));
+    return new TlsConfig(Optional.of(own), false);
+  }
+
+  /// Adds the users, unless they are there since an earlier start.
+  ///
+  /// @throws IOException if that cannot be
+  void addUsers(HostedNode node) throws IOException, InterruptedException {
+    long endNanos = System.nanoTime() + PATIENCE_NANOS;
+    for (Person person : PEOPLE) {
+      while (!add(person, node, System.nanoTime() >= endNanos)) {
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      }
+    }
+  }
+
+  /// @param isLast whether to say why not, since there is no time for another attempt
+  /// @return whether it was possible: a busy machine takes a while to start a cluster
+  private boolean add(Person person, HostedNode node, boolean isLast) throws IOException {
+    try {
+      node.addUser(person.name, password(person), person.isAdmin, person.grants);
+      return true;
+    } catch (IOException | MeridianException notYet) {
+      if (isLast) {
+        throw notYet;
+      }
+      return false;
+    }
+  }
+
+  /// The addresses of nodes, with all that lets root in.
+  String uri(String endpoints) {
+    TlsFiles files = files(ROOT.name);
+    return "meridian://%s:%s@%s?ca=%s&cert=%s&key=%s"
+        .formatted(
+            ROOT.name,
+            password(ROOT),
+            endpoints,
+            encoded(files.ca()),
+            encoded(files.cert()),
+            encoded(files.key()));
+  }
+
+  private static String encoded(Optional<Path> file) {
+    return URLEncoder.encode(file.orElseThrow().toString(), StandardCharsets.UTF_8)
+        .replace("+", "%20");
+  }
+
+  /// Who there is, and how to be one of them elsewhere.
+  String banner(String endpoints) {
+    StringBuilder text = new StringBuilder("  Users, all with TLS:\n");
+    for (Person person : PEOPLE) {
+      text.append("    %-5s %s  %s%n".formatted(person.name, password(person), person.may));
+    }
+    Person last = PEOPLE.getLast();
+    return text.append(
+            "  As %s: MERIDIAN_USER=%s MERIDIAN_PASSWORD=%s meridian shell --connect %s --tls %s%n"
+                .formatted(
+                    last.name, last.name, password(last), endpoints, folder.resolve(last.name)))
+        .toString();
+  }
+}

@@ -1,0 +1,504 @@
+package meridian.cli.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
+import meridian.client.Database;
+import meridian.client.Login;
+import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
+import meridian.client.PermanentException;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.host.HostedNode;
+import meridian.http.Health;
+import meridian.jdbc.MeridianDriver;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.net.HostPort;
+import meridian.rights.Users;
+import meridian.runtime.Meter;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.ExitCode;
+import meridian.server.Nodes;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Keys;
+import meridian.sql.catalog.Replacement;
+import meridian.sql.catalog.Truncation;
+import meridian.tls.Certificates;
+import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// Roles, tokens and certificates of users on a server with TLS, by the commands that operators
+/// type.
+@Tag("slow")
+class AccessTest {
+  private static final Validity DAY = Validity.ofDays(1);
+  private static final String HEALTH_TOKEN = "for-prometheus-only";
+
+  private static final StringWriter OUT = new StringWriter();
+  private static final StringWriter ERR = new StringWriter();
+
+  /// By user, so that each has one TLS handshake.
+  private static final Map<String, CommandLine> ADMINS = new HashMap<>();
+
+  @TempDir private static Path folder;
+
+  private static Vertx vertx;
+  private static Authority authority;
+  private static HostedNode node;
+  private static String at;
+  private static HttpClient app;
+
+  private record Said(int code, String out, String err) {
+    String ok() {
+      assertEquals(0, code, err);
+      return out.strip();
+    }
+
+    void refused(String why) {
+      assertEquals(ExitCode.USAGE, code, out + err);
+      assertTrue(err.contains(why), err);
+    }
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    authority = Authority.create(folder, "shop", DAY);
+    authority.signNode("node1", "oregon", Optional.of(1L), List.of(), DAY);
+    authority.signClient("app", DAY);
+    authority.signUser("root", DAY);
+    Files.writeString(folder.resolve("token"), HEALTH_TOKEN + "\n");
+    Path file =
+        Files.writeString(
+            folder.resolve("node.yaml"),
+            """
+        cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: 1}]}
+        node: 1
+        data: data
+        listen: 127.0.0.1:0
+        tls: node1
+        health-tls: true
+        health-token-file: token
+        rights: {audit: audit.log}
+        """);
+    NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
+    vertx = NodeServer.vertx(1);
+    node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    at = "https://127.0.0.1:" + Health.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+    var context = Certificates.open(TlsFiles.parse("app", folder)).current().context();
+    app = HttpClient.newBuilder().sslContext(context).build();
+    run(new CommandLine(new InitUsersCommand()), "app", "").refused("wants its token");
+    assertEquals(
+        200,
+        http("/users/root/init", "Bearer " + HEALTH_TOKEN, "{\"password\": \"correct horse\"}")
+            .statusCode());
+  }
+
+  @AfterAll
+  static void stop() {
+    app.close();
+    node.crash();
+    vertx.close().await();
+  }
+
+  private static Said run(CommandLine command, String certificate, String words) {
+    OUT.getBuffer().setLength(0);
+    ERR.getBuffer().setLength(0);
+    String[] all =
+        Stream.concat(
+                Stream.of(words.split(" ")).filter(word -> !word.isEmpty()),
+                Stream.of("--at", at, "--tls", folder.resolve(certificate).toString()))
+            .toArray(String[]::new);
+    int code = command.setOut(new PrintWriter(OUT)).setErr(new PrintWriter(ERR)).execute(all);
+    return new Said(code, OUT.toString(), ERR.toString());
+  }
+
+  private static Said admin(String who, String words) {
+    return run(
+        ADMINS.computeIfAbsent(who, name -> new CommandLine(new AdminCommand())), who, words);
+  }
+
+  private static void addUser(String name, String rights) throws IOException {
+    authority.signUser(name, DAY);
+    admin("root", "user add " + name + " --no-password " + rights).ok();
+  }
+
+  private static HttpResponse<String> http(String path, String authorization, String body)
+      throws Exception {
+    return app.send(
+        HttpRequest.newBuilder(URI.create(at + path))
+            .header("authorization", authorization)
+            .method(body.isEmpty() ? "GET" : "POST", HttpRequest.BodyPublishers.ofString(body))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static Database connect(String certificate, String login) {
+    return Meridian.connect(
+        "meridian://" + login + "127.0.0.1:" + node.server().port(),
+        Options.defaults().withTls(TlsFiles.parse(certificate, folder)));
+  }
+
+  private static void put(Database db, String key) {
+    db.put(Key.utf8(key), Value.number(1));
+  }
+
+  private static void refused(String why, Executable attempt) {
+    String said = assertThrows(PermanentException.class, attempt).getMessage();
+    assertTrue(said.contains(why), said);
+  }
+
+  @Test
+  void aRoleReachesItsUsersWhileTheyAreConnected() throws Exception {
+    admin("root", "role add clerk --write cart/").ok();
+    addUser("ada", "--role clerk");
+    try (Database ada = connect("ada", "")) {
+      put(ada, "cart/1");
+      refused("may not write", () -> put(ada, "stock/1"));
+      admin("root", "role allow clerk --write stock/").ok();
+      put(ada, "stock/1");
+      admin("root", "role forbid clerk stock/").ok();
+      refused("may not write", () -> put(ada, "stock/1"));
+      assertTrue(admin("root", "user forbid ada cart/").ok().contains("still reaches cart/"));
+      admin("root", "user forbid ada --role clerk").ok();
+      refused("may not write", () -> put(ada, "cart/1"));
+      admin("root", "user allow ada --role clerk").ok();
+      assertTrue(admin("root", "user list").ok().contains("roles clerk"));
+
+      admin("root", "role remove clerk").ok();
+      admin("root", "role add clerk --write cart/").ok();
+      refused("may not write", () -> put(ada, "cart/1"));
+    }
+    assertTrue(admin("root", "role list --format csv").ok().startsWith("name,read,write,"));
+  }
+
+  @Test
+  void theAdministratorOfAPrefixGivesRightsBelowItAndNothingElse() throws Exception {
+    addUser("bea", "--admin-of team/");
+    addUser("cyd", "");
+    admin("bea", "user allow cyd --write team/a").ok();
+    try (Database cyd = connect("cyd", "")) {
+      put(cyd, "team/a1");
+      admin("cyd", "user allow bea --read team/a").refused("not an administrator");
+      admin("bea", "user forbid cyd team/a").ok();
+      refused("may not write", () -> put(cyd, "team/a1"));
+    }
+    for (String other :
+        List.of(
+            "user allow bea --read team/ --read tea",
+            "user allow bea --read team/ --role clerk",
+            "user forbid cyd cart/",
+            "user remove cyd",
+            "token add root",
+            "user list")) {
+      admin("bea", other).refused("not an administrator");
+    }
+  }
+
+  @Test
+  void aTokenStandsForThePasswordUntilItIsRevoked() throws Exception {
+    addUser("dan", "--write d");
+    String token = admin("dan", "token add dan --for 2d").ok();
+    String header = new Login("dan", token).authorization();
+    assertEquals(403, http("/tokens/dan/add", header, "{\"millis\": 9}").statusCode());
+    refused("is wrong", () -> connect("app", "root:" + token + "@"));
+    try (Database dan = connect("app", "dan:" + token + "@")) {
+      put(dan, "d");
+      refused("may not write", () -> put(dan, "e"));
+      JsonArray own = new JsonArray(admin("dan", "token list --format json").ok());
+      admin("dan", "token revoke dan " + own.getJsonObject(0).getString("id")).ok();
+      refused("log in again", () -> put(dan, "d"));
+    }
+    assertEquals(401, http("/tokens", header, "").statusCode());
+    assertFalse(Files.readString(folder.resolve("audit.log")).contains(token));
+  }
+
+  @Test
+  void anOpenConnectionEndsWithItsTokenAndGoesOnWithARenewedCertificate() throws Exception {
+    admin("root", "user add eli --no-password --write e").ok();
+    authority.signUser("eli", DAY);
+    int seconds = 2;
+    while (!outlivesLogins(seconds)) {
+      seconds *= 2;
+    }
+  }
+
+  /// @return false if a busy machine did not connect within their time
+  private static boolean outlivesLogins(int seconds) throws Exception {
+    Instant end = Instant.now().plusSeconds(seconds).truncatedTo(ChronoUnit.SECONDS);
+    String token = admin("root", "token add eli --for " + seconds + "s").ok();
+    Instant endOfBoth = Instant.now().plusSeconds(seconds);
+    authority.renew("eli", new Validity(DAY.from(), end));
+    boolean isConnected = false;
+    try (Database byToken = connect("app", "eli:" + token + "@");
+        Database byCertificate = connect("eli", "")) {
+      long streams = node.counters().get(Meter.STREAMS_OPENED);
+      isConnected = true;
+      authority.renew("eli", DAY);
+      Thread.sleep(Duration.between(Instant.now(), endOfBoth));
+      refused("expired", () -> put(byToken, "e"));
+      put(byCertificate, "e");
+      assertTrue(node.counters().get(Meter.STREAMS_OPENED) > streams);
+    } catch (MeridianException | IllegalArgumentException failure) {
+      if (isConnected || Instant.now().isBefore(end)) {
+        throw failure;
+      }
+      return false;
+    }
+    refused("the token of user eli expired", () -> connect("app", "eli:" + token + "@"));
+    return true;
+  }
+
+  @Test
+  void onlyTheCertificateOfAnExistingUserLogsIn() throws Exception {
+    admin("root", "user add app --no-password --admin").ok();
+    refused("give a name and a password", () -> connect("app", ""));
+    authority.signUser("gone", DAY);
+    refused("there is no user gone", () -> connect("gone", ""));
+  }
+
+  @Test
+  void whatCannotBeIsNamedAndChangesNothing() {
+    Optional<Users> before = node.people().store().users();
+    run(new CommandLine(new InitUsersCommand()), "root", "").refused("has users already");
+    admin("root", "user add fay --no-password --role typo").refused("there is no role typo");
+    admin("root", "role add r --read 0xabc").refused("two hexadecimal digits");
+    admin("root", "role add r --read " + "k".repeat(4097)).refused("4097 bytes");
+    admin("root", "role add a/b").refused("'a/b' cannot be a name");
+    admin("root", "token add root --for 367d").refused("366d");
+    assertEquals(before, node.people().store().users());
+  }
+
+  @Test
+  void usersChangeTheirOwnPasswordWithTheCurrentOneOnly() throws Exception {
+    Path first = Files.writeString(folder.resolve("first"), "first password");
+    admin("root", "user add ivy --password-file " + first).ok();
+    String change = "{\"password\": \"second password\"}";
+    String token =
+        new JsonObject(
+                http("/tokens/ivy/add", basic("ivy", "first password"), "{\"millis\": 60000}")
+                    .body())
+            .getString("token");
+    assertEquals(403, http("/users/ivy/password", basic("ivy", token), change).statusCode());
+    authority.signUser("ivy", DAY);
+    assertTrue(
+        admin("ivy", "user password ivy --password-file " + first)
+            .err()
+            .contains("the current one"));
+    assertEquals(
+        403, http("/users/root/password", basic("ivy", "first password"), change).statusCode());
+
+    assertEquals(
+        200, http("/users/ivy/password", basic("ivy", "first password"), change).statusCode());
+    assertEquals(200, http("/tokens", basic("ivy", "second password"), "").statusCode());
+    assertEquals(401, http("/tokens", basic("ivy", "first password"), "").statusCode());
+  }
+
+  private static String basic(String name, String password) {
+    byte[] both = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(both);
+  }
+
+  @Test
+  void shardBoundariesAreShownToThoseWhoMayReadThem() throws Exception {
+    addUser("jo", "--read price/");
+    assertTrue(admin("root", "status").ok().contains("below"));
+    assertTrue(http("/shards", "Bearer " + HEALTH_TOKEN, "").body().contains("below"));
+    String status = admin("jo", "status").ok();
+    assertTrue(status.contains("hidden") && !status.contains("below"), status);
+  }
+
+  @Test
+  void aNameMayBeAMailAddress() throws Exception {
+    addUser("hal@shop", "");
+    assertEquals("there are no tokens", admin("hal@shop", "token list").ok());
+  }
+
+  @Test
+  void theHealthTokenOpensWhatIsToBeSeenAndChangesNothing() throws Exception {
+    String bearer = "Bearer " + HEALTH_TOKEN;
+    for (String path : List.of("/metrics", "/shards")) {
+      assertEquals(200, http(path, bearer, "").statusCode());
+      assertEquals(401, http(path, bearer + "x", "").statusCode());
+    }
+    assertEquals(Set.of("fit"), new JsonObject(http("/healthz", "none", "").body()).fieldNames());
+    assertTrue(http("/healthz", bearer, "").body().contains("oregon"));
+    assertEquals(401, http("/upgrade/finish", bearer, "{}").statusCode());
+    admin("root", "status").ok();
+  }
+
+  @Test
+  void grantAndRevokeDecideWhichTablesAUserReaches() throws Exception {
+    admin("root", "role add analyst").ok();
+    Path password = Files.writeString(folder.resolve("password"), "p@ss: $1+word");
+    admin("root", "user add sam --role analyst --password-file " + password).ok();
+    String url =
+        "jdbc:meridian://127.0.0.1:%d?ca=%s&cert=%s&key=%s"
+            .formatted(
+                node.server().port(),
+                folder.resolve("ca.crt"),
+                folder.resolve("app.crt"),
+                folder.resolve("app.key"));
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create table town(id serial primary key, name text unique)");
+      sql(root, "create table pay(n int)");
+      sql(root, "grant select on town to sam");
+      try (Connection sam = DriverManager.getConnection(url, "sam", "p@ss: $1+word")) {
+        String insert = "insert into town(name) values ('Ghent')";
+        assertEquals("", sql(sam, "select * from town"));
+        refusedSql("42501 user sam may not write town", sam, insert);
+        refusedSql("42501 user sam may not read pay", sam, "select * from pay");
+        refusedSql("42501", sam, "grant all on pay to sam");
+        refusedSql("42501", sam, "show grants for root");
+
+        sql(root, "grant all on town to sam");
+        sql(root, "grant select on all tables to analyst");
+        sql(sam, insert);
+        assertEquals("town ALL;pay SELECT;", sql(sam, "show grants for sam"));
+        refusedSql("42501 user sam may not change definitions", sam, "drop table town");
+        refusedSql("0LP01 sam would keep", root, "revoke all on town from sam");
+        refusedSql("0LP01 there is no user", root, "grant all on town to nobody");
+        refusedSql("0A000", root, "grant insert on pay to sam");
+
+        sql(root, "revoke all on schema main from analyst");
+        sql(root, "revoke insert, update, delete on town from sam");
+        assertEquals("1 Ghent;", sql(sam, "select * from town"));
+        refusedSql("42501", sam, "delete from town");
+        assertEquals("town SELECT;", sql(root, "show grants for sam"));
+      }
+    }
+  }
+
+  @Test
+  void grantsOutliveSchemaChangesOfAnOwnerWhoIsNoAdministrator() throws Exception {
+    admin("root", "role add viewers").ok();
+    Path password = Files.writeString(folder.resolve("password"), "correct staple");
+    admin("root", "user add owner --password-file " + password).ok();
+    admin("root", "user add clerk --password-file " + password).ok();
+    String url =
+        "jdbc:meridian://127.0.0.1:%d?ca=%s&cert=%s&key=%s"
+            .formatted(
+                node.server().port(),
+                folder.resolve("ca.crt"),
+                folder.resolve("app.crt"),
+                folder.resolve("app.key"));
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create table log(id serial, d numeric(6, 2), e numeric(6, 2), s varchar(5))");
+      sql(root, "grant all on schema main to owner");
+      sql(root, "grant all on log to clerk");
+      sql(root, "grant select on log to viewers");
+      try (Connection owner = DriverManager.getConnection(url, "owner", "correct staple");
+          Connection clerk = DriverManager.getConnection(url, "clerk", "correct staple");
+          Connection inTransaction = DriverManager.getConnection(url, "clerk", "correct staple")) {
+        sql(owner, "insert into log(d) select x from system_range(1, 50)");
+        owner.unwrap(SqlSession.class).upkeep().steps().setRows(2);
+        for (String change :
+            List.of(
+                "truncate log",
+                "alter table log alter column d type numeric(10, 4)", // small: copies the table
+                "insert into log(d) select x from system_range(1, 4)",
+                "alter table log alter column s type varchar(9)",
+                "alter table log add primary key(id)",
+                "alter table log alter column e type numeric(10, 4)", // large: in steps
+                "alter table log alter column id type bigint",
+                "alter table log add column n serial",
+                "begin; alter table log alter column s type int using 1;"
+                    + " alter table log alter column s type text; commit")) {
+          sql(owner, change);
+          assertEquals("log SELECT;", sql(root, "show grants for viewers"), change);
+          sql(clerk, "insert into log(d) values (1)");
+          sql(inTransaction, "begin; insert into log(d) values (2); commit");
+        }
+
+        // A client dies right after the commit of its TRUNCATE. REVOKE completes the move first.
+        db.transact(
+            tx -> {
+              Catalog stored = Catalog.read(tx);
+              long from = stored.named("log").orElseThrow().number();
+              Catalog emptied = Truncation.of(stored, Set.of(from));
+              emptied.write(tx, stored);
+              long to = emptied.named("log").orElseThrow().number();
+              tx.put(Keys.successor(from), Value.utf8(from + " " + to));
+            });
+        sql(root, "revoke all on log from viewers");
+        sql(clerk, "insert into log(d) values (1)");
+        sql(owner, "truncate log");
+        assertEquals("", sql(root, "show grants for viewers"));
+
+        // A grantee cannot take its rights to another table, and a new table inherits none.
+        Database ofClerk = clerk.unwrap(SqlSession.class).database();
+        String move = new Replacement(1, 2, List.of()).name();
+        var refused =
+            assertThrows(RuntimeException.class, () -> ofClerk.changeAccess(move, List.of()));
+        assertTrue(refused.getMessage().contains("may not"), refused.getMessage());
+        sql(owner, "begin; drop table log; create table log(id int); commit");
+        assertEquals("", sql(root, "show grants for clerk"));
+        sql(owner, "drop table log");
+      }
+    }
+  }
+
+  /// The first two columns of each row.
+  private static String sql(Connection connection, String text) throws SQLException {
+    var rows = new StringBuilder();
+    try (Statement statement = connection.createStatement()) {
+      if (statement.execute(text)) {
+        for (ResultSet row = statement.getResultSet(); row.next(); ) {
+          rows.append(row.getString(1) + " " + row.getString(2) + ";");
+        }
+      }
+    }
+    return rows.toString();
+  }
+
+  private static void refusedSql(String start, Connection connection, String text) {
+    SQLException error = assertThrows(SQLException.class, () -> sql(connection, text));
+    String said = error.getSQLState() + " " + error.getMessage();
+    assertTrue(said.startsWith(start), said);
+  }
+}

@@ -1,0 +1,415 @@
+package meridian.cli.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.config.BadConfig;
+import meridian.config.Joined;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.directory.ClusterMap;
+import meridian.host.HostedNode;
+import meridian.host.MapKeeper;
+import meridian.host.NodeView;
+import meridian.identity.Dismissal;
+import meridian.log.Configuration;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Value;
+import meridian.paxos.PaxosMessage;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.Joining;
+import meridian.server.Nodes;
+import meridian.storage.Feature;
+import meridian.storage.StoreUnusable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// Servers with real data directories and sockets lose disks, join, and return. A server has the
+/// name of its data directory.
+@Timeout(120)
+@Tag("slow")
+class ServersComeAndGoTest {
+  private static final Key KEY = Key.utf8("h");
+  private static final NodeId N3 = new NodeId(3);
+
+  @TempDir private Path folder;
+
+  private final Vertx vertx = NodeServer.vertx(2);
+  private final Map<String, HostedNode> running = new TreeMap<>();
+  private final BlockingQueue<Throwable> stops = new LinkedBlockingQueue<>();
+  private final List<Integer> ports = new ArrayList<>();
+
+  @BeforeEach
+  void choosePorts() throws IOException {
+    List<ServerSocket> sockets = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+      ports.add(sockets.getLast().getLocalPort());
+    }
+    for (ServerSocket socket : sockets) {
+      socket.close();
+    }
+  }
+
+  @AfterEach
+  void stopAll() {
+    running.values().forEach(HostedNode::crash);
+    vertx.close().await();
+  }
+
+  private String address(int machine) {
+    return "127.0.0.1:" + ports.get(machine - 1);
+  }
+
+  private void found(int size) throws Exception {
+    StringBuilder file = new StringBuilder("cluster: shop\nnodes:\n");
+    for (int id = 1; id <= size; id++) {
+      file.append(
+          "  - {id: %1$d, region: r%1$d, host: 127.0.0.1, port: %2$d}\n"
+              .formatted(id, ports.get(id - 1)));
+    }
+    Files.writeString(
+        folder.resolve("cluster.yaml"), file + "shards: {count: 1, replicas: " + size + "}");
+    for (int id = 1; id <= size; id++) {
+      founder(id);
+    }
+    put("old");
+    await(
+        () ->
+            running.values().stream()
+                .flatMap(node -> node.view().replicas().stream())
+                .allMatch(replica -> replica.applied() > 0));
+  }
+
+  private HostedNode founder(int id) throws Exception {
+    return start("n" + id, "cluster: cluster.yaml, node: " + id);
+  }
+
+  private String joining(int machine) {
+    return "join: '%s', region: r3, listen: '%s'".formatted(address(1), address(machine));
+  }
+
+  private Overlay told(String name, String settings) throws IOException {
+    Path file =
+        Files.writeString(folder.resolve("node.yaml"), "{data: %s, %s}".formatted(name, settings));
+    return new Overlay(Optional.of(file), Map.of(), Map.of());
+  }
+
+  private HostedNode start(String name, String settings) throws Exception {
+    Overlay told = told(name, settings);
+    Joining.joinIfTold(told);
+    NodeConfig config = NodeConfig.server(told);
+    HostedNode node = Nodes.start(vertx, config, new Wan(), List.of(), stops::add);
+    running.put(name, node);
+    node.join(config.cluster().cluster());
+    return node;
+  }
+
+  private HostedNode node(String name) {
+    return Optional.ofNullable(running.get(name)).orElseThrow();
+  }
+
+  private void stop(String... names) {
+    for (String name : names) {
+      node(name).crash();
+      running.remove(name);
+    }
+  }
+
+  private void loseDisk(String name) throws IOException {
+    stop(name);
+    Files.move(folder.resolve(name), folder.resolve(name + "-lost"));
+  }
+
+  private void put(String value) {
+    try (Database db = Meridian.connect("meridian://" + address(1))) {
+      db.put(KEY, Value.utf8(value));
+    }
+  }
+
+  private void assertValue(int machine, String value) {
+    try (Database db = Meridian.connect("meridian://" + address(machine))) {
+      assertEquals(Optional.of(Value.utf8(value)), db.get(KEY));
+    }
+  }
+
+  private static void await(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      Thread.sleep(10);
+    }
+  }
+
+  private void assertDismissed(String name, Dismissal.Reason reason) throws InterruptedException {
+    assertEquals(reason, assertInstanceOf(Dismissal.class, stops.take()).reason());
+    stop(name);
+  }
+
+  private long cluster(String name) {
+    return node(name).server().features().greeting().identity().roster().cluster();
+  }
+
+  @Test
+  void anEmptyDiskNeverVotesInASplitShardAndTheMachineReturnsWithReplaces() throws Exception {
+    found(3);
+    MapKeeper keeper = node("n1").map();
+    keeper.use(Feature.CESSIONS);
+    keeper.cut("a test", map -> keeper.cutter(map).split(new ShardId(1), Key.utf8("g")));
+    await(() -> node("n2").map().map().cuts().cessions().count() == 1);
+    stop("n2");
+    put("new");
+    loseDisk("n3");
+    stop("n1");
+
+    founder(3);
+    stop("n3");
+    founder(2);
+    for (int start = 0; start < 2; start++) {
+      HostedNode empty = founder(3);
+      assertDismissed("n3", Dismissal.Reason.EMPTY_DISK);
+      assertTrue(empty.view().replicas().stream().allMatch(NodeView.Replica::isNewcomer));
+    }
+    founder(1);
+    assertValue(2, "new");
+
+    String same = joining(3) + ", replaces: n3";
+    assertEquals(new NodeId(4), start("n3", same).server().self());
+    stop("n3");
+    assertEquals(new NodeId(4), start("n3", same).server().self());
+    await(() -> isRetired(N3));
+    stop("n1");
+    assertValue(3, "new");
+
+    start("n3-lost", "cluster: cluster.yaml, node: 3, listen: '%s'".formatted(address(5)));
+    assertDismissed("n3-lost", Dismissal.Reason.RETIRED);
+  }
+
+  private boolean isRetired(NodeId id) {
+    return node("n2").map().map().node(id).orElseThrow().state() == ClusterMap.State.RETIRED;
+  }
+
+  /// The first answer is lost, so the new server asks twice.
+  @Test
+  void aDeadServerIsReplacedAfterTheOthersHaveRestarted() throws Exception {
+    found(3);
+    stop("n3", "n2", "n1");
+    founder(1);
+    founder(2);
+    assertEquals(
+        Optional.empty(), node("n1").server().complaintAboutBeginning(Feature.USERS).await());
+    put("new");
+    String settings = joining(4) + ", replaces: n3";
+    Joined.prepare(folder.resolve("n4"));
+    String beforeAnswer = Files.readString(folder.resolve("n4/JOINED"));
+    Joining.joinIfTold(told("n4", settings));
+    Files.writeString(folder.resolve("n4/JOINED"), beforeAnswer);
+    assertEquals(new NodeId(4), start("n4", settings).server().self());
+    await(() -> isRetired(N3));
+    assertEquals(2, node("n2").map().map().replicasOf(new NodeId(4)));
+  }
+
+  @Test
+  void oneOfSeveralFoundersMustBeNamedToBeReplacedThroughAnotherAddress() throws Exception {
+    found(3);
+    String founder = "cluster: cluster.yaml, node: 1, join: '%s'".formatted(address(4));
+    assertFalse(Joining.isDue(told("new", founder + ", replaces: auto")));
+    assertTrue(Joining.isDue(told("new", founder + ", replaces: n1")));
+  }
+
+  /// I3: no other founder can refuse the empty disk. The old server keeps running, since moving its
+  /// replicas takes seconds.
+  @Test
+  void anEmptySoleFounderAsksAJoinedServerToReplaceIt() throws Exception {
+    found(1);
+    String founder = "cluster: cluster.yaml, node: 1, replaces: auto";
+    String same = founder + ", join: '%s'".formatted(address(2));
+    assertFalse(Joining.isDue(told("new", founder)));
+    assertFalse(Joining.isDue(told("new", founder + ", join: '%s'".formatted(address(1)))));
+    assertFalse(Joining.isDue(told("n1", same)));
+
+    String empty = same + ", listen: '%s'".formatted(address(3));
+    assertThrows(IOException.class, () -> start("new", empty));
+    start("n2", joining(2));
+    await(() -> node("n2").map().isUp(new NodeId(1)));
+    String refusal = assertThrows(IOException.class, () -> start("new", empty)).toString();
+    assertTrue(refusal.contains("n1 is running: stop it first"), refusal);
+  }
+
+  @Test
+  void aJoinThatCannotSucceedChangesNothing() throws Exception {
+    found(1);
+    assertThrows(BindException.class, () -> start("new", joining(1)));
+    assertThrows(
+        BindException.class, () -> start("new", joining(2) + ", health: '" + address(1) + "'"));
+    assertThrows(BadConfig.class, () -> start("new", joining(2) + ", helth: x"));
+    assertThrows(BadConfig.class, () -> start("new", joining(2) + ", replaces: 1"));
+    Files.writeString(Files.createDirectory(folder.resolve("home")).resolve("notes"), "");
+    assertThrows(StoreUnusable.class, () -> start("home", joining(2)));
+    for (String lost : List.of("n1", "n9")) {
+      assertThrows(IOException.class, () -> start("new", joining(2) + ", replaces: " + lost));
+    }
+    assertFalse(node("n1").server().features().isInUse(Feature.CONFIGURATIONS));
+    stop("n1");
+    assertThrows(StoreUnusable.class, () -> start("n1", joining(2)));
+    founder(1);
+    assertValue(1, "old");
+  }
+
+  @Test
+  void aJoinDoesNotEraseUnreadableStores() throws Exception {
+    found(1);
+    stop("n1");
+    for (String store : List.of("log", "state")) {
+      Files.write(folder.resolve("n1/" + store + "/data.mdb"), new byte[8192]);
+    }
+    assertThrows(StoreUnusable.class, () -> start("n1", joining(2)));
+    assertTrue(Files.exists(folder.resolve("n1/FORMAT")));
+  }
+
+  @Test
+  void aCopyOfARunningServerIsRefusedAndStops() throws Exception {
+    found(1);
+    start("n2", joining(2));
+    await(() -> node("n1").map().isUp(new NodeId(2)));
+    Files.copy(
+        folder.resolve("n2/JOINED"),
+        Files.createDirectory(folder.resolve("copy")).resolve("JOINED"));
+    start("copy", joining(3));
+    assertDismissed("copy", Dismissal.Reason.DUPLICATE);
+    assertEquals(
+        address(2), node("n1").map().map().node(new NodeId(2)).orElseThrow().address().toString());
+  }
+
+  /// N14: a leader of an earlier release would misread a marked slot, so a server marks none until
+  /// the upgrade is finished. A mark shows in a transaction that spans a rebuild.
+  @Test
+  void readsAreMarkedOnlyOnceTheUpgradeIsFinished() throws Exception {
+    found(1);
+    await(() -> node("n1").featuresInUse().contains(Feature.REBUILD_MARKS.label()));
+    stop("n1");
+    Path format = folder.resolve("n1/FORMAT");
+    Files.writeString(format, Files.readString(format).replaceAll("rebuild-marks .*\n", ""));
+    HostedNode server = founder(1);
+    assertEquals(1, attemptsAcrossRebuild(server, Configuration.REBUILD_STEP));
+
+    await(() -> server.finishUpgrade().await().isEmpty());
+    assertEquals(2, attemptsAcrossRebuild(server, 2 * Configuration.REBUILD_STEP));
+  }
+
+  private int attemptsAcrossRebuild(HostedNode server, int number) throws Exception {
+    server.map().use(Feature.CONFIGURATIONS); // The directory then records the rebuild (rule N11).
+    ShardMap.Shard shard = server.map().map().shardMap().owner(KEY);
+    var rebuilt = new Configuration(number, shard.replicas(), List.of());
+    AtomicInteger attempts = new AtomicInteger();
+    try (Database db = Meridian.connect("meridian://" + address(1))) {
+      db.transact(
+          tx -> {
+            attempts.incrementAndGet();
+            tx.put(KEY, tx.get(KEY).orElseThrow());
+            server.tellAll(
+                new PaxosMessage.Members(
+                    shard.id(),
+                    shard.range(),
+                    shard.generation(),
+                    rebuilt,
+                    PaxosMessage.Wish.KNOW));
+            while (server.led().stream().noneMatch(one -> one.ballot().configuration() == number)) {
+              LockSupport.parkNanos(10_000_000);
+            }
+            return true;
+          });
+    }
+    return attempts.get();
+  }
+
+  /// N9: a login needs the directory, and the directory's rebuild needs a login.
+  @Test
+  void aRestartedSurvivorWithUsersIsRebuiltAsItsRefusalSays() throws Exception {
+    found(3);
+    node("n1").addUser("ada", "first-secret", true, List.of());
+    stop("n1", "n2", "n3");
+    founder(1);
+    String refusal = run(new AdminCommand(), "rebuild s0 --force-data-loss");
+    assertTrue(
+        refusal.contains("\"No administrator can log in\" in docs/operate/recovery.md"), refusal);
+
+    stop("n1");
+    Path format = folder.resolve("n1/FORMAT");
+    Files.writeString(format, Files.readString(format).replaceAll("users .*\n", ""));
+    HostedNode open = founder(1);
+    await(() -> !open.view().replicas().isEmpty());
+    String rebuilt = run(new AdminCommand(), "rebuild s0 --force-data-loss --no-wait");
+    assertTrue(rebuilt.contains("on n1 alone"), rebuilt);
+    String closed = run(new InitUsersCommand(), "");
+    assertTrue(open.people().store().areThereUsers(), closed);
+  }
+
+  /// The output of a command at the first server.
+  private String run(Object command, String arguments) {
+    var output = new StringWriter();
+    var writer = new PrintWriter(output);
+    String line = (arguments + " --at " + address(1)).strip();
+    var _ = new CommandLine(command).setOut(writer).setErr(writer).execute(line.split(" ", -1));
+    return output.toString();
+  }
+
+  /// The earlier release wrote the same files, but for the roster and its line in the format.
+  @Test
+  void aClusterOfTheEarlierReleaseGetsAnIdentityAndKeepsItsData() throws Exception {
+    found(3);
+    stop("n1", "n2", "n3");
+    for (int id = 1; id <= 3; id++) {
+      Files.delete(folder.resolve("n" + id + "/ROSTER"));
+      Path format = folder.resolve("n" + id + "/FORMAT");
+      Files.writeString(format, Files.readString(format).replaceAll("identities .*\n", ""));
+      founder(id);
+    }
+    assertValue(3, "old");
+    assertEquals(0, cluster("n1"));
+    assertFalse(Files.readString(folder.resolve("n1/FORMAT")).contains("identities"));
+
+    await(() -> node("n2").finishUpgrade().await().isEmpty());
+    assertNotEquals(0, cluster("n2"));
+    await(() -> Stream.of("n1", "n3").allMatch(name -> cluster(name) == cluster("n2")));
+    loseDisk("n3");
+    founder(3);
+    assertValue(3, "old");
+    stop("n3");
+    start("n3-lost", "cluster: cluster.yaml, node: 3");
+    assertDismissed("n3-lost", Dismissal.Reason.SUPERSEDED);
+  }
+}

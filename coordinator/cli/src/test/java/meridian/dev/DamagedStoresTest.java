@@ -1,0 +1,95 @@
+package meridian.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.Meridian;
+import meridian.config.ClusterFile;
+import meridian.host.NodeView;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.Value;
+import meridian.paxos.FastPath;
+import meridian.runtime.Cluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class DamagedStoresTest {
+  private static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+  private static final int PAGE_BYTES = 4096;
+
+  /// A node whose store is damaged below all checksums gets everything from the others, and then
+  /// holds up the cluster together with one of them.
+  @Test
+  @Timeout(120)
+  void aNodeWithDamagedStoresIsRebuiltFromTheOthers(@TempDir Path folder) throws Exception {
+    List<Cluster.Member> members =
+        NODES.stream()
+            .map(id -> new Cluster.Member(id, new RegionId("oregon"), "127.0.0.1", 0))
+            .toList();
+    ClusterFile file = ClusterFile.anew("damaged", members, 1, NODES.size());
+    DevPlan plan = new DevPlan(file, folder, Optional.empty(), FastPath.always(0));
+    try (DevCluster cluster = DevCluster.start(plan, why -> {})) {
+      assertEquals(List.of(), cluster.awaitLeaders(30_000));
+      try (var database = Meridian.connect(Banner.endpoints(cluster))) {
+        for (int i = 0; i < 50; i++) {
+          database.put(Key.utf8("k" + i), Value.number(i));
+        }
+        // Whoever has not taken part yet counts as a lost disk, too.
+        awaitWhole(cluster);
+        NodeId victim = NODES.get(0);
+        Path data = DevCluster.folder(folder, victim);
+        cluster.kill(victim);
+        spoil(data.resolve("log/data.mdb"));
+        cluster.restart(victim);
+        assertTrue(Files.exists(data.resolve("damaged/WHY")));
+
+        awaitWhole(cluster);
+        cluster.kill(NODES.get(1));
+        for (int i = 0; i < 50; i++) {
+          assertEquals(Optional.of(Value.number(i)), database.get(Key.utf8("k" + i)));
+        }
+        database.put(Key.utf8("k"), Value.number(1));
+      }
+    }
+  }
+
+  /// Overwrites the heads of all pages but LMDB's own two.
+  private static void spoil(Path store) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(store.toFile(), "rw")) {
+      for (long page = 2; page < file.length() / PAGE_BYTES; page++) {
+        file.seek(page * PAGE_BYTES);
+        file.write(new byte[16]);
+      }
+    }
+  }
+
+  /// Waits until every replica takes part, and has applied what the others have.
+  private static void awaitWhole(DevCluster cluster) throws InterruptedException {
+    while (!isWhole(cluster)) {
+      Thread.sleep(10);
+    }
+  }
+
+  private static boolean isWhole(DevCluster cluster) {
+    List<NodeView.Replica> replicas =
+        NODES.stream()
+            .flatMap(node -> cluster.node(node).orElseThrow().view().replicas().stream())
+            .toList();
+    return replicas.stream()
+        .allMatch(
+            replica ->
+                !replica.isNewcomer()
+                    && replicas.stream()
+                        .filter(other -> other.shard().equals(replica.shard()))
+                        .allMatch(other -> other.applied() == replica.applied()));
+  }
+}

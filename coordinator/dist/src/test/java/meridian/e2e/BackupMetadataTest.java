@@ -1,0 +1,256 @@
+package meridian.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.backup.BackupCommand;
+import meridian.backup.RestoreCommand;
+import meridian.cli.admin.AdminCommand;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.PermanentException;
+import meridian.directory.Automation;
+import meridian.directory.MapRows;
+import meridian.harness.cluster.LocalCluster;
+import meridian.host.HostedNode;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.program.Procedure;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.txn.MetadataRow;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// Users, settings and procedures go from one cluster into another, by the commands.
+@Tag("slow")
+class BackupMetadataTest {
+  private static final String ROOT = "root:first-secret@";
+  private static final String ADA = "ada:second-secret@";
+  private static final String READER = "reader:third-secret@";
+  private static final Key CART = Key.utf8("cart/1");
+  private static final MetadataRow AUTOMATION =
+      new MetadataRow(
+          "settings",
+          "automation",
+          Key.tuple("automation"),
+          Value.utf8(MapRows.encode(new Automation(Duration.ofMinutes(10), true)).encode()));
+
+  private static final MetadataRow ROLE =
+      new MetadataRow(
+          "users",
+          "role clerk",
+          Key.tuple("role", "clerk"),
+          Value.utf8("{\"name\":\"clerk\",\"read\":[\"61\"]}"));
+
+  /// With these, the procedures take several pages and several requests.
+  private static final int LARGE_PROCEDURES = 20;
+
+  @TempDir private static Path folder;
+
+  private static LocalCluster source;
+  private static String backup;
+  private static List<MetadataRow> rows;
+
+  @BeforeAll
+  static void backUp() throws Exception {
+    source = LocalCluster.start(folder.resolve("source"), 1);
+    HostedNode node = source.control().nodes().getFirst();
+    node.addUser("root", "first-secret", true, List.of());
+    node.addUser("ada", "second-secret", false, List.of(new Grant(Right.READ, Key.utf8("cart/"))));
+    node.addUser("reader", "third-secret", false, List.of(new Grant(Right.READ, Key.EMPTY)));
+    try (Database db = Meridian.connect(ROOT + source.endpoints())) {
+      db.put(CART, Value.utf8("tea"));
+      for (int version = 1; version <= 3; version++) {
+        db.procedures().create(visit(version));
+      }
+      db.procedures().remove("visit", 3);
+      for (int i = 0; i < LARGE_PROCEDURES; i++) {
+        db.procedures()
+            .create(Procedure.parse("p%d() { put \"a\" \"%s\" }".formatted(i, "x".repeat(30_000))));
+      }
+      db.metadata().restore(List.of(AUTOMATION, ROLE));
+      rows = db.metadata().read();
+    }
+    backup = folder.resolve("backup").toString();
+    run(0, new BackupCommand(), "-c", ROOT + source.endpoints(), "--to", backup);
+  }
+
+  @AfterAll
+  static void stop() {
+    source.close();
+  }
+
+  @Test
+  void eachKindIsRestoredOnlyByChoice() throws Exception {
+    try (LocalCluster target = LocalCluster.start(folder.resolve("open"), 1);
+        Database db = Meridian.connect(target.endpoints())) {
+      String at = target.endpoints();
+      assertSays("also has procedures: 21, settings: 1, users: 4", restore(0, at));
+      assertEquals(List.of(), db.metadata().read());
+      restore(0, at, "--with", "settings", "--no-keys");
+      assertEquals(List.of(AUTOMATION), db.metadata().read());
+
+      restore(0, at, "--with", "all");
+      assertThrows(PermanentException.class, () -> db.get(CART));
+      try (Database root = Meridian.connect(ROOT + at);
+          Database ada = Meridian.connect(ADA + at)) {
+        assertEquals(rows, root.metadata().read());
+        assertEquals(Optional.of(Value.utf8("tea")), ada.get(CART));
+        assertThrows(PermanentException.class, () -> ada.get(Key.utf8("price")));
+        root.call("visit", Map.of());
+        assertEquals(Optional.of(Value.number(2)), root.get(Key.utf8("visits")));
+        assertEquals(
+            4, root.procedures().create(visit(4)).signature().version(), "3 was used once");
+      }
+    }
+  }
+
+  @Test
+  void whatAnOperatorHasSetCountsInTheRestoredCluster() throws Exception {
+    String files = folder.resolve("settings").toString();
+    try (LocalCluster old = LocalCluster.start(folder.resolve("old"), 1)) {
+      run(
+          0,
+          new AdminCommand(),
+          "policy",
+          "eu/",
+          "--replicas",
+          "1",
+          "--no-wait",
+          "--at",
+          old.endpoints());
+      run(0, new AdminCommand(), "settings", "leaders.follow-load=true", "--at", old.endpoints());
+      run(0, new BackupCommand(), "-c", old.endpoints(), "--to", files);
+    }
+    try (LocalCluster target = LocalCluster.start(folder.resolve("new"), 1)) {
+      String at = target.endpoints();
+      run(0, new RestoreCommand(), "-c", at, "--from", files, "--with", "settings");
+      Look.await(
+          "the policy has a shard",
+          () -> run(0, new AdminCommand(), "shards", "--at", at).contains("eu/"));
+      assertSays("true", run(0, new AdminCommand(), "settings", "--at", at));
+    }
+  }
+
+  @Test
+  void whatTheClusterHasUnderTheSameNameStays() throws Exception {
+    try (LocalCluster target = LocalCluster.start(folder.resolve("secured"), 1)) {
+      target.control().nodes().getFirst().addUser("root", "new-secret", true, List.of());
+      String root = "root:new-secret@" + target.endpoints();
+      try (Database db = Meridian.connect(root)) {
+        db.procedures().create(visit(7));
+        String said = restore(0, root, "--with", "users,procedures", "--no-keys");
+        assertSays("restored procedures: 20, users: 3", said);
+        assertSays("not restored: user root", said);
+        assertSays("not restored: procedure visit", said);
+        assertEquals(1, db.procedures().find("visit").signature().version());
+        assertEquals(Optional.empty(), db.get(CART));
+        assertThrows(PermanentException.class, () -> db.metadata().restore(rows));
+      }
+    }
+  }
+
+  @Test
+  void onlyAnAdministratorGetsMoreThanKeys() {
+    String reader = READER + source.endpoints();
+    Path keys = folder.resolve("keys");
+    assertSays("has only keys", run(0, new BackupCommand(), "-c", reader, "--to", keys.toString()));
+    assertTrue(Files.notExists(keys.resolve("metadata.jsonl")));
+    run(64, new RestoreCommand(), "--from", keys.toString(), "--with", "users", "--check");
+    assertSays("ask an administrator", restore(69, reader, "--with", "settings"));
+    assertSays(
+        "error: user ada may not read",
+        run(69, new BackupCommand(), "-c", ADA + source.endpoints(), "--to", keys + "2"));
+  }
+
+  @Test
+  void nodesShardsAndUnreadableRowsAreRefused() {
+    try (Database db = Meridian.connect(ROOT + source.endpoints())) {
+      for (MetadataRow row :
+          List.of(
+              new MetadataRow("settings", "node 9", Key.tuple("node", 9), AUTOMATION.value()),
+              new MetadataRow("settings", "shard 1", Key.tuple("shard", 1), AUTOMATION.value()),
+              new MetadataRow(
+                  "settings",
+                  "setting leaders.pin.s1",
+                  Key.tuple("setting", "leaders.pin.s1"),
+                  Value.utf8("n1")),
+              new MetadataRow("users", "users", Key.tuple("users"), Value.number(0)),
+              new MetadataRow("users", "user bob", Key.tuple("user", "bob"), Value.utf8("{")))) {
+        var refused =
+            assertThrows(PermanentException.class, () -> db.metadata().restore(List.of(row)));
+        assertSays("cannot restore '" + row.name(), refused.getMessage());
+      }
+      assertEquals(rows, db.metadata().read());
+    }
+  }
+
+  @Test
+  void metadataIsReadAsOfTheMomentAndRestoredUsersNeedAnAdministrator() throws Exception {
+    try (LocalCluster other = LocalCluster.start(folder.resolve("other"), 1);
+        Database db = Meridian.connect(other.endpoints())) {
+      Timestamp before = db.put(CART, Value.EMPTY);
+      List<MetadataRow> ada = rows.stream().filter(row -> row.name().equals("user ada")).toList();
+      assertThrows(PermanentException.class, () -> db.metadata().restore(ada));
+      assertEquals(ada, db.metadata().read(), "the cluster is still open");
+      assertEquals(List.of(), db.metadata().read(before));
+    }
+  }
+
+  @Test
+  void theFileIsPrivateAndVerified() throws IOException {
+    Path file = Path.of(backup, "metadata.jsonl");
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+    String text = Files.readString(file);
+    try {
+      Files.writeString(file, text.replace("user ada", "user adc"));
+      assertSays("metadata.jsonl was changed", restore(65, source.endpoints()));
+    } finally {
+      Files.writeString(file, text);
+    }
+  }
+
+  private static Procedure visit(int step) {
+    return Procedure.parse("visit() { add \"visits\" " + step + " }");
+  }
+
+  private static String restore(int exitCode, String at, String... more) {
+    return run(
+        exitCode,
+        new RestoreCommand(),
+        Stream.concat(Stream.of("-c", at, "--from", backup), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  private static String run(int exitCode, Object command, String... arguments) {
+    var said = new StringWriter();
+    var to = new PrintWriter(said);
+    assertEquals(
+        exitCode,
+        new CommandLine(command).setOut(to).setErr(to).execute(arguments),
+        said::toString);
+    return said.toString();
+  }
+
+  private static void assertSays(String expected, String said) {
+    assertTrue(said.contains(expected), said);
+  }
+}

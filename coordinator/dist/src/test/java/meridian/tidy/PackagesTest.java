@@ -1,0 +1,87 @@
+package meridian.tidy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/// Packages stand in an order: whoever learns one need not know those that use it.
+class PackagesTest {
+  private static final Pattern USED = Pattern.compile("\\b(meridian(?:\\.[a-z]\\w*)*)\\.[A-Z]");
+
+  private static final Pattern JAVA_PACKAGE =
+      Pattern.compile("option java_package = \"([\\w.]+)\"");
+
+  @Test
+  void noPackagesNeedEachOther() {
+    var uses = new TreeMap<String, SortedSet<String>>();
+    Sources.byPackage()
+        .forEach(
+            (name, files) -> {
+              var used = uses.computeIfAbsent(name, _ -> new TreeSet<>());
+              for (var file : files) {
+                USED.matcher(Code.of(Sources.read(file)).text())
+                    .results()
+                    .forEach(use -> used.add(use.group(1)));
+              }
+              used.remove(name);
+            });
+    assertEquals(List.of(), withoutOrder(uses), "these need each other, or what does");
+  }
+
+  @Test
+  void findsWhatNeedsEachOther() {
+    var uses =
+        Map.of("a", Set.of("b"), "b", Set.of("c", "java"), "c", Set.of("b"), "d", Set.<String>of());
+    assertEquals(List.of("a", "b", "c"), withoutOrder(uses));
+  }
+
+  /// Java's module path refuses a package that two jars have. Each module is a jar, and one more
+  /// has what is generated from the contracts.
+  @Test
+  void everyPackageIsInOneJar() throws IOException {
+    var modules = new TreeMap<String, SortedSet<String>>();
+    Sources.byPackage()
+        .forEach(
+            (name, files) -> {
+              for (var file : files) {
+                var path = Sources.root().relativize(file).toString();
+                var module = path.substring(0, path.indexOf("src"));
+                modules.computeIfAbsent(name, _ -> new TreeSet<>()).add(module);
+              }
+            });
+    for (var name : generatedPackages()) {
+      modules.computeIfAbsent(name, _ -> new TreeSet<>()).add("generated");
+    }
+    assertTrue(modules.containsKey("meridian.wire.proto"), "no contracts found");
+    modules.values().removeIf(in -> in.size() == 1);
+    assertEquals(Map.of(), modules, "packages in more than one jar");
+  }
+
+  private static SortedSet<String> generatedPackages() throws IOException {
+    try (var contracts = Files.walk(Sources.root().resolve("txn-client/wire/src/main/protobuf"))) {
+      return contracts
+          .filter(Files::isRegularFile)
+          .flatMap(file -> JAVA_PACKAGE.matcher(Sources.read(file)).results())
+          .map(found -> found.group(1))
+          .collect(Collectors.toCollection(TreeSet::new));
+    }
+  }
+
+  /// What is left when packages that need none of the others are taken away, again and again.
+  private static List<String> withoutOrder(Map<String, ? extends Set<String>> uses) {
+    var left = new TreeMap<String, Set<String>>(uses);
+    while (left.entrySet().removeIf(of -> of.getValue().stream().noneMatch(left::containsKey))) {}
+    return List.copyOf(left.keySet());
+  }
+}

@@ -1,0 +1,78 @@
+package meridian.config;
+
+import java.util.List;
+import meridian.node.ClockBound;
+import meridian.paxos.Distances;
+import meridian.runtime.Cluster;
+import meridian.runtime.RegionMatrix;
+import meridian.shard.Layout;
+
+/// What a cluster file says about clocks, so that it holds for the whole cluster or not at all.
+///
+/// ```yaml
+/// clocks:
+///   bound: 10ms    # no two clocks of servers and coordinators ever differ by more
+///   prefer: reads  # of the present, which then wait for nothing; writes do. If not said, writes
+/// ```
+///
+/// Between the two, `ahead: 60ms` says how far ahead of their clocks leaders close timestamps.
+final class Clocks {
+  private static final long MICROS_PER_MILLI = 1_000;
+  static final long BOUND_MILLIS_MAX = 250;
+  private static final long AHEAD_MILLIS_MAX = 1_000;
+
+  static final String READS = "reads";
+  static final String WRITES = "writes";
+
+  private Clocks() {}
+
+  static ClockBound read(Section section, List<Cluster.Member> nodes, Layout layout) {
+    boolean isSaid = section.has("bound");
+    long bound = section.micros("bound", MICROS_PER_MILLI) / MICROS_PER_MILLI;
+    String preferred = section.text("prefer", WRITES);
+    if (!preferred.equals(WRITES) && !preferred.equals(READS)) {
+      section.complain("prefer", "want reads or writes");
+    }
+    ClockBound usual = of(bound, preferred, nodes, layout);
+    long ahead =
+        section.has("ahead")
+            ? section.micros("ahead", MICROS_PER_MILLI) / MICROS_PER_MILLI
+            : usual.aheadMillis();
+    for (String key : new String[] {"ahead", "prefer"}) {
+      if (section.has(key) && !isSaid) {
+        section.complain(key, "this is for clusters whose clocks have a bound: say that, too");
+      }
+    }
+    if (section.has("ahead") && section.has("prefer")) {
+      section.complain("ahead", "this says more exactly what prefer says: leave one of them out");
+    }
+    if (isSaid && (bound < 1 || bound > BOUND_MILLIS_MAX)) {
+      section.complain("bound", "want 1ms to " + BOUND_MILLIS_MAX + "ms: each write waits for it");
+    }
+    if (ahead > AHEAD_MILLIS_MAX) {
+      section.complain("ahead", "want 1s or less: each write waits for it");
+    }
+    section.end();
+    return isSaid ? new ClockBound(bound, ahead) : ClockBound.NONE;
+  }
+
+  /// A bound for which those wait no longer who are preferred.
+  static ClockBound of(long millis, String preferred, List<Cluster.Member> nodes, Layout layout) {
+    Distances distances = new RoundTrips(nodes, RegionMatrix.load()).betweenNodes();
+    return preferred.equals(READS)
+        ? ClockBound.behindReads(millis, layout.knownEverywhereMicros(distances))
+        : of(millis, layout, distances);
+  }
+
+  /// A bound for which writes wait no longer than they would without.
+  static ClockBound of(long millis, Layout layout, Distances distances) {
+    return ClockBound.behindVotes(millis, layout.nearestVoteMicros(distances));
+  }
+
+  /// As it stands in a cluster file, if it says anything.
+  static String toYaml(ClockBound bound) {
+    return bound.isKnown()
+        ? "clocks: {bound: %dms, ahead: %dms}\n".formatted(bound.millis(), bound.aheadMillis())
+        : "";
+  }
+}

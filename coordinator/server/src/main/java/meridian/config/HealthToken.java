@@ -1,0 +1,54 @@
+package meridian.config;
+
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import meridian.login.Secrets;
+
+/// The secret that opens a node's health address to a monitoring system, which needs no user then.
+///
+/// @param hash of the token: comparing hashes tells a guesser nothing by the time it takes
+public record HealthToken(String hash) {
+  public static final String KEY = "health-token-file";
+  public static final String VARIABLE = "MERIDIAN_HEALTH_TOKEN";
+
+  /// Where `admin` sends it, since its `authorization` header may hold a user.
+  public static final String HEADER = "meridian-health-token";
+
+  public static final String WANTED =
+      "this address wants its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
+
+  private static final String BEARER = "Bearer ";
+
+  /// The one that a process was told, if any.
+  static Optional<HealthToken> read(Section top) {
+    Optional<Path> file = top.has(KEY) ? top.path(KEY, "want a file") : Optional.empty();
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file.get())) {
+      String token = Secrets.firstLine(in).strip();
+      if (token.matches("\\p{Graph}{16,1024}")) {
+        return Optional.of(new HealthToken(Secrets.hash(token)));
+      }
+      top.complain(
+          KEY,
+          "want 16 to 1024 ASCII characters without blanks in the first line of " + file.get());
+    } catch (IOException unreadable) {
+      top.complain(KEY, file.get() + " cannot be read: " + ClusterFile.explain(unreadable));
+    }
+    return Optional.empty();
+  }
+
+  public boolean isShownBy(HttpServerRequest request) {
+    return Optional.ofNullable(request.getHeader("authorization"))
+        .filter(header -> header.startsWith(BEARER))
+        .map(header -> header.substring(BEARER.length()))
+        .or(() -> Optional.ofNullable(request.getHeader(HEADER)))
+        .filter(shown -> Secrets.hash(shown).equals(hash))
+        .isPresent();
+  }
+}

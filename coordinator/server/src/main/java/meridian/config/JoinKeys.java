@@ -1,0 +1,47 @@
+package meridian.config;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.runtime.NodeAdmission.Replaces;
+
+/// The configuration keys of a server that joins a running cluster.
+public final class JoinKeys {
+  public static final String JOIN = "join";
+  public static final String REGION = "region";
+  public static final String REPLACES = "replaces";
+
+  private JoinKeys() {}
+
+  public static List<HostPort> servers(Section top) {
+    try {
+      return top.has(JOIN)
+          ? Stream.of(top.text(JOIN, "").split(",", -1))
+              .map(String::strip)
+              .map(HostPort::parse)
+              .toList()
+          : List.of();
+    } catch (IllegalArgumentException wrong) {
+      top.complain(JOIN, String.valueOf(wrong.getMessage()));
+      return List.of();
+    }
+  }
+
+  public static Replaces replaces(Section top) {
+    if (!top.has(REPLACES)) {
+      return Replaces.NONE;
+    }
+    String told = top.text(REPLACES, "");
+    if (told.equals("auto")) {
+      return new Replaces.AtAddress();
+    }
+    NodeId server = told.matches("n\\d{1,5}") ? MapFile.node(told) : NodeId.NONE;
+    if (!server.isServer()) {
+      top.complain(
+          REPLACES, "'%s' is not a server: want a name such as n3, or auto".formatted(told));
+      return Replaces.NONE;
+    }
+    return new Replaces.Server(server);
+  }
+}

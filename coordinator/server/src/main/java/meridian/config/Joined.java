@@ -1,0 +1,96 @@
+package meridian.config;
+
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.Optional;
+import meridian.cert.NodeKey;
+import meridian.identity.NodeIdentity;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.net.HostPort;
+import meridian.runtime.Cluster;
+import meridian.runtime.NodeAdmission;
+import meridian.storage.lmdb.DataDirectory;
+
+/// A server that was not among the first of its cluster: what it was told when it joined, which it
+/// keeps in its data directory.
+///
+/// @param self where it was reached then
+/// @param clusterFile that the cluster began with
+/// @param identity of its disk, and of the cluster as it was then
+/// @param replaces the server that it has asked to replace by name, or `NodeId.NONE`
+public record Joined(
+    Cluster.Member self, String clusterFile, NodeIdentity identity, NodeId replaces) {
+  private static final String FILE = "JOINED";
+  private static final String DISK = "disk";
+  private static final String IDENTITY = "identity";
+  private static final String KEY = "key";
+
+  /// What the directory of a server says that has joined.
+  public static Optional<Joined> of(Path data) {
+    return kept(data).filter(json -> json.containsKey("node")).map(Joined::read);
+  }
+
+  private static Joined read(JsonObject json) {
+    NodeId node = MapFile.node(json.getString("node"));
+    return new Joined(
+        new Cluster.Member(
+            node,
+            new RegionId(json.getString("region")),
+            json.getString("host"),
+            json.getInteger("port")),
+        json.getString("cluster"),
+        NodeIdentity.member(node, json.getLong(DISK), json.getLong(IDENTITY, 0L)),
+        new NodeId(json.getLong(JoinKeys.REPLACES, 0L)));
+  }
+
+  private static Optional<JsonObject> kept(Path data) {
+    return DataDirectory.kept(data, FILE).map(JsonObject::new);
+  }
+
+  /// The key that a server has joined with, unless an earlier release did that.
+  public static Optional<NodeKey> key(Path data) {
+    return kept(data).map(json -> json.getString(KEY)).map(NodeKey::of);
+  }
+
+  /// Stores a key for the data directory, unless it has one. That comes before the request, since
+  /// the answer may be lost.
+  ///
+  /// @return the identity of the disk
+  public static long prepare(Path data) {
+    JsonObject json = kept(data).orElseGet(Joined::newDisk);
+    DataDirectory.keepSecret(data, FILE, json.encode());
+    return json.getLong(DISK);
+  }
+
+  private static JsonObject newDisk() {
+    NodeKey key = NodeKey.generate();
+    return JsonObject.of(DISK, key.fingerprint(), KEY, key.secret());
+  }
+
+  /// Stores the answer.
+  public static void complete(
+      Path data,
+      RegionId region,
+      HostPort address,
+      NodeAdmission.Replaces replaces,
+      NodeAdmission.Welcome welcome) {
+    JsonObject json =
+        kept(data)
+            .orElseThrow()
+            .put("node", welcome.granted().node().toString())
+            .put("region", region.name())
+            .put("host", address.host())
+            .put("port", address.port())
+            .put(IDENTITY, welcome.cluster())
+            .put("cluster", welcome.granted().clusterFile());
+    if (replaces instanceof NodeAdmission.Replaces.Server(NodeId lost)) {
+      json.put(JoinKeys.REPLACES, lost.number());
+    }
+    DataDirectory.keepSecret(data, FILE, json.encodePrettily());
+  }
+
+  NodeId node() {
+    return self.id();
+  }
+}

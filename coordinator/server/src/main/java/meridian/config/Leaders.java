@@ -1,0 +1,83 @@
+package meridian.config;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.shard.Layout;
+
+/// What a cluster file says about who leads.
+///
+/// ```yaml
+/// leaders:
+///   follow-load: true   # they move to where their load is; if not said they stay where they are
+///   pin: [s1=n2, s3=n1] # or they are to be where they are told to
+/// ```
+///
+/// @param followLoad whether leaders move to where their load is
+/// @param pins who is to lead whatever the load
+public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
+  public static final Leaders STAY = new Leaders(false, new TreeMap<>());
+
+  private static final Pattern PIN = Pattern.compile("s?(\\d{1,9})=n?(\\d{1,9})");
+
+  public Leaders {
+    pins = Collections.unmodifiableSortedMap(new TreeMap<>(pins));
+  }
+
+  static Leaders read(Section section) {
+    boolean followLoad = section.flag("follow-load", false);
+    SortedMap<ShardId, NodeId> pins = new TreeMap<>();
+    for (String text : section.texts("pin")) {
+      Matcher matcher = PIN.matcher(text.strip());
+      if (matcher.matches()) {
+        pins.put(
+            new ShardId(Integer.parseInt(matcher.group(1))),
+            new NodeId(Long.parseLong(matcher.group(2))));
+      } else {
+        section.complain("pin", "'" + text + "' is no pin: want a shard and a node, as s1=n2");
+      }
+    }
+    section.end();
+    return new Leaders(followLoad, pins);
+  }
+
+  /// What is wrong with the pins in a cluster of this layout.
+  List<String> complaints(Layout layout) {
+    return pins.entrySet().stream()
+        .flatMap(pin -> complaint(layout, pin.getKey(), Optional.of(pin.getValue())).stream())
+        .toList();
+  }
+
+  /// Why a shard cannot be pinned to a node, or with nothing be left to the load, if it cannot.
+  public static Optional<String> complaint(Layout layout, ShardId shard, Optional<NodeId> node) {
+    Optional<ShardMap.Shard> found =
+        layout.shards().stream().filter(s -> s.id().equals(shard)).findFirst();
+    if (found.isEmpty()) {
+      return Optional.of(
+          "there is no " + shard + ": there are s0 to s" + (layout.shards().size() - 1));
+    }
+    List<NodeId> replicas = found.get().replicas();
+    return node.filter(other -> !replicas.contains(other))
+        .map(other -> other + " has no replica of " + shard + ": " + replicas + " have one");
+  }
+
+  /// As it stands in a cluster file, if it says anything.
+  String toYaml() {
+    if (equals(STAY)) {
+      return "";
+    }
+    String pinned =
+        pins.entrySet().stream()
+            .map(pin -> pin.getKey() + "=" + pin.getValue())
+            .collect(Collectors.joining(", "));
+    return "leaders: {follow-load: " + followLoad + ", pin: [" + pinned + "]}\n";
+  }
+}

@@ -1,0 +1,82 @@
+package meridian.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.directory.ClockRows;
+import meridian.directory.ClockSteward;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+
+/// What a cluster's map says about clocks: the settings that an operator has made, and the rule
+/// that is in force on the way there. The cluster file counts until the first of them.
+public record LiveClocks(ClusterFile file, ClusterMap map) {
+  public static final String PREFIX = "clocks.";
+  static final String BOUND = PREFIX + "bound";
+  static final String PREFER = PREFIX + "prefer";
+
+  /// Shown for as long as a change takes.
+  public static final String CHANGING = PREFIX + "changing";
+
+  private static final String NONE = "none";
+
+  /// Refuses what is no setting, or no value for it.
+  static void check(String name, String value) throws Refused {
+    if (name.equals(BOUND)) {
+      if (!value.equals(NONE) && millis(value).isEmpty()) {
+        throw new Refused(
+            "%s wants 1ms to %dms, or none, not '%s'"
+                .formatted(name, Clocks.BOUND_MILLIS_MAX, value));
+      }
+    } else if (!name.equals(PREFER)) {
+      throw new Refused(
+          "there is no setting '%s': there are %s and %s".formatted(name, BOUND, PREFER));
+    } else if (!List.of(Clocks.READS, Clocks.WRITES).contains(value)) {
+      throw new Refused("%s wants reads or writes, not '%s'".formatted(name, value));
+    }
+  }
+
+  private static Optional<Long> millis(String text) {
+    return Optional.of(text)
+        .filter(any -> any.matches("\\d{1,3}ms"))
+        .map(any -> Long.parseLong(any.replace("ms", "")))
+        .filter(millis -> millis >= 1 && millis <= Clocks.BOUND_MILLIS_MAX);
+  }
+
+  private Optional<String> setting(String name) {
+    return Optional.ofNullable(map.wishes().settings().get(name));
+  }
+
+  public ClockBound wanted() {
+    if (setting(BOUND).isEmpty() && setting(PREFER).isEmpty()) {
+      return file.clocks();
+    }
+    long millis =
+        setting(BOUND).map(text -> millis(text).orElse(0L)).orElse(file.clocks().millis());
+    return millis == 0
+        ? ClockBound.NONE
+        : Clocks.of(millis, setting(PREFER).orElse(Clocks.WRITES), file.nodes(), file.layout());
+  }
+
+  public ClockRule rule() {
+    return ClockRows.rule(map, file.clocks());
+  }
+
+  boolean isChanging() {
+    return !ClockSteward.isReached(rule(), wanted());
+  }
+
+  /// For people, by name.
+  SortedMap<String, String> shown() {
+    SortedMap<String, String> all = new TreeMap<>();
+    all.put(BOUND, wanted().isKnown() ? wanted().millis() + "ms" : NONE);
+    setting(PREFER).ifPresent(side -> all.put(PREFER, side));
+    if (isChanging()) {
+      all.put(CHANGING, "until every server has heard of it");
+    }
+    return all;
+  }
+}

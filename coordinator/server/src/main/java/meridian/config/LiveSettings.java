@@ -1,0 +1,76 @@
+package meridian.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.shard.Layout;
+
+/// What of the cluster file an operator can change while the cluster runs.
+public final class LiveSettings {
+  private static final String FOLLOW_LOAD = "leaders.follow-load";
+  private static final String PIN = "leaders.pin.";
+  private static final String NONE = "none";
+
+  private LiveSettings() {}
+
+  /// Refuses what is no setting, or no value for it.
+  public static void check(String name, String value, ClusterMap map) throws Refused {
+    if (name.startsWith(PIN)) {
+      Optional<String> complaint =
+          Leaders.complaint(new Layout(map.shardMap(), map.directory()), pinned(name), pin(value));
+      if (complaint.isPresent()) {
+        throw new Refused(complaint.get());
+      }
+    } else if (name.startsWith(LiveClocks.PREFIX)) {
+      LiveClocks.check(name, value);
+    } else if (!name.equals(FOLLOW_LOAD)) {
+      throw new Refused(
+          "there is no setting '%s': there are %s, %sSHARD, %s and %s"
+              .formatted(name, FOLLOW_LOAD, PIN, LiveClocks.BOUND, LiveClocks.PREFER));
+    } else if (!List.of("true", "false").contains(value)) {
+      throw new Refused("%s wants true or false, not '%s'".formatted(name, value));
+    }
+  }
+
+  /// What the cluster file says of leaders, with the settings on top.
+  public static Leaders leaders(Leaders ofFile, SortedMap<String, String> settings) {
+    SortedMap<ShardId, NodeId> pins = new TreeMap<>(ofFile.pins());
+    settings.forEach(
+        (name, value) -> {
+          if (name.startsWith(PIN)) {
+            pin(value)
+                .ifPresentOrElse(
+                    node -> pins.put(pinned(name), node), () -> pins.remove(pinned(name)));
+          }
+        });
+    return new Leaders(
+        Optional.ofNullable(settings.get(FOLLOW_LOAD))
+            .map(Boolean::valueOf)
+            .orElse(ofFile.followLoad()),
+        pins);
+  }
+
+  /// All that is in force, by name.
+  public static SortedMap<String, String> inForce(ClusterFile file, ClusterMap map) {
+    Leaders leaders = leaders(file.leaders(), map.wishes().settings());
+    SortedMap<String, String> all =
+        new TreeMap<>(Map.of(FOLLOW_LOAD, String.valueOf(leaders.followLoad())));
+    leaders.pins().forEach((shard, node) -> all.put(PIN + shard, node.toString()));
+    all.putAll(new LiveClocks(file, map).shown());
+    return all;
+  }
+
+  private static ShardId pinned(String name) {
+    return MapFile.shard(name.substring(PIN.length()));
+  }
+
+  private static Optional<NodeId> pin(String value) {
+    return value.equals(NONE) ? Optional.empty() : Optional.of(MapFile.node(value));
+  }
+}

@@ -1,0 +1,123 @@
+package meridian.config;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.directory.ClusterMap;
+import meridian.directory.Cuts;
+import meridian.directory.MapJson;
+import meridian.directory.MapRows;
+import meridian.directory.Policy;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.net.HostPort;
+
+/// A cluster's map as JSON: for the file in which a node keeps it, and for whoever asks for it.
+public final class MapFile {
+  private MapFile() {}
+
+  public static JsonObject write(ClusterMap map) {
+    JsonArray nodes = new JsonArray();
+    for (ClusterMap.Node node : map.nodes().values()) {
+      nodes.add(
+          MapJson.putReplaces(new JsonObject(), node)
+              .put("node", node.id().toString())
+              .put("region", node.region().name())
+              .put("host", node.address().host())
+              .put("port", node.address().port())
+              .put("disk", node.disk())
+              .put("state", node.state().name().toLowerCase(Locale.ROOT))
+              .put("replicas", map.replicasOf(node.id())));
+    }
+    JsonArray shards = new JsonArray();
+    for (ClusterMap.Shard shard : map.shards().values()) {
+      shards.add(
+          new JsonObject()
+              .put("shard", shard.shard().id().toString())
+              .put(
+                  "keys",
+                  shard.shard().id().equals(ShardId.DIRECTORY)
+                      ? "directory"
+                      : Contents.keys(shard.shard().range()))
+              .put("configuration", shard.configuration())
+              .put(
+                  "members",
+                  new JsonArray(shard.members().stream().map(NodeId::toString).toList())));
+    }
+    JsonObject json =
+        new JsonObject()
+            .put("changes", map.changes())
+            .put("nodes", nodes)
+            .put("shards", shards)
+            .put("automation", MapRows.encode(map.automation()))
+            .put(
+                "policies",
+                new JsonArray(
+                    map.wishes().policies().values().stream().map(MapJson::encode).toList()))
+            .put("settings", new JsonObject(new TreeMap<String, Object>(map.wishes().settings())));
+    return map.cuts().equals(Cuts.FIRST) ? json : json.put("cuts", MapJson.cuts(map));
+  }
+
+  /// @param first what the cluster began with; it has the keys of shards
+  public static ClusterMap read(JsonObject json, ClusterMap first) {
+    ClusterMap map = new ClusterMap(json.getLong("changes"), first.nodes(), first.shards());
+    map = json.containsKey("cuts") ? MapJson.withCuts(map, json.getJsonObject("cuts")) : map;
+    for (Object each : json.getJsonArray("policies", new JsonArray())) {
+      Policy policy = MapJson.policy((JsonObject) each);
+      map = map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
+    }
+    for (var setting : json.getJsonObject("settings", new JsonObject())) {
+      map = map.with(map.wishes().with(Map.of(setting.getKey(), (String) setting.getValue())));
+    }
+    for (Object each : json.getJsonArray("nodes")) {
+      JsonObject node = (JsonObject) each;
+      map =
+          map.withKept(
+              new ClusterMap.Node(
+                  node(node.getString("node")),
+                  new RegionId(node.getString("region")),
+                  new HostPort(node.getString("host"), node.getInteger("port")),
+                  node.getLong("disk"),
+                  ClusterMap.State.valueOf(node.getString("state").toUpperCase(Locale.ROOT)),
+                  MapJson.replaces(node)));
+    }
+    for (Object each : json.getJsonArray("shards")) {
+      JsonObject shard = (JsonObject) each;
+      List<NodeId> members =
+          shard.getJsonArray("members").stream().map(name -> node((String) name)).toList();
+      map =
+          map.with(
+              shard(shard.getString("shard")),
+              new Configuration(shard.getInteger("configuration"), members, List.of()));
+    }
+    return json.containsKey("automation")
+        ? map.with(MapRows.automation(json.getJsonObject("automation")))
+        : map;
+  }
+
+  /// @throws IllegalArgumentException if it is not like n2
+  public static NodeId node(String name) {
+    if (!name.matches("n\\d{1,5}")) {
+      throw new IllegalArgumentException("'" + name + "' is no node: want one like n2");
+    }
+    return new NodeId(Long.parseLong(name.substring(1)));
+  }
+
+  /// @throws IllegalArgumentException if it is not like s1
+  public static ShardId shard(String name) {
+    if (!name.matches("s\\d{1,9}")) {
+      throw new IllegalArgumentException("'" + name + "' is no shard: want one like s1");
+    }
+    return new ShardId(Integer.parseInt(name.substring(1)));
+  }
+
+  public static List<JsonObject> rows(JsonObject map, String key) {
+    return map.getJsonArray(key).stream().map(JsonObject.class::cast).toList();
+  }
+}

@@ -1,0 +1,56 @@
+package meridian.config;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.paxos.Distances;
+import meridian.runtime.Cluster;
+import meridian.runtime.RegionMatrix;
+
+/// How far nodes are from each other, as far as anybody knows before the first message: as regions
+/// were measured, or are emulated. Nodes in regions of which nothing is known are left out.
+public final class RoundTrips {
+  private static final long WITHIN_REGION_MICROS = 1_000;
+
+  private final List<Cluster.Member> nodes;
+  private final RegionMatrix matrix;
+
+  RoundTrips(List<Cluster.Member> nodes, RegionMatrix matrix) {
+    this.nodes = nodes;
+    this.matrix = matrix;
+  }
+
+  public RoundTrips(NodeConfig config) {
+    this(config.cluster().nodes(), config.delays().orElseGet(RegionMatrix::load));
+  }
+
+  /// From a region to every node, in microseconds.
+  public SortedMap<NodeId, Long> from(RegionId region) {
+    SortedMap<NodeId, Long> micros = new TreeMap<>();
+    for (Cluster.Member node : nodes) {
+      if (node.region().equals(region)) {
+        micros.put(node.id(), WITHIN_REGION_MICROS);
+      } else if (isKnown(region) && isKnown(node.region())) {
+        micros.put(node.id(), matrix.rttMicros(region, node.region()));
+      }
+    }
+    return micros;
+  }
+
+  /// Between all nodes.
+  public Distances betweenNodes() {
+    SortedMap<NodeId, SortedMap<NodeId, Long>> all = new TreeMap<>();
+    for (Cluster.Member node : nodes) {
+      SortedMap<NodeId, Long> micros = from(node.region());
+      micros.put(node.id(), 0L);
+      all.put(node.id(), micros);
+    }
+    return new Distances(all);
+  }
+
+  private boolean isKnown(RegionId region) {
+    return matrix.regions().contains(region);
+  }
+}

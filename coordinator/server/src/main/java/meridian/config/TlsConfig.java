@@ -1,0 +1,91 @@
+package meridian.config;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import meridian.model.NodeId;
+import meridian.storage.lmdb.DataDirectory;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+import meridian.tls.Membership;
+import meridian.tls.Revoked;
+import meridian.tls.TlsFiles;
+
+/// How the ports of a process are protected.
+///
+/// @param certificates for TLS; nothing for plain text
+/// @param health whether the health address has TLS, too
+public record TlsConfig(Optional<Certificates> certificates, boolean health) {
+  /// Plain text.
+  public static final TlsConfig NONE = new TlsConfig(Optional.empty(), false);
+
+  public static final String FILES = "tls";
+  public static final String HEALTH = "health-tls";
+
+  /// The file in a data directory with every revocation that its server has loaded.
+  private static final String REVOKED = "REVOKED";
+
+  /// Reads the certificates, which must be good for this process.
+  ///
+  /// @param cluster, region nothing if something is wrong with them
+  static TlsConfig read(
+      Section top,
+      Optional<ClusterFile> cluster,
+      Optional<String> region,
+      Optional<NodeId> node,
+      Optional<Path> data) {
+    boolean health = top.flag(HEALTH, false);
+    String told = top.joined(FILES);
+    if (cluster.isEmpty() || region.isEmpty()) {
+      return NONE;
+    }
+    try {
+      TlsFiles files = TlsFiles.parse(told, top.folder(FILES));
+      if (files.isNone()) {
+        if (health) {
+          top.complain(HEALTH, "TLS wants certificates: name them with " + FILES);
+        }
+        return NONE;
+      }
+      Certificates certificates =
+          Certificates.open(
+              files,
+              data.map(TlsConfig::savedIn).orElse(Revoked.NONE),
+              read -> complaint(read, cluster.get().name(), region.get(), node));
+      return new TlsConfig(Optional.of(certificates), health);
+    } catch (IllegalArgumentException wrong) {
+      top.complain(FILES, String.valueOf(wrong.getMessage()));
+      return NONE;
+    }
+  }
+
+  private static Revoked savedIn(Path data) {
+    try {
+      return DataDirectory.kept(data, REVOKED).map(Revoked::parse).orElse(Revoked.NONE);
+    } catch (IllegalArgumentException damaged) {
+      throw new IllegalArgumentException(
+          "%s is damaged (%s): check that the revocation list is complete, then delete this file"
+              .formatted(data.resolve(REVOKED), damaged.getMessage()),
+          damaged);
+    }
+  }
+
+  /// Makes revocations survive a restart without their list. The caller has locked the directory.
+  public void saveRevocationsIn(Path data) {
+    certificates.ifPresent(
+        ours -> ours.saveRevocationsWith(all -> DataDirectory.keep(data, REVOKED, all.toText())));
+  }
+
+  /// Others would refuse it for the same reasons, and say so elsewhere.
+  private static Optional<String> complaint(
+      Credentials read, String cluster, String region, Optional<NodeId> node) {
+    if (read.own().isEmpty()) {
+      return Optional.of("this process wants a certificate of its own: name cert and key as well");
+    }
+    return new Membership(cluster)
+        .complaintAboutNode(
+            read.own().get().chain().getFirst(), region, node.orElse(NodeId.NONE).number())
+        .or(read::complaintAboutOwn)
+        .or(read::complaintAboutOwnAsServer)
+        .map(what -> "the certificate " + what);
+  }
+}

@@ -1,0 +1,47 @@
+package meridian.host;
+
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.cert.NodeKey;
+import meridian.config.Joined;
+import meridian.config.NodeConfig;
+import meridian.directory.ClusterMap;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.runtime.NodeClaims;
+
+/// Compares who a server says it is with the cluster's map. A number that the map lacks passes: the
+/// map may be old, and that server the only one to learn a newer one from.
+///
+/// @param key of this server, if it has joined
+record BoundNumbers(Optional<NodeKey> key, Function<NodeId, Optional<ClusterMap.Node>> rows)
+    implements NodeClaims {
+  static BoundNumbers of(NodeConfig config, MapKeeper keeper) {
+    return new BoundNumbers(config.data().flatMap(Joined::key), node -> keeper.map().node(node));
+  }
+
+  @Override
+  public String proof(X509Certificate own) {
+    return key.map(ours -> ours.prove(own)).orElse("");
+  }
+
+  @Override
+  public Optional<String> complaint(
+      NodeId node, RegionId region, X509Certificate shown, String proof) {
+    return rows.apply(node)
+        .flatMap(
+            row -> {
+              if (!row.region().equals(region)) {
+                return Optional.of(
+                    "is for %s, and %s is in %s".formatted(region, node, row.region()));
+              }
+              return NodeKey.isFingerprint(row.disk())
+                      && !NodeKey.isProven(row.disk(), shown, proof)
+                  ? Optional.of(
+                      "is another node's: %s has joined with another key, which is in its data directory"
+                          .formatted(node))
+                  : Optional.empty();
+            });
+  }
+}

@@ -1,0 +1,531 @@
+package meridian.host;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.server.Service;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import meridian.commit.ParticipantMessage;
+import meridian.config.Leaders;
+import meridian.config.NodeConfig;
+import meridian.config.RoundTrips;
+import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorNode;
+import meridian.coordinate.Router;
+import meridian.coordinate.ServerNode;
+import meridian.identity.Quarantine;
+import meridian.model.Hlc;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.net.HostPort;
+import meridian.node.FirstSleep;
+import meridian.node.Now;
+import meridian.paxos.Distances;
+import meridian.paxos.FastPath;
+import meridian.paxos.PaxosMessage;
+import meridian.rights.Grant;
+import meridian.runtime.CachedStateStore;
+import meridian.runtime.Cluster;
+import meridian.runtime.Disk;
+import meridian.runtime.DiskStatus;
+import meridian.runtime.Features;
+import meridian.runtime.Meter;
+import meridian.runtime.Meters;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.PeerStatus;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.shard.Layout;
+import meridian.shard.PlacementPolicy;
+import meridian.shard.ShardNode;
+import meridian.storage.Feature;
+import meridian.storage.StateStore;
+import meridian.storage.StoreUnusable;
+import meridian.storage.cells.CellLogStore;
+import meridian.storage.cells.StoredBytes;
+import meridian.storage.lmdb.DataDirectory;
+import meridian.storage.lmdb.LmdbStores;
+import meridian.storage.lmdb.MapLimits;
+
+/// A node with everything that it stands on: a server with its data directory, or a coordinator of
+/// its own, which has none. Any thread may call.
+public final class HostedNode {
+  private static final SecureRandom CHANCE = new SecureRandom();
+
+  private final NodeConfig config;
+  private final NodeServer server;
+  private final Overseer overseer;
+  private final People people;
+  private final MapKeeper map;
+  private final Optional<Upkeep> upkeep;
+  private final List<AutoCloseable> stores;
+  private final List<String> logDamages;
+  private final Optional<StoredBytes> stored;
+
+  private HostedNode(
+      Vertx vertx,
+      NodeConfig config,
+      NodeServer server,
+      Overseer overseer,
+      People people,
+      MapKeeper map,
+      List<AutoCloseable> stores,
+      List<String> logDamages,
+      Optional<StoredBytes> stored) {
+    this.config = config;
+    this.server = server;
+    this.overseer = overseer;
+    this.people = people;
+    people.begin(server, overseer);
+    this.map = map;
+    map.begin(server, () -> overseer.view().replicas(), this::tellAll, overseer.census());
+    if (config.node().isPresent()) {
+      server.admission(new Admissions(vertx, config.cluster(), map));
+    }
+    this.stores = stores;
+    this.logDamages = logDamages;
+    this.stored = stored;
+    this.upkeep = stored.map(disk -> new Upkeep(map.stewardship(disk, overseer.traffic())));
+    upkeep.ifPresent(Upkeep::start);
+  }
+
+  /// Opens, listens and begins to step; other nodes are dialled once `join` says where they are.
+  ///
+  /// @param services more gRPC services on the same port
+  /// @param fatal told if the node cannot go on
+  /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
+  /// @throws IOException if the address cannot be listened on
+  public static HostedNode start(
+      Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
+      throws IOException {
+    List<AutoCloseable> stores = new ArrayList<>();
+    try {
+      return config.node().isPresent()
+          ? server(vertx, config, config.node().get(), wan, services, fatal, stores)
+          : coordinator(vertx, config, wan, services, fatal);
+    } catch (IOException | RuntimeException failure) {
+      close(stores);
+      throw failure;
+    }
+  }
+
+  private static HostedNode server(
+      Vertx vertx,
+      NodeConfig config,
+      NodeId self,
+      Wan wan,
+      List<Service> services,
+      NodeDriver.Fatal fatal,
+      List<AutoCloseable> stores)
+      throws IOException {
+    Path where = config.data().orElseThrow();
+    DataDirectory data =
+        DataDirectory.open(where, new DataDirectory.Identity(config.cluster().identity(), self));
+    stores.add(data);
+    config.tls().saveRevocationsIn(where);
+    LmdbStores.Opened opened = stores(data, config, self);
+    CellLogStore log = opened.log();
+    stores.add(log);
+    StateStore state = new CachedStateStore(opened.state(), Runtime.getRuntime().maxMemory() / 8);
+    stores.add(state);
+    Timestamp bound = log.recoveredClockBound();
+    Hlc hlc = new Hlc(bound, config.tuning().clockOffsetMillisMax());
+    Distances distances = new RoundTrips(config).betweenNodes();
+    FastPath fastPath = config.tuning().fastPath().over(distances);
+    Leaders leaders = config.cluster().leaders();
+    PlacementPolicy placement =
+        PlacementPolicy.usual(leaders.followLoad(), distances, leaders.pins());
+    ShardNode shards =
+        new ShardNode(
+            self,
+            config.cluster().layout(),
+            config
+                .tuning()
+                .withFastPath(fastPath)
+                .withPlacement(placement)
+                .under(config.cluster().clocks()),
+            hlc,
+            bound,
+            log.recovered(),
+            log.archive(),
+            state,
+            new SplittableRandom(CHANCE.nextLong()),
+            // The node's monotonic clock starts with its driver.
+            new Now(0, System.currentTimeMillis() * 1_000));
+    if (data.isReplacement()) {
+      shards.hasLostAll();
+    }
+    boolean hasTakenPart =
+        !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
+    Features features = Identities.ofServer(config, self, data, hasTakenPart);
+    shards.useOnly(features::isInUse);
+    shards.followRoster(features::hasReplacedDisk);
+    People people = new People(vertx, features, config.rights());
+    MapKeeper map = new MapKeeper(config, features);
+    shards.followListing(map::listsSelf);
+    Coordinator coordinator = coordinator(self, config, hlc, features, people, map);
+    ServerNode node = new ServerNode(shards, coordinator);
+    Connections connections = new Connections(config.others());
+    FirstSleep asleep =
+        new FirstSleep(
+            new Quarantine(node, features::isConfirmed), log.recovered().isEmpty(), connections);
+    Overseer overseer = Overseer.of(self, config.region(), node, asleep);
+    Disk disk = new Disk(log, state, () -> usableBytes(data), config.headroomBytes());
+    NodeServer server =
+        listen(
+            vertx,
+            setup(self, config, services, features, people, map),
+            overseer,
+            Optional.of(disk),
+            wan,
+            fatal);
+    connections.of = Optional.of(server);
+    return new HostedNode(
+        vertx,
+        config,
+        server,
+        overseer,
+        people,
+        map,
+        stores,
+        log.damage(),
+        Optional.of(opened.state().storedBytes()));
+  }
+
+  /// Once members have changed, an empty disk cannot take a node's old number (rule N8): damaged
+  /// stores are not set aside then.
+  private static LmdbStores.Opened stores(DataDirectory data, NodeConfig config, NodeId self) {
+    boolean isMoved = data.features().contains(Feature.CONFIGURATIONS);
+    try {
+      return LmdbStores.open(data, MapLimits.DEFAULT, !isMoved && !config.holdsSoleReplica());
+    } catch (StoreUnusable unusable) {
+      if (isMoved && unusable.getCause() instanceof StoreUnusable damaged && damaged.isDamage()) {
+        throw new StoreUnusable(damaged.damage() + ". " + replaceIt(self), unusable);
+      }
+      throw unusable;
+    }
+  }
+
+  private static String replaceIt(NodeId self) {
+    return ("The cluster has changed since it was created, so an empty disk cannot take the number"
+            + " %1$s. If this server has the only replica of a shard, keep the data directory: put a"
+            + " complete copy back, or save what is readable to another disk. Otherwise move it"
+            + " away, and start the server with --replaces %1$s")
+        .formatted(self);
+  }
+
+  /// Whether there are streams to all others. Nobody can tell before there is a server, and that
+  /// comes after the node that it drives.
+  private static final class Connections implements BooleanSupplier {
+    private final int others;
+    private volatile Optional<NodeServer> of = Optional.empty();
+
+    Connections(int others) {
+      this.others = others;
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+      return of.map(NodeServer::peers).stream()
+              .flatMap(peers -> peers.values().stream())
+              .filter(PeerStatus::connected)
+              .count()
+          >= others;
+    }
+  }
+
+  private static HostedNode coordinator(
+      Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
+      throws IOException {
+    NodeId self = incarnation();
+    Hlc hlc = new Hlc(Timestamp.ZERO, config.tuning().clockOffsetMillisMax());
+    int servers = config.cluster().nodes().size();
+    Features features = Identities.ofCoordinator(config, self);
+    People people = new People(vertx, features, config.rights());
+    MapKeeper map = new MapKeeper(config, features);
+    CoordinatorNode node =
+        new CoordinatorNode(coordinator(self, config, hlc, features, people, map), hlc, servers);
+    Overseer overseer = Overseer.of(self, config.region(), node);
+    NodeServer server =
+        listen(
+            vertx,
+            setup(self, config, services, features, people, map),
+            overseer,
+            Optional.empty(),
+            wan,
+            fatal);
+    return new HostedNode(
+        vertx, config, server, overseer, people, map, List.of(), List.of(), Optional.empty());
+  }
+
+  private static Coordinator coordinator(
+      NodeId self, NodeConfig config, Hlc hlc, Features features, People people, MapKeeper map) {
+    return new Coordinator(
+        self,
+        config.region(),
+        hlc,
+        router(config),
+        config.patience(),
+        map.clocks().rule(),
+        features::isInUse,
+        people.logins(),
+        people::answer);
+  }
+
+  private static NodeServer listen(
+      Vertx vertx,
+      NodeServer.Setup setup,
+      Overseer overseer,
+      Optional<Disk> disk,
+      Wan wan,
+      NodeDriver.Fatal fatal)
+      throws IOException {
+    try {
+      return await(NodeServer.start(vertx, setup, overseer, disk, wan, fatal));
+    } catch (IOException failure) {
+      throw cannotListen(new HostPort(setup.host(), setup.port()), failure);
+    }
+  }
+
+  /// Tells people which address could not be had, and that another will do.
+  public static IOException cannotListen(HostPort address, Throwable why) {
+    // What the libraries have wrapped around the reason names the address once more.
+    Throwable reason = why;
+    while (reason.getCause() != null) {
+      reason = reason.getCause();
+    }
+    BindException explained =
+        new BindException(
+            "cannot listen on "
+                + address
+                + " ("
+                + reason.getMessage()
+                + "): stop what has the port, or name another address");
+    explained.initCause(why);
+    return explained;
+  }
+
+  private static NodeId incarnation() {
+    NodeId drawn = new NodeId(CHANCE.nextLong());
+    return drawn.isServer() || drawn.equals(NodeId.NONE) ? incarnation() : drawn;
+  }
+
+  private static NodeServer.Setup setup(
+      NodeId self,
+      NodeConfig config,
+      List<Service> services,
+      Features features,
+      People people,
+      MapKeeper map) {
+    return new NodeServer.Setup(
+        self,
+        config.region(),
+        config.cluster().hash(),
+        config.listen().host(),
+        config.listen().port(),
+        services,
+        features,
+        NodeDriver.Settings.DEFAULT,
+        config.tls().certificates(),
+        people.logins(),
+        BoundNumbers.of(config, map));
+  }
+
+  /// How far the others are, as far as anybody knows before the first message.
+  private static Router router(NodeConfig config) {
+    SortedMap<NodeId, Long> distances = new RoundTrips(config).from(config.region());
+    config.node().ifPresent(self -> distances.put(self, 0L));
+    return new Router(config.cluster().layout(), distances);
+  }
+
+  private static long usableBytes(DataDirectory data) {
+    try {
+      return data.usableBytes();
+    } catch (IOException silent) {
+      throw new UncheckedIOException(silent);
+    }
+  }
+
+  private static <T> T await(Future<T> future) throws IOException {
+    try {
+      return future.toCompletionStage().toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof IOException io
+          ? io
+          : new IOException(String.valueOf(failed.getCause()), failed.getCause());
+    }
+  }
+
+  /// Dials the other nodes.
+  public void join(Cluster cluster) throws IOException {
+    await(server.join(cluster));
+  }
+
+  public NodeConfig config() {
+    return config;
+  }
+
+  public NodeServer server() {
+    return server;
+  }
+
+  /// How the node's disk was lately, if it has one.
+  public Optional<DiskStatus> disk() {
+    return server.driver().diskStatus();
+  }
+
+  /// What could not be read of the log when the node started, in words; peers have it.
+  public List<String> logDamages() {
+    return logDamages;
+  }
+
+  /// How the node looked a moment ago.
+  public NodeView view() {
+    return overseer.view();
+  }
+
+  /// About how much lies in a shard here, if it does. It is counted for as long as there is time,
+  /// and so not to be asked on an event loop.
+  public Optional<StoredBytes.Amount> amount(ShardId shard, BooleanSupplier hasTime) {
+    return stored.flatMap(
+        disk ->
+            view()
+                .replica(shard)
+                .map(
+                    replica -> {
+                      StoredBytes.Amount flushed = disk.of(shard, hasTime);
+                      return new StoredBytes.Amount(
+                          flushed.bytes() + replica.unflushedBytes(), flushed.isAll());
+                    }));
+  }
+
+  /// How old that view is: more than a moment only if the node stands still.
+  public long viewAgeMicros() {
+    return server.clock().now().monotonicMicros() - overseer.lookedMicros();
+  }
+
+  /// What this node has counted since its start.
+  public Meters.Snapshot counters() {
+    NodeView view = view();
+    return server
+        .counters()
+        .with(Meter.COMMITS, view.committed().all())
+        .with(Meter.COMMITS_FAST, view.committed().fast())
+        .with(Meter.PROGRAMS, view.programs().ended())
+        .with(Meter.PROGRAMS_WAITED, view.programs().waited())
+        .with(Meter.PROGRAMS_HANDED_ON, view.programs().handedOn())
+        .with(Meter.PROGRAM_BATCHES, view.programs().batches())
+        .with(Meter.PROGRAM_BATCHES_REFUSED, view.programs().refused());
+  }
+
+  /// Asks whoever leads a shard, as far as this node knows or that node says, to let another lead.
+  public void transferLeader(NodeId leader, ShardId shard, NodeId to) {
+    overseer.wish(leader, new PaxosMessage.TransferLeader(shard, to));
+  }
+
+  /// Asks the replicas of a shard to have one of them lead whatever the load, for as long as their
+  /// processes run; with nothing, to let the load decide.
+  ///
+  /// @return why that cannot be, if it cannot
+  public Optional<String> pinLeader(ShardId shard, Optional<NodeId> node) {
+    Layout layout = new Layout(map.map().shardMap(), map.map().directory());
+    Optional<String> complaint = Leaders.complaint(layout, shard, node);
+    if (complaint.isPresent()) {
+      return complaint;
+    }
+    ParticipantMessage pin = new ParticipantMessage.PinLeader(shard, node.orElse(NodeId.NONE));
+    layout.shards().stream()
+        .filter(s -> s.id().equals(shard))
+        .flatMap(s -> s.replicas().stream())
+        .forEach(replica -> overseer.wish(replica, pin));
+    return Optional.empty();
+  }
+
+  /// Tells every server what an operator wants.
+  public void tellAll(PaxosMessage wanted) {
+    map.servers().forEach(server -> overseer.wish(server, wanted));
+  }
+
+  /// The cluster's map, as this node knows it.
+  public MapKeeper map() {
+    return map;
+  }
+
+  /// Labels of what the node uses that earlier releases do not know.
+  public SortedSet<String> featuresInUse() {
+    return server.features().greeting().inUse();
+  }
+
+  /// Has the cluster use all that its servers know.
+  ///
+  /// @return why that cannot be yet, if it cannot
+  public Future<Optional<String>> finishUpgrade() {
+    return server.finishUpgrade();
+  }
+
+  /// Who uses the cluster, and who of them is connected here.
+  public People people() {
+    return people;
+  }
+
+  /// Adds a user unless there is one of that name, and lets in nobody else from then on. Waits for
+  /// a majority of the directory.
+  ///
+  /// @throws IOException if it cannot be done
+  public void addUser(String name, String password, boolean isAdmin, Collection<Grant> grants)
+      throws IOException {
+    people.add(name, password, isAdmin, grants);
+  }
+
+  /// Which shards this node leads now.
+  public List<NodeView.Replica> led() {
+    return view().replicas().stream()
+        .filter(replica -> replica.ballot().leader().equals(server.self()) && replica.serves())
+        .toList();
+  }
+
+  /// Who is in the same region, for people.
+  public RegionId region() {
+    return config.region();
+  }
+
+  /// Stops at once, as a crash would, and lets go of the files.
+  public void crash() {
+    upkeep.ifPresent(Upkeep::close);
+    people.close();
+    map.close();
+    try {
+      await(server.close());
+    } catch (IOException whatever) {
+      // It stops one way or another.
+    }
+    close(stores);
+  }
+
+  private static void close(List<AutoCloseable> stores) {
+    List<AutoCloseable> lastFirst = new ArrayList<>(stores);
+    Collections.reverse(lastFirst);
+    for (AutoCloseable store : lastFirst) {
+      try {
+        store.close();
+      } catch (Exception whatever) {
+        // Nothing depends on a file that closes well: what matters has been synced.
+      }
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package meridian.host;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import meridian.config.LiveClocks;
+import meridian.config.NodeConfig;
+import meridian.control.Admin;
+import meridian.control.Census;
+import meridian.control.Chore;
+import meridian.control.Enrollment;
+import meridian.control.LocalMap;
+import meridian.control.MapSync;
+import meridian.control.Stewardship;
+import meridian.control.Traffic;
+import meridian.directory.ClusterMap;
+import meridian.directory.Cutter;
+import meridian.directory.Events;
+import meridian.directory.MapText;
+import meridian.directory.Planner;
+import meridian.directory.Refused;
+import meridian.directory.Reports;
+import meridian.directory.Watched;
+import meridian.model.NodeId;
+import meridian.paxos.PaxosMessage;
+import meridian.runtime.Features;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.storage.cells.StoredBytes;
+
+/// Runs the control plane in a real process, and is the way to it for the rest of the process. See
+/// [LocalMap] and [Admin] for what the methods do. Those that wait are not for an event loop.
+public final class MapKeeper implements AutoCloseable {
+  private final NodeConfig config;
+  private final ProcessHost host;
+  private final LocalMap local;
+  private final Admin admin;
+  private final Upkeep sync;
+
+  MapKeeper(NodeConfig config, Features features) {
+    this.config = config;
+    this.host = new ProcessHost(config, features);
+    this.local = new LocalMap(host, host.load());
+    this.admin = new Admin(host, local);
+    this.sync = new Upkeep(List.of(new MapSync(host, local).chore()));
+  }
+
+  /// The node listens.
+  ///
+  /// @param view its replicas, as they looked lately
+  /// @param orders tells all servers what somebody wants of a group
+  void begin(
+      NodeServer server,
+      Supplier<List<NodeView.Replica>> view,
+      Consumer<PaxosMessage> orders,
+      Census census) {
+    host.begin(server, view, orders, census);
+    local.begin();
+    sync.start();
+  }
+
+  /// The chores of a server's reports and stewards.
+  List<Chore> stewardship(StoredBytes stored, Traffic traffic) {
+    return new Stewardship(host, local, stored, traffic).chores();
+  }
+
+  /// Operators' commands.
+  public Admin admin() {
+    return admin;
+  }
+
+  List<NodeId> servers() {
+    return local.servers();
+  }
+
+  boolean listsSelf() {
+    return local.listsSelf();
+  }
+
+  Enrollment enrollment() {
+    return new Enrollment(host, local);
+  }
+
+  /// The map as this node knows it.
+  public ClusterMap map() {
+    return local.map();
+  }
+
+  /// What that map says about clocks.
+  LiveClocks clocks() {
+    return new LiveClocks(config.cluster(), local.map());
+  }
+
+  public Planner planner() throws Refused {
+    return admin.planner();
+  }
+
+  public Cutter cutter(ClusterMap present) {
+    return admin.cutter(present);
+  }
+
+  public Reports reports() {
+    return local.reports();
+  }
+
+  public void order(Planner.Order order) {
+    local.order(order);
+  }
+
+  public ClusterMap cut(String why, Watched.Change<ClusterMap, Refused> change) throws Refused {
+    return local.cut(why, change);
+  }
+
+  public void use(Feature feature) throws Refused {
+    local.use(feature);
+  }
+
+  public ClusterMap change(Watched.Change<ClusterMap, Refused> change) throws Refused {
+    return local.change(change);
+  }
+
+  /// Whether a node answers this one.
+  public boolean isUp(NodeId other) {
+    return host.isUp(other);
+  }
+
+  public void note(String what) {
+    local.note(what);
+  }
+
+  public List<Events.Event> events(int most) {
+    return local.events(most);
+  }
+
+  public static String names(List<NodeId> nodes) {
+    return MapText.names(nodes);
+  }
+
+  @Override
+  public void close() {
+    sync.close();
+  }
+}

@@ -1,0 +1,191 @@
+package meridian.host;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.control.LocalReplica;
+import meridian.coordinate.Committed;
+import meridian.coordinate.Contention;
+import meridian.coordinate.Coordinator;
+import meridian.log.Ballot;
+import meridian.log.Configuration;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.shard.LoggedMaps;
+import meridian.shard.ShardReplica;
+
+/// What a node looked like at one moment, for people.
+///
+/// @param inFlight transactions and reads that its coordinator has under way
+/// @param committed what its coordinator has committed
+/// @param programs what its coordinator has run
+/// @param wanted the keys that most had to wait for there lately
+public record NodeView(
+    NodeId node,
+    RegionId region,
+    List<Replica> replicas,
+    int inFlight,
+    Committed committed,
+    Contention.Programs programs,
+    List<Contention.Wanted> wanted) {
+  public NodeView {
+    replicas = List.copyOf(replicas);
+    wanted = List.copyOf(wanted);
+  }
+
+  static NodeView of(
+      NodeId node, RegionId region, List<Replica> replicas, Coordinator coordinator) {
+    return new NodeView(
+        node,
+        region,
+        replicas,
+        coordinator.inFlight(),
+        coordinator.committed(),
+        coordinator.contention().programs(),
+        coordinator.contention().wanted());
+  }
+
+  /// One of its replicas.
+  ///
+  /// @param ballot the highest promised; its owner leads, as far as this replica knows
+  /// @param serves whether it leads and takes new work
+  /// @param isNewcomer whether its disk was empty, and it still has to hear from all others
+  /// @param slotLast the last slot of its log
+  /// @param chosen the last slot that it knows to be chosen
+  /// @param applied the last slot whose effect its state shows
+  /// @param lag how many slots that are chosen it has not applied, as far as it has heard
+  /// @param unflushedBytes about how much of what it holds is not on disk as state yet
+  /// @param damagesMet how often a stored version was found damaged
+  /// @param repairsStored how often a peer's copy took its place
+  /// @param pinned who is to lead whatever the load
+  /// @param configuration who the members are
+  /// @param isSettled whether this replica leads them, and nothing depends on those before any more
+  public record Replica(
+      ShardId shard,
+      KeyRange range,
+      Ballot ballot,
+      boolean serves,
+      boolean isNewcomer,
+      long slotLast,
+      long chosen,
+      long applied,
+      long lag,
+      long unflushedBytes,
+      long damagesMet,
+      long repairsStored,
+      Optional<NodeId> pinned,
+      Configuration configuration,
+      boolean isSettled,
+      Changes changes) {
+    public List<NodeId> members() {
+      return configuration.members();
+    }
+
+    /// What the control plane needs to know of it.
+    public LocalReplica local() {
+      return new LocalReplica(
+          shard,
+          range,
+          ballot,
+          configuration,
+          serves,
+          isSettled,
+          changes.logged(),
+          changes.isSpent(),
+          changes.copies(),
+          changes.writtenBytes(),
+          changes.flushedBytes(),
+          changes.obstacle(),
+          changes.lastParticipant());
+    }
+
+    public static Replica of(ShardReplica replica) {
+      var paxos = replica.replica();
+      var acceptor = paxos.acceptor();
+      Configuration configuration = paxos.membership().newest();
+      boolean serves = paxos.mayPropose() && replica.group().barrierChosen();
+      return new Replica(
+          replica.shard().id(),
+          replica.shard().range(),
+          paxos.ballot(),
+          serves,
+          paxos.isNewcomer(),
+          acceptor.log().slotLast(),
+          acceptor.chosenThrough(),
+          paxos.applied(),
+          replica.lag(),
+          replica.unflushedBytes(),
+          replica.damage().timesMet(),
+          replica.damage().repairsStored(),
+          replica.pinnedLeader(),
+          configuration,
+          serves && paxos.ballot().configuration() == configuration.number(),
+          new Changes(
+              replica.ledger().versions().writtenBytes(),
+              replica.ledger().versions().flushedBytes(),
+              replica.copies(),
+              serves ? replica.participant().reportedMap() : LoggedMaps.newest(replica),
+              serves && replica.participant().isSpent(),
+              replica.obstacleToLeading(),
+              lastParticipant(replica)));
+    }
+
+    private static ShardId lastParticipant(ShardReplica replica) {
+      return replica.ledger().prepared().values().stream()
+          .flatMap(undecided -> undecided.part().participants().stream())
+          .max(Comparator.naturalOrder())
+          .orElse(ShardId.DIRECTORY);
+    }
+  }
+
+  /// What the directory has to hear of a replica.
+  ///
+  /// @param writtenBytes of keys and values since it started, and `flushedBytes` those of them on
+  ///   disk
+  /// @param copies who is to become a member, and how many slots each has to go
+  /// @param logged the last shard map that it has applied, or received if it does not serve
+  /// @param isSpent whether it leads a shard that may be dissolved
+  /// @param obstacle why it could not lead without the help of another replica
+  /// @param lastParticipant the highest shard that its undecided transactions name, or the
+  ///   directory
+  public record Changes(
+      long writtenBytes,
+      long flushedBytes,
+      SortedMap<NodeId, Long> copies,
+      Optional<ShardMap> logged,
+      boolean isSpent,
+      Optional<String> obstacle,
+      ShardId lastParticipant) {
+    static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Optional.empty(), false);
+
+    /// Of a replica without undecided transactions.
+    public Changes(
+        long writtenBytes,
+        long flushedBytes,
+        SortedMap<NodeId, Long> copies,
+        Optional<ShardMap> logged,
+        boolean isSpent,
+        Optional<String> obstacle) {
+      this(writtenBytes, flushedBytes, copies, logged, isSpent, obstacle, ShardId.DIRECTORY);
+    }
+
+    /// Of a replica that could lead.
+    public Changes(
+        long writtenBytes,
+        long flushedBytes,
+        SortedMap<NodeId, Long> copies,
+        Optional<ShardMap> logged,
+        boolean isSpent) {
+      this(writtenBytes, flushedBytes, copies, logged, isSpent, Optional.empty());
+    }
+  }
+
+  public Optional<Replica> replica(ShardId shard) {
+    return replicas.stream().filter(replica -> replica.shard().equals(shard)).findFirst();
+  }
+}

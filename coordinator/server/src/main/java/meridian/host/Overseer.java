@@ -1,0 +1,110 @@
+package meridian.host;
+
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import meridian.control.Census;
+import meridian.control.Traffic;
+import meridian.coordinate.CoordinatorNode;
+import meridian.coordinate.ServerNode;
+import meridian.model.Message;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.node.Effects;
+import meridian.node.FirstSleep;
+import meridian.node.ForwardingNode;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+
+/// A node with somebody who looks at it now and then and passes an operator's wishes on, both
+/// between steps: nobody else may touch a node.
+final class Overseer implements ForwardingNode {
+  private static final long LOOK_MICROS = 50_000;
+
+  private final Node node;
+  private final Supplier<NodeView> look;
+  private final Queue<Effects.Send> wishes = new ConcurrentLinkedQueue<>();
+  private final ShardNews news = new ShardNews();
+  private final Traffic traffic = new Traffic();
+  private final Census census = new Census();
+  private volatile NodeView view;
+
+  /// When the view was taken, by the monotonic clock of whoever steps the node.
+  private volatile long lookedMicros;
+
+  Overseer(Node node, Supplier<NodeView> look) {
+    this.node = node;
+    this.look = look;
+    this.view = look.get();
+  }
+
+  /// @param asleep the server, as it is to be driven
+  static Overseer of(NodeId self, RegionId region, ServerNode server, FirstSleep asleep) {
+    return new Overseer(
+        asleep,
+        () ->
+            NodeView.of(
+                self,
+                region,
+                server.shards().replicas().stream().map(NodeView.Replica::of).toList(),
+                server.coordinator()));
+  }
+
+  static Overseer of(NodeId self, RegionId region, CoordinatorNode node) {
+    return new Overseer(node, () -> NodeView.of(self, region, List.of(), node.coordinator()));
+  }
+
+  /// How it looked lately. Any thread.
+  NodeView view() {
+    return view;
+  }
+
+  /// When that was, by the monotonic clock of whoever steps the node. Any thread.
+  long lookedMicros() {
+    return lookedMicros;
+  }
+
+  /// What its replicas are asked for. Any thread.
+  Traffic traffic() {
+    return traffic;
+  }
+
+  Census census() {
+    return census;
+  }
+
+  /// Tells a node what an operator wants. Any thread.
+  void wish(NodeId node, Message wanted) {
+    wishes.add(new Effects.Send(node, wanted));
+  }
+
+  @Override
+  public void step(Input input, Now now, Effects out) {
+    node.step(input, now, out);
+    if (input instanceof Input.Deliver deliver) {
+      traffic.count(deliver.message());
+      census.overhear(deliver.from(), deliver.message());
+    } else if (input instanceof Input.Tick) {
+      for (Effects.Send wish = wishes.poll(); wish != null; wish = wishes.poll()) {
+        out.send(wish.to(), wish.message());
+      }
+      if (now.monotonicMicros() - lookedMicros >= LOOK_MICROS) {
+        view = look.get();
+        news.look(view);
+        lookedMicros = now.monotonicMicros();
+      }
+    }
+  }
+
+  @Override
+  public void finish(Now now, Effects out) {
+    node.finish(now, out);
+  }
+
+  @Override
+  public Node node() {
+    return node;
+  }
+}

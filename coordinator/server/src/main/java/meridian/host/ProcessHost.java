@@ -1,0 +1,291 @@
+package meridian.host;
+
+import io.vertx.core.json.JsonObject;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.config.ClusterFile;
+import meridian.config.Leaders;
+import meridian.config.LiveClocks;
+import meridian.config.LiveSettings;
+import meridian.config.MapFile;
+import meridian.config.NodeConfig;
+import meridian.control.Census;
+import meridian.control.Host;
+import meridian.control.LocalReplica;
+import meridian.directory.ClusterMap;
+import meridian.directory.Refused;
+import meridian.identity.Gatekeeper;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.net.HostPort;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+import meridian.node.Input;
+import meridian.node.Room;
+import meridian.participant.Settings;
+import meridian.paxos.PaxosMessage;
+import meridian.runtime.Cluster;
+import meridian.runtime.Features;
+import meridian.runtime.PeerStatus;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.storage.lmdb.DataDirectory;
+
+/// Gives the control plane the clock, files and connections of a real process.
+final class ProcessHost implements Host {
+  /// The last map, for the next start: the servers of the cluster file may all have gone by then.
+  private static final String MAP_FILE = "MAP";
+
+  private static final System.Logger LOG = System.getLogger("meridian.cluster");
+
+  private record Running(
+      NodeServer server,
+      Supplier<List<NodeView.Replica>> view,
+      Consumer<PaxosMessage> tellAll,
+      Census census) {}
+
+  private final NodeConfig config;
+  private final Features features;
+  private final ClusterMap ofFile;
+  private final CompletableFuture<Running> running = new CompletableFuture<>();
+
+  ProcessHost(NodeConfig config, Features features) {
+    this.config = config;
+    this.features = features;
+    this.ofFile = first(config.cluster());
+  }
+
+  private static ClusterMap first(ClusterFile cluster) {
+    SortedMap<NodeId, ClusterMap.Node> nodes = new TreeMap<>();
+    for (Cluster.Member member : cluster.nodes()) {
+      nodes.put(
+          member.id(),
+          new ClusterMap.Node(
+              member.id(), member.region(), member.address(), 0, ClusterMap.State.IN));
+    }
+    SortedMap<ShardId, ClusterMap.Shard> shards = new TreeMap<>();
+    for (ShardMap.Shard shard : cluster.layout().shards()) {
+      shards.put(shard.id(), new ClusterMap.Shard(shard, 0));
+    }
+    return new ClusterMap(0, nodes, shards);
+  }
+
+  /// The node listens.
+  void begin(
+      NodeServer server,
+      Supplier<List<NodeView.Replica>> view,
+      Consumer<PaxosMessage> tellAll,
+      Census census) {
+    running.complete(new Running(server, view, tellAll, census));
+  }
+
+  NodeServer server() {
+    return running.join().server();
+  }
+
+  /// The map on disk, or else the first one.
+  ClusterMap load() {
+    return config
+        .data()
+        .flatMap(data -> DataDirectory.kept(data, MAP_FILE))
+        .map(text -> MapFile.read(new JsonObject(text), ofFile))
+        .orElse(ofFile);
+  }
+
+  @Override
+  public void store(ClusterMap map) {
+    config
+        .data()
+        .ifPresent(
+            data -> DataDirectory.keep(data, MAP_FILE, MapFile.write(map).encodePrettily() + "\n"));
+  }
+
+  @Override
+  public Optional<NodeId> self() {
+    return config.node();
+  }
+
+  @Override
+  public Optional<HostPort> address() {
+    return Optional.of(config.listen()).filter(listen -> !listen.isAnyAddress());
+  }
+
+  @Override
+  public ClusterMap firstMap() {
+    return ofFile;
+  }
+
+  @Override
+  public ClockBound wantedClocks(ClusterMap map) {
+    return new LiveClocks(config.cluster(), map).wanted();
+  }
+
+  @Override
+  public Database directory() {
+    return server().directory();
+  }
+
+  @Override
+  public List<LocalReplica> replicas() {
+    return running.join().view().get().stream().map(NodeView.Replica::local).toList();
+  }
+
+  @Override
+  public boolean isUp(NodeId other) {
+    PeerStatus peer = server().peers().get(other);
+    return config.node().filter(other::equals).isPresent() || (peer != null && peer.connected());
+  }
+
+  @Override
+  public SortedMap<NodeId, Long> roundTripMicros() {
+    SortedMap<NodeId, Long> all = new TreeMap<>();
+    server().peers().values().stream()
+        .filter(peer -> peer.node().isServer())
+        .forEach(peer -> peer.rttMicros().ifPresent(micros -> all.put(peer.node(), micros)));
+    return all;
+  }
+
+  @Override
+  public OptionalLong spareBytes() {
+    return server().driver().diskStatus().stream()
+        // Before the first measurement the status has enough room, and no bytes.
+        .filter(disk -> disk.room() != Room.ENOUGH || disk.freeBytes() > 0)
+        .mapToLong(
+            disk ->
+                disk.room() == Room.ENOUGH
+                    ? Math.max(0, disk.freeBytes() - config.headroomBytes())
+                    : 0)
+        .findFirst();
+  }
+
+  @Override
+  public void tellAll(PaxosMessage message) {
+    running.join().tellAll().accept(message);
+  }
+
+  @Override
+  public Census census() {
+    return running.join().census();
+  }
+
+  @Override
+  public void follow(ClusterMap now) {
+    NodeServer server = server();
+    List<Cluster.Member> members =
+        now.nodes().values().stream()
+            .filter(any -> any.state() != ClusterMap.State.RETIRED)
+            .map(
+                any ->
+                    new Cluster.Member(
+                        any.id(), any.region(), any.address().host(), any.address().port()))
+            .toList();
+    // Nodes that took any free port are dialled by whoever started them.
+    server.join(new Cluster(members.stream().filter(member -> member.port() != 0).toList()));
+    server.hangUp(
+        now.nodes().values().stream()
+            .filter(any -> any.state() == ClusterMap.State.RETIRED)
+            .map(ClusterMap.Node::id)
+            .toList());
+    Leaders leaders = LiveSettings.leaders(config.cluster().leaders(), now.wishes().settings());
+    server.learn(
+        new Input.Mapped(
+            now.shardMap(),
+            now.directory(),
+            Optional.of(new Input.Mapped.Leading(leaders.followLoad(), leaders.pins())),
+            clocksOf(now),
+            now.configurations()));
+  }
+
+  private Optional<Input.Mapped.Clocks> clocksOf(ClusterMap now) {
+    ClockRule rule = new LiveClocks(config.cluster(), now).rule();
+    Settings closing = config.tuning().under(rule.bound()).settings();
+    return Optional.of(
+            new Input.Mapped.Clocks(rule, closing.closedLagMillis(), closing.closeMicros()))
+        .filter(any -> rule.isChanged());
+  }
+
+  @Override
+  public boolean isInUse(Feature feature) {
+    return features.isInUse(feature);
+  }
+
+  @Override
+  public void begin(Feature feature, List<NodeId> lost) throws Refused {
+    Optional<String> complaint =
+        server()
+            .askWithAll(gatekeeper -> gatekeeper.begin(feature, lost))
+            .toCompletionStage()
+            .toCompletableFuture()
+            .join();
+    if (complaint.isPresent()) {
+      throw new Refused(complaint.get());
+    }
+  }
+
+  @Override
+  public Set<NodeId> roster() {
+    return ask(gatekeeper -> gatekeeper.greeting().identity().roster().disks().keySet());
+  }
+
+  @Override
+  public void retireInRoster(NodeId server) {
+    var _ =
+        ask(
+            gatekeeper -> {
+              gatekeeper.retired(List.of(server));
+              return true;
+            });
+  }
+
+  private <T> T ask(Function<Gatekeeper, T> call) {
+    return server().ask(call).toCompletionStage().toCompletableFuture().join();
+  }
+
+  @Override
+  public void force(Feature feature) {
+    server().useWithoutAsking(feature).toCompletionStage().toCompletableFuture().join();
+  }
+
+  @Override
+  public long monotonicNanos() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public Instant wallTime() {
+    return Instant.now();
+  }
+
+  @Override
+  public void sleep(Duration duration) throws Refused {
+    try {
+      Thread.sleep(duration);
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw new Refused("this node is stopping: ask another");
+    }
+  }
+
+  @Override
+  public boolean isStopping() {
+    return Thread.currentThread().isInterrupted();
+  }
+
+  @Override
+  public void log(Level level, String line) {
+    LOG.log(level, "{0}", line);
+  }
+}

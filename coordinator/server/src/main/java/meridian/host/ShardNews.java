@@ -1,0 +1,100 @@
+package meridian.host;
+
+import java.lang.System.Logger.Level;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import meridian.log.Ballot;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Says in the log what happens to the shards of a node, in a line for each change: who leads them,
+/// and whether they stand still.
+///
+/// It counts looks, and not time: a process that was stopped has missed nothing.
+final class ShardNews {
+  private static final System.Logger LOG = System.getLogger("meridian.shards");
+
+  /// Who has not led for so many looks has only tried to: a second.
+  private static final int LOOKS_TO_LEAD = 20;
+
+  /// A leader logs something several times a second, so a shard of which nothing is chosen for so
+  /// many looks has no majority, or this replica does not hear of it: five seconds.
+  private static final int LOOKS_STILL = 100;
+
+  private static final class Shard {
+    NodeId leader = NodeId.NONE;
+    NodeId told = NodeId.NONE;
+    int looksLed;
+    long chosen;
+    int looksStill;
+  }
+
+  private final BiConsumer<Level, String> log;
+  private final SortedMap<ShardId, Shard> shards = new TreeMap<>();
+
+  ShardNews() {
+    this(LOG::log);
+  }
+
+  ShardNews(BiConsumer<Level, String> log) {
+    this.log = log;
+  }
+
+  /// Takes a look; there are twenty a second.
+  void look(NodeView view) {
+    SortedMap<NodeId, SortedSet<ShardId>> led = new TreeMap<>();
+    SortedSet<ShardId> still = new TreeSet<>();
+    SortedSet<ShardId> goOn = new TreeSet<>();
+    for (NodeView.Replica replica : view.replicas()) {
+      Shard shard = shards.computeIfAbsent(replica.shard(), id -> new Shard());
+      if (!replica.ballot().equals(Ballot.ZERO) && isNewLeader(shard, replica.ballot().leader())) {
+        led.computeIfAbsent(shard.leader, leader -> new TreeSet<>()).add(replica.shard());
+      }
+      if (replica.chosen() != shard.chosen) {
+        if (shard.looksStill >= LOOKS_STILL) {
+          goOn.add(replica.shard());
+        }
+        shard.chosen = replica.chosen();
+        shard.looksStill = 0;
+      } else if (++shard.looksStill == LOOKS_STILL) {
+        still.add(replica.shard());
+      }
+    }
+    led.forEach((leader, of) -> say(Level.INFO, view, leader + " leads " + words(of)));
+    if (!still.isEmpty()) {
+      say(
+          Level.WARNING,
+          view,
+          "nothing is committed on "
+              + words(still)
+              + ": too few replicas are up, or this server does not reach them");
+    }
+    if (!goOn.isEmpty()) {
+      say(Level.INFO, view, "commits go on: " + words(goOn));
+    }
+  }
+
+  private void say(Level level, NodeView view, String what) {
+    log.accept(level, view.node() + ": " + what);
+  }
+
+  private static String words(SortedSet<ShardId> shards) {
+    return shards.stream().map(ShardId::toString).collect(Collectors.joining(", "));
+  }
+
+  private static boolean isNewLeader(Shard shard, NodeId leader) {
+    if (!leader.equals(shard.leader)) {
+      shard.leader = leader;
+      shard.looksLed = 0;
+    }
+    if (leader.equals(shard.told) || ++shard.looksLed < LOOKS_TO_LEAD) {
+      return false;
+    }
+    shard.told = leader;
+    return true;
+  }
+}

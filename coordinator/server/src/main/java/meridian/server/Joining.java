@@ -1,0 +1,218 @@
+package meridian.server;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import meridian.config.BadConfig;
+import meridian.config.JoinKeys;
+import meridian.config.Joined;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.config.Section;
+import meridian.config.TlsConfig;
+import meridian.host.HostedNode;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.net.HostPort;
+import meridian.runtime.Cluster;
+import meridian.runtime.NodeAdmission;
+import meridian.runtime.NodeAdmission.Replaces;
+import meridian.runtime.grpc.JoinCall;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.lmdb.DataDirectory;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+import meridian.tls.TlsFiles;
+
+/// A server's request to join a running cluster. It may be repeated after a crash at any point: the
+/// data directory's key is stored first, and the cluster gives one key one number.
+///
+/// @param servers whom to ask
+/// @param number that it asks for, or `NodeId.NONE` for the next
+/// @param address where the others reach it
+public record Joining(
+    List<HostPort> servers,
+    NodeId number,
+    RegionId region,
+    HostPort address,
+    Replaces replaces,
+    Path data,
+    Optional<Credentials> credentials) {
+  private static final List<String> KEYS =
+      List.of(
+          JoinKeys.JOIN,
+          JoinKeys.REGION,
+          JoinKeys.REPLACES,
+          "cluster",
+          "node",
+          "data",
+          "listen",
+          "health",
+          TlsConfig.FILES);
+
+  /// Has a server join, if it was told to and has not yet. A founder that may replace itself first
+  /// tries to start under its own number, unless it [must be replaced][#mustBeReplaced].
+  ///
+  /// @throws BadConfig if it was told something wrong
+  /// @throws IOException if a port is taken, or no server lets it in
+  public static void joinIfTold(Overlay told) throws BadConfig, IOException {
+    if (!isDue(told)) {
+      return;
+    }
+    if (NodeConfig.isSelfReplacingFounder(told)) {
+      replaceUnstartedFounder(told);
+      return;
+    }
+    List<String> complaints = new ArrayList<>();
+    Section top = new Section(told.merged(KEYS), complaints);
+    Optional<Path> data = top.path("data", "a server wants a data directory");
+    List<HostPort> servers = JoinKeys.servers(top);
+    Replaces replaces = JoinKeys.replaces(top);
+    NodeId number =
+        top.number("node", 1, NodeId.SERVER_MAX)
+            .map(NodeId::new)
+            .filter(own -> !replaces.equals(new Replaces.Server(own)))
+            .orElse(NodeId.NONE);
+    Optional<String> region =
+        top.required(JoinKeys.REGION, "a new server wants the region it stands in");
+    Optional<HostPort> listen = top.address("listen");
+    if (listen.isEmpty()) {
+      top.complain("listen", "a new server wants HOST:PORT, where the others reach it");
+    } else if (listen.get().isAnyAddress() || listen.get().port() == 0) {
+      top.complain("listen", "want the address by which the others reach this server");
+    }
+    TlsFiles files = TlsFiles.parse(top.joined(TlsConfig.FILES), top.folder(TlsConfig.FILES));
+    if (!complaints.isEmpty()) {
+      throw new BadConfig(complaints);
+    }
+    // A server that joined and then failed to start would stay in the map.
+    NodeConfig.checkBeforeJoining(told);
+    checkFree(listen.orElseThrow(), top.address("health"));
+    new Joining(
+            servers,
+            number,
+            new RegionId(region.orElseThrow()),
+            listen.orElseThrow(),
+            replaces,
+            data.orElseThrow(),
+            files.isNone() ? Optional.empty() : Optional.of(Certificates.open(files).current()))
+        .join();
+  }
+
+  /// Whether [#joinIfTold] would ask a cluster to let this server in.
+  public static boolean isDue(Overlay told) throws BadConfig {
+    Section top = new Section(told.merged(KEYS), new ArrayList<>());
+    return top.has(JoinKeys.JOIN)
+        && top.path("data", "a server wants a data directory").flatMap(Joined::of).isEmpty()
+        && (!NodeConfig.isSelfReplacingFounder(told)
+            || mustBeReplaced(NodeConfig.server(told), top));
+  }
+
+  /// Whether a founder has an empty disk, and was told to join a server outside the cluster file.
+  /// The cluster exists then, but may have no other founder left to refuse the disk (rule I3).
+  private static boolean mustBeReplaced(NodeConfig founder, Section top) {
+    List<HostPort> founders =
+        founder.cluster().nodes().stream().map(Cluster.Member::address).toList();
+    // Several founders may share `--replaces auto` and a load balancer's address at their first
+    // start.
+    boolean mayBeFirstStart =
+        founders.size() > 1 && JoinKeys.replaces(top) instanceof Replaces.AtAddress;
+    return !mayBeFirstStart
+        && !founders.containsAll(JoinKeys.servers(top))
+        && DataDirectory.isUnused(founder.data().orElseThrow());
+  }
+
+  private static void replaceUnstartedFounder(Overlay told) throws BadConfig, IOException {
+    NodeConfig config = NodeConfig.server(told);
+    checkFree(config.listen(), config.health());
+    try {
+      replaceFounder(told, config);
+    } catch (IOException refused) {
+      throw new IOException(
+          "the data directory is empty, and --join names a server outside the cluster file, so this"
+              + " server creates no cluster (leave out --join at a cluster's first start): "
+              + refused.getMessage(),
+          refused);
+    }
+  }
+
+  /// Has a founder with an empty disk join in its own place.
+  public static void replaceFounder(Overlay told, NodeConfig config) throws BadConfig, IOException {
+    Section top = new Section(told.merged(KEYS), new ArrayList<>());
+    Cluster.Member self = config.node().flatMap(config.cluster()::node).orElseThrow();
+    List<HostPort> others =
+        config.cluster().nodes().stream()
+            .filter(founder -> !founder.equals(self))
+            .map(Cluster.Member::address)
+            .toList();
+    new Joining(
+            Stream.concat(JoinKeys.servers(top).stream(), others.stream()).distinct().toList(),
+            NodeId.NONE,
+            self.region(),
+            self.address(),
+            new Replaces.Server(self.id()),
+            config.data().orElseThrow(),
+            config.tls().certificates().map(Certificates::current))
+        .join();
+  }
+
+  private static void checkFree(HostPort listen, Optional<HostPort> health) throws IOException {
+    checkFree(listen);
+    if (health.isPresent()) {
+      checkFree(health.get());
+    }
+  }
+
+  private static void checkFree(HostPort address) throws IOException {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(address.host(), address.port()));
+    } catch (IOException taken) {
+      throw HostedNode.cannotListen(address, taken);
+    }
+  }
+
+  private void join() throws IOException {
+    Logging.toStandardError();
+    DataDirectory.clearUnused(data);
+    long disk = Joined.prepare(data);
+    NodeAdmission.Welcome welcome =
+        ask(new NodeAdmission.Request(region, address.host(), address.port(), disk, replaces));
+    Joined.complete(data, region, address, replaces, welcome);
+  }
+
+  /// Asks one server after the other, until one lets it in.
+  private NodeAdmission.Welcome ask(NodeAdmission.Request wanted) throws IOException {
+    List<String> refusals = new ArrayList<>();
+    Vertx vertx = NodeServer.vertx(1);
+    try {
+      for (HostPort server : servers) {
+        try {
+          return JoinCall.ask(vertx, server, wanted, number, credentials)
+              .toCompletionStage()
+              .toCompletableFuture()
+              .join();
+        } catch (CompletionException refused) {
+          String why =
+              Optional.ofNullable(refused.getCause())
+                  .map(Throwable::getMessage)
+                  .orElse("it gives no reason");
+          refusals.add("%s does not let this server join: %s".formatted(server, why));
+        }
+      }
+    } finally {
+      vertx.close();
+    }
+    throw new IOException(
+        refusals.isEmpty()
+            ? "there is no server to ask: name one with --join"
+            : String.join("; ", refusals));
+  }
+}

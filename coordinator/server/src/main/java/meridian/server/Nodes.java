@@ -1,0 +1,25 @@
+package meridian.server;
+
+import io.vertx.core.Vertx;
+import io.vertx.grpc.server.Service;
+import java.io.IOException;
+import java.util.List;
+import meridian.config.NodeConfig;
+import meridian.host.HostedNode;
+import meridian.http.Health;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+
+/// Starts a node together with the APIs on its client port.
+public final class Nodes {
+  private Nodes() {}
+
+  /// See [HostedNode#start].
+  public static HostedNode start(
+      Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
+      throws IOException {
+    HostedNode node = HostedNode.start(vertx, config, wan, services, fatal);
+    Health.answerOperators(vertx, node);
+    return node;
+  }
+}

@@ -1,0 +1,195 @@
+package meridian.server;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import meridian.config.NodeConfig;
+import meridian.host.HostedNode;
+import meridian.host.NodeView;
+import meridian.http.Health;
+import meridian.identity.Dismissal;
+import meridian.model.NodeId;
+import meridian.net.HostPort;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.PeerStatus;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+
+/// A process that is one node: starts it, says so, and waits until it is told to stop.
+public final class Process {
+  private static final long HAND_OVER_MILLIS = 1_500;
+  private static final long LOOK_MILLIS = 20;
+  private static final long REMIND_SECONDS = 10;
+
+  /// The command that has retired this server may be waiting for its answer.
+  private static final long LAST_ANSWER_MILLIS = 1_000;
+
+  private static final System.Logger LOG = System.getLogger("meridian.cluster");
+
+  private final NodeConfig config;
+  private final PrintWriter out;
+  private final BlockingQueue<Dismissal> dismissals = new LinkedBlockingQueue<>();
+
+  public Process(NodeConfig config, PrintWriter out) {
+    this.config = config;
+    this.out = out;
+  }
+
+  /// Runs until the process is told to end; then lets others lead, stops, and ends with 0.
+  ///
+  /// @throws IOException if an address cannot be listened on
+  /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
+  /// @throws Dismissal if the cluster does not admit this node; it has stopped then
+  public void run() throws IOException, InterruptedException {
+    Logging.toStandardError();
+    Vertx vertx = NodeServer.vertx(2);
+    Wan wan = new Wan();
+    config.delays().ifPresent(wan::emulate);
+    HostedNode node;
+    Optional<Health> health;
+    try {
+      node = Nodes.start(vertx, config, wan, List.of(), this::fatal);
+      health =
+          config.health().isPresent()
+              ? Optional.of(Health.start(vertx, config.health().get(), node))
+              : Optional.empty();
+    } catch (IOException | RuntimeException failure) {
+      vertx.close();
+      throw failure;
+    }
+    config.clockFault().ifPresent(file -> new ClockFault(file, node.server().clock()).follow());
+    node.join(config.cluster().cluster());
+    Thread hook = new Thread(() -> stop(node), "meridian-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
+    announce(node, health);
+    Dismissal dismissal = awaitDismissal(node);
+    if (dismissal.reason() == Dismissal.Reason.RETIRED) {
+      TimeUnit.MILLISECONDS.sleep(LAST_ANSWER_MILLIS);
+    }
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException signalled) {
+      hook.join(); // it ends the process
+    }
+    node.crash();
+    vertx.close().await();
+    throw dismissal;
+  }
+
+  private void fatal(Throwable why) {
+    if (why instanceof Dismissal dismissal) {
+      dismissals.add(dismissal);
+    } else {
+      NodeDriver.HALT.stopped(why);
+    }
+  }
+
+  /// Meanwhile it logs what an unconfirmed server is waiting for, whenever that changes.
+  private Dismissal awaitDismissal(HostedNode node) throws InterruptedException {
+    Optional<String> logged = Optional.empty();
+    while (true) {
+      Dismissal dismissal = dismissals.poll(REMIND_SECONDS, TimeUnit.SECONDS);
+      if (dismissal != null) {
+        return dismissal;
+      }
+      Optional<String> obstacle = node.server().features().obstacle();
+      if (obstacle.isPresent() && !obstacle.equals(logged)) {
+        LOG.log(
+            Level.WARNING,
+            "the disk of {0} is not confirmed: {1}",
+            node.server().self(),
+            obstacle.get());
+      }
+      logged = obstacle;
+    }
+  }
+
+  private void announce(HostedNode node, Optional<Health> health) {
+    out.println(
+        "meridian: "
+            + config.title()
+            + " of cluster "
+            + config.cluster().name()
+            + " listens on "
+            + new HostPort(config.listen().host(), node.server().port())
+            + protection());
+    TreeSet<String> regions = new TreeSet<>();
+    config.cluster().nodes().forEach(member -> regions.add(member.region().name()));
+    if (config.data().isEmpty() && !regions.contains(config.region().name())) {
+      // A coordinator may stand far from all of them, or the name may be misspelt.
+      out.println(
+          "meridian: there is no server in region '%s', only in %s: is the name right?"
+              .formatted(config.region(), String.join(", ", regions)));
+    }
+    config
+        .data()
+        .ifPresent(
+            data ->
+                out.println(
+                    "meridian: %d shards here, data in %s"
+                        .formatted(node.view().replicas().size() - hostsDirectory(node), data)));
+    if (node.view().replicas().stream().anyMatch(NodeView.Replica::isNewcomer)) {
+      out.println("meridian: its disk is new: it takes part once all other servers have answered");
+    }
+    for (String finding : node.logDamages()) {
+      out.println("meridian: in its log " + finding + "; it is fetched from the other replicas");
+    }
+    health.ifPresent(
+        h ->
+            out.println(
+                "meridian: health at %s://".formatted(config.tls().health() ? "https" : "http")
+                    + new HostPort(config.health().orElseThrow().host(), h.port())
+                    + "/healthz"));
+    out.flush();
+  }
+
+  private String protection() {
+    return config
+        .tls()
+        .certificates()
+        .map(ours -> ", with TLS as " + ours.current())
+        .orElse(
+            config.listen().isLoopback() ? "" : ", without TLS: anybody who reaches it may use it");
+  }
+
+  private static int hostsDirectory(HostedNode node) {
+    return node.view().replica(meridian.model.ShardId.DIRECTORY).isPresent() ? 1 : 0;
+  }
+
+  /// Clients wait least if somebody else leads before this node goes.
+  private void stop(HostedNode node) {
+    try {
+      handOver(node);
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+    }
+    node.crash();
+    out.println("meridian: " + config.title() + " has stopped");
+    out.flush();
+    // Otherwise a signal would be what the exit code tells of.
+    Runtime.getRuntime().halt(ExitCode.OK);
+  }
+
+  private static void handOver(HostedNode node) throws InterruptedException {
+    Map<NodeId, PeerStatus> peers = node.server().peers();
+    for (NodeView.Replica replica : node.led()) {
+      replica.members().stream()
+          .filter(member -> peers.containsKey(member) && peers.get(member).connected())
+          .findFirst()
+          .ifPresent(heir -> node.transferLeader(node.server().self(), replica.shard(), heir));
+    }
+    boolean alone = peers.values().stream().noneMatch(PeerStatus::connected);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(alone ? 0 : HAND_OVER_MILLIS);
+    while (!node.led().isEmpty() && System.nanoTime() < end) {
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+  }
+}

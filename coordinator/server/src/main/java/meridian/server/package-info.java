@@ -1,0 +1,3 @@
+/// A node as a process: joining a cluster, startup, logging and shutdown.
+@org.jspecify.annotations.NullMarked
+package meridian.server;

@@ -1,0 +1,106 @@
+package meridian.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.ShardMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How a cluster file cuts the keys.
+class ShardsTest {
+  /// What applications call the things that they keep.
+  private static final List<String> NAMES =
+      List.of(
+          "account",
+          "booking",
+          "cart",
+          "customer",
+          "device",
+          "event",
+          "hold",
+          "invoice",
+          "job",
+          "lock",
+          "message",
+          "order",
+          "payment",
+          "product",
+          "seat",
+          "session",
+          "stock",
+          "ticket",
+          "user",
+          "visit");
+
+  @TempDir Path folder;
+
+  private ClusterFile read(String shards) throws BadConfig, IOException {
+    String nodes =
+        """
+        cluster: shop
+        nodes:
+          - {id: 1, region: oregon, host: 127.0.0.1, port: 7101}
+          - {id: 2, region: belgium, host: 127.0.0.1, port: 7102}
+          - {id: 3, region: taiwan, host: 127.0.0.1, port: 7103}
+        """;
+    return ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), nodes + shards));
+  }
+
+  /// Each kind of key uses all nodes, and none much more than its share.
+  @Test
+  void spreadsTuplesAndTextsOverAllLeaders() throws Exception {
+    ClusterFile file = read("shards: {spread: 6}\n");
+    List<Function<String, Key>> kinds =
+        List.of(name -> Key.tuple(name, 42), name -> Key.utf8(name + "/42"), Key::utf8);
+    for (Function<String, Key> kind : kinds) {
+      Map<Object, Integer> led = new HashMap<>();
+      for (String name : NAMES) {
+        ShardMap.Shard shard = file.layout().map().owner(kind.apply(name));
+        led.merge(shard.replicas().getFirst(), 1, Integer::sum);
+      }
+      assertEquals(3, led.size(), led::toString);
+      assertTrue(led.values().stream().allMatch(names -> names <= NAMES.size() / 2), led::toString);
+    }
+  }
+
+  @Test
+  void everyNumberOfShardsCanBeHad() throws Exception {
+    for (int count : IntStream.of(1, 2, 3, 5, 52, 53, 54, 999, 1_000).toArray()) {
+      ClusterFile file = read("shards: {spread: " + count + "}\n");
+      List<ShardMap.Shard> shards = file.layout().map().shards();
+      assertEquals(count, shards.size());
+      assertTrue(shards.stream().noneMatch(shard -> shard.range().isEmpty()));
+      Path again = Files.writeString(folder.resolve("again.yaml"), file.toYaml());
+      assertEquals(file, ClusterFile.read(again));
+    }
+  }
+
+  /// Data directories remember these, and open for no others.
+  @Test
+  void whatWasReleasedMeansWhatItMeantThen() throws Exception {
+    assertEquals("shop a372c94407875139", read("").identity());
+    assertEquals(read("").identity(), read("shards: {count: 4}\n").identity());
+    assertEquals("shop fd21fa7aa187ce82", read("shards: {count: 7, replicas: 1}\n").identity());
+    assertEquals("shop 1b56d6e242d26ffa", read("shards: {split: [g, n, \"0x80\"]}\n").identity());
+  }
+
+  @Test
+  void theKeysAreCutInOneWay() {
+    for (String two :
+        List.of("spread: 4, count: 4", "split: [m], spread: 2", "split: [m], count: 2")) {
+      BadConfig bad = assertThrows(BadConfig.class, () -> read("shards: {" + two + "}\n"));
+      assertTrue(bad.complaints().getFirst().contains("say one of"), bad.complaints()::toString);
+    }
+  }
+}

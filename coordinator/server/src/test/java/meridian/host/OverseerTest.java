@@ -1,0 +1,50 @@
+package meridian.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import meridian.coordinate.Committed;
+import meridian.coordinate.Contention;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+import org.junit.jupiter.api.Test;
+
+class OverseerTest {
+  private static final Contention.Programs NOTHING = new Contention.Programs(0, 0, 0, 0, 0);
+  private static final NodeId SELF = new NodeId(1);
+
+  private Timestamp bound = Timestamp.ZERO;
+
+  private final Node node =
+      new Node() {
+        @Override
+        public void step(Input input, Now now, Effects out) {}
+
+        @Override
+        public void finish(Now now, Effects out) {}
+
+        @Override
+        public Timestamp clock(Now now) {
+          return Timestamp.ZERO;
+        }
+
+        @Override
+        public void clockBounded(Timestamp to) {
+          bound = to;
+        }
+      };
+
+  /// Otherwise a node that was started again would show the same time for ever.
+  @Test
+  void theNodeHearsThatItsClocksBoundIsDurable() {
+    var view =
+        new NodeView(SELF, new RegionId("a"), List.of(), 0, Committed.NOTHING, NOTHING, List.of());
+    new Overseer(node, () -> view).clockBounded(new Timestamp(7));
+    assertEquals(new Timestamp(7), bound);
+  }
+}

@@ -1,0 +1,141 @@
+package meridian.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.client.Database;
+import meridian.client.Login;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.PermanentException;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.login.UserChanges;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.net.HostPort;
+import meridian.program.Procedure;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.Nodes;
+import meridian.storage.Feature;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A server keeps procedures, and calls them for those who may touch their keys.
+class ProceduresTest {
+  private static final Login ROOT = new Login("root", "correct-horse");
+  private static final Login ADA = new Login("ada", "battery-staple");
+  private static final Options OPTIONS = Options.defaults().withTimeout(Duration.ofSeconds(10));
+
+  @TempDir private Path folder;
+
+  private final Vertx vertx = NodeServer.vertx(1);
+  private HostedNode node;
+
+  @BeforeEach
+  void start() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    Files.writeString(
+        cluster,
+        """
+        cluster: shop
+        nodes:
+          - {id: 1, region: oregon, host: 127.0.0.1, port: 1}
+        shards: {count: 2}
+        """);
+    Map<String, String> told =
+        Map.of(
+            "cluster", cluster.toString(),
+            "node", "1",
+            "data", folder.resolve("data").toString(),
+            "listen", new HostPort("127.0.0.1", 0).toString());
+    NodeConfig config = NodeConfig.server(new Overlay(Optional.empty(), told, Map.of()));
+    node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+  }
+
+  @AfterEach
+  void stop() {
+    node.crash();
+    vertx.close().toCompletionStage().toCompletableFuture().join();
+  }
+
+  private Database connect(Optional<Login> who) {
+    String user = who.map(login -> login.user() + ":" + login.password() + "@").orElse("");
+    return Meridian.connect("meridian://" + user + "127.0.0.1:" + node.server().port(), OPTIONS);
+  }
+
+  private static Procedure visit(int count) {
+    return Procedure.parse("visit(page text) { add page " + count + "; return sum = get page }");
+  }
+
+  private static long visit(Database db, String page) {
+    return db.call("visit", Map.of("page", Value.utf8(page))).value().number("sum");
+  }
+
+  @Test
+  void aVersionIsWhatItWasForGood() throws Exception {
+    try (Database db = connect(Optional.empty())) {
+      db.procedures().create(visit(1));
+      assertEquals(2, db.procedures().create(visit(10)).signature().version());
+      assertEquals(10, visit(db, "home"));
+      assertEquals(2, db.procedures().remove("visit").size());
+    }
+    node.crash();
+    start();
+    try (Database db = connect(Optional.empty())) {
+      assertEquals(List.of(), db.procedures().list());
+      String gone = assertThrows(PermanentException.class, () -> visit(db, "home")).getMessage();
+      assertTrue(gone.contains("there is no procedure 'visit': create it"), gone);
+      assertEquals(3, db.procedures().create(visit(10)).signature().version());
+      assertEquals(20, visit(db, "home"));
+      gone =
+          assertThrows(PermanentException.class, () -> db.procedures().find("visit", 2))
+              .getMessage();
+      assertTrue(gone.contains("there is no version 2 of a procedure 'visit'"), gone);
+      assertEquals(Optional.empty(), db.get(Key.tuple("procedures")), "no key of users");
+    }
+  }
+
+  /// An administrator who calls it would lend its author his rights.
+  @Test
+  void onlyAdministratorsChangeProceduresAndTheKeysDecideWhoMayCallOne() throws Exception {
+    addUsers();
+    try (Database root = connect(Optional.of(ROOT));
+        Database ada = connect(Optional.of(ADA))) {
+      root.procedures().create(visit(1));
+      assertEquals(1, visit(ada, "page/1"));
+      assertRefused("ada may not read stock", () -> visit(ada, "stock"));
+      assertRefused("not change them", () -> ada.procedures().create(visit(5)));
+      assertRefused("not change them", () -> ada.procedures().remove("visit"));
+      assertEquals(1, ada.procedures().list().size());
+      assertEquals(1, visit(root, "stock"));
+    }
+  }
+
+  private static void assertRefused(String why, Runnable action) {
+    String message = assertThrows(PermanentException.class, action::run).getMessage();
+    assertTrue(message.contains(why), message);
+  }
+
+  private void addUsers() throws Exception {
+    People people = node.people();
+    people.store().change(UserChanges.add(ROOT.user(), ROOT.password(), true, List.of()));
+    List<Grant> grants = List.of(new Grant(Right.WRITE, Key.utf8("page/")));
+    people.store().change(UserChanges.add(ADA.user(), ADA.password(), false, grants));
+    people.change(Feature.USERS, users -> users);
+  }
+}

@@ -1,0 +1,186 @@
+package meridian.bench;
+
+import io.vertx.core.json.JsonArray;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import meridian.bench.load.Loop;
+import meridian.bench.load.Plan;
+import meridian.bench.load.Records;
+import meridian.bench.load.Tally;
+import meridian.bench.load.Workload;
+import meridian.bench.load.Zipf;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.config.Electorates;
+import meridian.model.NodeId;
+
+/// Measures what a cluster pays for changing, on clusters of its own. Each method returns figures
+/// by name.
+///
+/// @param warmUp for how long servers work before anything counts
+/// @param period for how long something is counted
+/// @param parent where files go meanwhile
+/// @param err for progress
+record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter err) {
+  private static final int NODES = 3;
+  private static final int CLIENTS = 64;
+  private static final Records RECORDS = new Records(100_000, 100);
+  private static final int BALLAST_VALUE_BYTES = 1_000;
+  private static final int ROUNDS = 9;
+  private static final Duration CHANGE_MAX = Duration.ofMinutes(30);
+
+  /// The server that joins is in iowa.
+  private static final Variant FAR_APART =
+      new Variant(
+          Electorates.USUAL,
+          true,
+          false,
+          false,
+          List.of(
+              "oregon-belgium=80ms",
+              "oregon-taiwan=100ms",
+              "belgium-taiwan=120ms",
+              "iowa-oregon=100ms",
+              "iowa-belgium=100ms",
+              "iowa-taiwan=100ms"));
+
+  /// A sixteenth of the records is less than this, and an eighth is more.
+  private static final String SPLIT_AT = "1MiB";
+
+  private static final int GROWN_SHARDS = 16;
+  private static final int FEW_SHARDS = 4;
+  private static final int MANY_SHARDS = 200;
+
+  /// Moves a replica to a new server while clients make transfers, before against during.
+  Map<String, Double> copy(int mebibytes) throws CannotMeasure, IOException, InterruptedException {
+    long bytes = (long) mebibytes << 20;
+    try (ServerProcesses servers = start(2, FAR_APART);
+        MeridianStore store = connect(servers);
+        Database db = Meridian.connect(String.join(",", servers.endpoints()))) {
+      servers.admin("auto", "--split=off", "--balance=off");
+      err.printf("filling a shard with %,d MiB%n", mebibytes);
+      new Ballast(BALLAST_VALUE_BYTES, 1).write(db, bytes);
+      store.fill(RECORDS);
+      servers.join("iowa");
+      err.println("transfers before the copy");
+      Tally before = run(store, Workload.TRANSFER, warmUp, period, () -> false);
+      err.println("transfers during the copy");
+      var move = new FutureTask<>(() -> servers.admin("move", "s1", "n3", "n4"));
+      Thread.startVirtualThread(move);
+      Tally during = run(store, Workload.TRANSFER, Duration.ZERO, CHANGE_MAX, move::isDone);
+      move.get();
+      var figures = new LinkedHashMap<String, Double>();
+      figures.put("copyMBPerSecond", bytes * 1e3 / during.nanos());
+      figures.put("p99MillisBefore", p99Millis(before));
+      figures.put("p99MillisDuring", p99Millis(during));
+      figures.put("p99Ratio", p99Millis(during) / p99Millis(before));
+      figures.put("failedDuring", (double) during.aborted() + during.unknown());
+      return figures;
+    } catch (ExecutionException failed) {
+      throw new CannotMeasure(
+          String.valueOf(Objects.requireNonNullElse(failed.getCause(), failed).getMessage()),
+          failed);
+    }
+  }
+
+  /// Compares a cluster that has split one shard by itself with one that began with as many.
+  Map<String, Double> growth() throws CannotMeasure, IOException, InterruptedException {
+    try (ServerProcesses grown = start(1, Variant.USUAL);
+        ServerProcesses born = start(GROWN_SHARDS, Variant.USUAL);
+        MeridianStore ofGrown = connect(grown);
+        MeridianStore ofBorn = connect(born)) {
+      ofGrown.fill(RECORDS);
+      ofBorn.fill(RECORDS);
+      err.printf("one shard splits until there are %d%n", GROWN_SHARDS);
+      grown.admin("auto", "--split=" + SPLIT_AT);
+      long due = System.nanoTime() + CHANGE_MAX.toNanos();
+      while (shards(grown) < GROWN_SHARDS && System.nanoTime() < due) {
+        Thread.sleep(Duration.ofSeconds(1));
+      }
+      err.println("puts in both clusters, in turns");
+      puts(ofGrown, warmUp);
+      puts(ofBorn, warmUp);
+      double[] ratios = new double[ROUNDS];
+      for (int round = 0; round < ROUNDS; round++) {
+        Duration turn = period.dividedBy(ROUNDS);
+        ratios[round] = puts(ofGrown, turn) / puts(ofBorn, turn);
+      }
+      Arrays.sort(ratios);
+      List<NodeId> leaders = List.copyOf(grown.places().orElseThrow().leaders().values());
+      int most =
+          leaders.stream().mapToInt(one -> Collections.frequency(leaders, one)).max().orElse(0);
+      var figures = new LinkedHashMap<String, Double>();
+      figures.put("grownShards", (double) shards(grown));
+      figures.put("grownPutsRatio", ratios[ROUNDS / 2]);
+      figures.put("mostLedOfShare", (double) most * NODES / leaders.size());
+      return figures;
+    }
+  }
+
+  /// Compares two clusters without clients, which run side by side.
+  Map<String, Double> idle() throws CannotMeasure, IOException, InterruptedException {
+    try (Target few = start(FEW_SHARDS, Variant.USUAL);
+        Target many = start(MANY_SHARDS, Variant.USUAL)) {
+      err.printf("%d and %d shards without clients%n", FEW_SHARDS, MANY_SHARDS);
+      Thread.sleep(warmUp);
+      double fewBefore = few.cpuSeconds();
+      double manyBefore = many.cpuSeconds();
+      Thread.sleep(period);
+      double ofFew = (few.cpuSeconds() - fewBefore) / period.toSeconds();
+      double ofMany = (many.cpuSeconds() - manyBefore) / period.toSeconds();
+      var figures = new LinkedHashMap<String, Double>();
+      figures.put("processorsWith" + FEW_SHARDS + "Shards", ofFew);
+      figures.put("processorsWith" + MANY_SHARDS + "Shards", ofMany);
+      figures.put("processorsMore", ofMany - ofFew);
+      return figures;
+    }
+  }
+
+  private ServerProcesses start(int shards, Variant variant)
+      throws CannotMeasure, IOException, InterruptedException {
+    return ServerProcesses.start(
+        ServerProcesses.thisRelease(), new ClusterSize(NODES, shards), variant, parent);
+  }
+
+  private static MeridianStore connect(Target servers) {
+    return MeridianStore.connect(servers.endpoints(), Options.defaults());
+  }
+
+  /// Without the directory.
+  private static int shards(ServerProcesses servers) throws CannotMeasure {
+    return new JsonArray(servers.admin("shards", "--format=json")).size() - 1;
+  }
+
+  private static double p99Millis(Tally tally) {
+    return tally.latencies().getValueAtPercentile(99) / 1e6;
+  }
+
+  private static double puts(MeridianStore store, Duration time) throws InterruptedException {
+    return run(store, Workload.PUT, Duration.ZERO, time, () -> false).perSecond();
+  }
+
+  private static Tally run(
+      MeridianStore store,
+      Workload workload,
+      Duration uncounted,
+      Duration counted,
+      BooleanSupplier hasEnough)
+      throws InterruptedException {
+    var plan =
+        new Plan(workload, CLIENTS, uncounted.toMillis(), Math.max(1, counted.toMillis()), 1);
+    return Loop.run(
+        store, RECORDS, new Zipf(RECORDS.loaded()), plan, Loop.Watcher.until(hasEnough));
+  }
+}

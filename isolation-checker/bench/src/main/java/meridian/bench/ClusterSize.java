@@ -1,0 +1,72 @@
+package meridian.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.config.BadConfig;
+import meridian.config.ClusterFile;
+
+/// The clusters that we start ourselves: each node in a region of its own, and shards that split
+/// the alphabet, over which records spread evenly.
+///
+/// @param nodes 1 to 6, as many as there are regions whose distances are known
+/// @param shards 1 to 200
+record ClusterSize(int nodes, int shards) {
+  static final List<String> REGIONS =
+      List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
+
+  private static final int LETTERS = 26;
+  private static final int DIGITS = 16;
+  private static final int REPLICAS_MAX = 3;
+  private static final int SHARDS_MAX = 200;
+
+  ClusterSize {
+    if (nodes < 1 || nodes > REGIONS.size()) {
+      throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " processes");
+    }
+    if (shards < 1 || shards > SHARDS_MAX) {
+      throw new IllegalArgumentException("want 1 to " + SHARDS_MAX + " shards");
+    }
+  }
+
+  /// Where its nodes are.
+  List<String> regions() {
+    return REGIONS.subList(0, nodes);
+  }
+
+  /// How many replicas each shard has: two would survive no more failures than one.
+  int replicas() {
+    return nodes < REPLICAS_MAX ? 1 : REPLICAS_MAX;
+  }
+
+  /// A letter; where there are more shards than letters, a record's first hexadecimal digit too.
+  private String firstKey(int shard) {
+    int place = DIGITS * LETTERS * shard / shards;
+    String letter = String.valueOf((char) ('a' + place / DIGITS));
+    return shards > LETTERS ? letter + Character.forDigit(place % DIGITS, DIGITS) : letter;
+  }
+
+  /// Writes the cluster file.
+  ///
+  /// @param ports one for each node
+  /// @return what it says
+  ClusterFile write(Path folder, List<Integer> ports) throws CannotMeasure, IOException {
+    StringBuilder text = new StringBuilder("cluster: bench\nnodes:\n");
+    for (int node = 0; node < nodes; node++) {
+      text.append(
+          "  - {id: %d, region: %s, host: 127.0.0.1, port: %d}\n"
+              .formatted(node + 1, REGIONS.get(node), ports.get(node)));
+    }
+    String splits =
+        IntStream.range(1, shards).mapToObj(this::firstKey).collect(Collectors.joining(", "));
+    text.append("shards: {split: [%s], replicas: %d}\n".formatted(splits, replicas()));
+    try {
+      return ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), text));
+    } catch (BadConfig wrong) {
+      throw new CannotMeasure("our own cluster file is wrong: " + wrong.complaints(), wrong);
+    }
+  }
+}

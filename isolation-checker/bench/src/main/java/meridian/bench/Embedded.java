@@ -1,0 +1,95 @@
+package meridian.bench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.config.ClusterFile;
+import meridian.dev.DevCluster;
+import meridian.dev.DevPlan;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.paxos.FastPath;
+import meridian.runtime.Meters;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.RegionMatrix;
+import meridian.tls.TlsFiles;
+
+/// A cluster in this process, with its files in a folder that is gone afterwards.
+final class Embedded implements Target {
+  private static final long LEADERS_MILLIS = 30_000;
+
+  private final Path folder;
+  private final ClusterFile file;
+  private final DevCluster cluster;
+
+  private Embedded(Path folder, ClusterFile file, DevCluster cluster) {
+    this.folder = folder;
+    this.file = file;
+    this.cluster = cluster;
+  }
+
+  /// Starts it and waits until every shard has a leader.
+  ///
+  /// @param delays between regions, if any
+  /// @param parent where the folder is made
+  static Embedded start(
+      ClusterSize layout, FastPath fastPath, Optional<RegionMatrix> delays, Path parent)
+      throws CannotMeasure, IOException, InterruptedException {
+    Path folder = Folders.create(parent, "meridian-");
+    Optional<DevCluster> started = Optional.empty();
+    try {
+      ClusterFile file = layout.write(folder, Folders.freePorts(layout.nodes()));
+      DevCluster cluster =
+          DevCluster.start(new DevPlan(file, folder, delays, fastPath), NodeDriver.HALT);
+      started = Optional.of(cluster);
+      List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS);
+      if (!without.isEmpty()) {
+        throw new CannotMeasure("nobody leads " + without);
+      }
+      return new Embedded(folder, file, cluster);
+    } catch (CannotMeasure | IOException | InterruptedException | RuntimeException failure) {
+      started.ifPresent(DevCluster::close);
+      Folders.delete(folder);
+      throw failure;
+    }
+  }
+
+  @Override
+  public List<String> endpoints() {
+    return cluster.members().stream().map(member -> member.address().toString()).toList();
+  }
+
+  @Override
+  public TlsFiles tls() {
+    return TlsFiles.NONE;
+  }
+
+  @Override
+  public List<Meters.Snapshot> meters() {
+    return cluster.nodes().stream().map(node -> node.counters()).toList();
+  }
+
+  @Override
+  public Optional<Geography> places() {
+    SortedMap<ShardId, NodeId> leaders = new TreeMap<>();
+    for (ShardMap.Shard shard : file.layout().map().shards()) {
+      cluster.leader(shard.id()).ifPresent(leader -> leaders.put(shard.id(), leader));
+    }
+    return Optional.of(new Geography(file, leaders));
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
+    return List.of();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+    Folders.delete(folder);
+  }
+}

@@ -1,0 +1,89 @@
+package meridian.bench;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.bench.load.Op;
+import meridian.bench.load.Ops;
+import meridian.bench.load.Records;
+import meridian.bench.load.Zipf;
+import meridian.config.ClusterFile;
+import meridian.latency.LatencyPlan;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.runtime.RegionMatrix;
+
+/// Where the nodes of a cluster are and who leads which shard, and so what distance allows.
+///
+/// @param leaders of the shards that have one
+record Geography(ClusterFile cluster, SortedMap<ShardId, NodeId> leaders) {
+  /// So many operations stand for all of a workload.
+  private static final int SAMPLES = 10_000;
+
+  private static final double MICROS_PER_MILLI = 1e3;
+
+  Geography {
+    leaders = new TreeMap<>(leaders);
+  }
+
+  /// The least time that an operation can take, on average over a job's operations and all
+  /// coordinators, in milliseconds: until a coordinator can know that a majority with the leader
+  /// holds what was written, or read strictly. What may be read near by takes none.
+  ///
+  /// @param records as many as there are
+  double leastMillis(Job job, RegionMatrix matrix, Records records) {
+    Zipf zipf = new Zipf(records.loaded());
+    Ops ops = new Ops(job.plan(), records, zipf, job.plan().seed());
+    SplittableRandom chance = new SplittableRandom(job.plan().seed());
+    double sum = 0;
+    for (int i = 0; i < SAMPLES; i++) {
+      NodeId coordinator = cluster.nodes().get(chance.nextInt(cluster.nodes().size())).id();
+      long least = 0;
+      for (String key : keysFarAway(ops.next(), job.access())) {
+        ShardMap.Shard shard = cluster.layout().map().owner(Key.utf8(key));
+        least = Math.max(least, leastMicros(matrix, coordinator, shard));
+      }
+      sum += least;
+    }
+    return sum / SAMPLES / MICROS_PER_MILLI;
+  }
+
+  /// The keys of which leaders and majorities must be heard. A scan is taken to end in the shard
+  /// that it begins in.
+  private static List<String> keysFarAway(Op op, Access access) {
+    return switch (op) {
+      case Op.Get(String key) -> access.readsFarAway() ? List.of(key) : List.of();
+      case Op.Scan(String from, int rows) -> access.readsFarAway() ? List.of(from) : List.of();
+      case Op.Put(String key, String value) -> List.of(key);
+      case Op.Modify(String key, String value) -> List.of(key);
+      case Op.Transfer(String from, String to, long amount) -> List.of(from, to);
+      case Op.Order order ->
+          Stream.concat(
+                  Stream.of(order.next(), order.discount()),
+                  order.lines().stream().map(Op.Line::stock))
+              .toList();
+      case Op.Payment payment -> List.of(payment.warehouse(), payment.customer());
+    };
+  }
+
+  private long leastMicros(RegionMatrix matrix, NodeId coordinator, ShardMap.Shard shard) {
+    List<NodeId> replicas = shard.replicas();
+    return replicas.size() < 2
+        ? way(matrix, coordinator, replicas.getFirst()) * 2
+        : LatencyPlan.boundLeader(
+            (from, to) -> way(matrix, from, to),
+            coordinator,
+            replicas,
+            leaders.getOrDefault(shard.id(), replicas.getFirst()));
+  }
+
+  private long way(RegionMatrix matrix, NodeId from, NodeId to) {
+    return matrix.rttMicros(
+            cluster.node(from).orElseThrow().region(), cluster.node(to).orElseThrow().region())
+        / 2;
+  }
+}

@@ -1,0 +1,294 @@
+package meridian.bench;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+import meridian.bench.load.Tally;
+import meridian.bench.load.Workload;
+import meridian.config.Electorates;
+import org.HdrHistogram.Histogram;
+
+/// What was measured, for people or for programs.
+///
+/// @param title what was run, on what, in a line
+/// @param ratios to the peer, or to our first cluster; empty where there is but one
+record Report(String title, List<Run> runs, List<Ratio> ratios) {
+  /// How it is printed.
+  enum Format {
+    TABLE,
+    JSON,
+    CSV
+  }
+
+  private static final Map<String, String> USUAL =
+      Map.of(
+          "electorate",
+          Electorates.USUAL,
+          "delays",
+          "off",
+          "secure",
+          "off",
+          "isolation",
+          Access.USUAL.isolation().label(),
+          "reads",
+          Access.USUAL.reads().title(),
+          "mode",
+          Access.USUAL.mode().title());
+  private static final double NANOS_PER_MILLI = 1e6;
+  private static final double NANOS_PER_SECOND = 1e9;
+  private static final String CORRECTED =
+      "latencies in ms, corrected for coordinated omission (raw: as measured): one above the mean time"
+          + " between a client's requests stands for those that waited behind it\n"
+          + "costs per committed transaction: messages, bytes and log records of all nodes, syncs of one node,"
+          + " microseconds of processor time of all servers and of the clients\n"
+          + "wideRoundTrips: latency of a lone client between regions equally far apart, in round trips;"
+          + " fast: the share proven on the fast path\n"
+          + "leastMillis: the mean time that distance asks of one; ofBound: throughput as a share of what so many"
+          + " clients could do in that time";
+
+  Report {
+    runs = List.copyOf(runs);
+    ratios = List.copyOf(ratios);
+  }
+
+  void print(Format format, PrintWriter out) {
+    switch (format) {
+      case TABLE -> table(out);
+      case JSON -> out.println(json());
+      case CSV -> csv(out);
+    }
+    out.flush();
+  }
+
+  private void table(PrintWriter out) {
+    out.println(title);
+    List<Map<String, Object>> all = runs.stream().map(Report::fields).toList();
+    List<String> names =
+        all.getFirst().keySet().stream().filter(name -> isWorthAColumn(name, all)).toList();
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(names);
+    all.forEach(
+        fields ->
+            rows.add(names.stream().map(name -> cell(fields.getOrDefault(name, ""))).toList()));
+    List<Integer> widths = new ArrayList<>();
+    for (int column = 0; column < rows.getFirst().size(); column++) {
+      int at = column;
+      widths.add(rows.stream().mapToInt(row -> row.get(at).length()).max().orElse(0));
+    }
+    for (List<String> row : rows) {
+      StringBuilder line = new StringBuilder();
+      for (int column = 0; column < row.size(); column++) {
+        line.append(column == 0 ? "" : "  ").append(padded(row.get(column), widths.get(column)));
+      }
+      out.println(line.toString().stripTrailing());
+    }
+    out.println(CORRECTED);
+    if (!ratios.isEmpty()) {
+      out.println("medians of the rounds:");
+      ratios.forEach(ratio -> out.println(line(ratio)));
+    }
+  }
+
+  /// Whether people need to see it: something is known there, and not just that all was as usual.
+  private static boolean isWorthAColumn(String name, List<Map<String, Object>> all) {
+    return !all.stream()
+        .map(fields -> fields.getOrDefault(name, ""))
+        .allMatch(value -> value.equals("") || value.equals(USUAL.get(name)));
+  }
+
+  /// What a ratio is of, in words: all that is not as usual.
+  private static String what(Ratio.Kind kind) {
+    StringBuilder what = new StringBuilder(kind.workload().title());
+    kind.access()
+        .filter(access -> !access.equals(Access.USUAL.in(access.mode())))
+        .map(access -> access.isolation().label() + " " + access.reads().title())
+        .ifPresent(more -> what.append(' ').append(more));
+    kind.mode()
+        .filter(mode -> mode != Access.USUAL.mode())
+        .ifPresent(mode -> what.append(" as ").append(mode.title()));
+    if (kind.workload() == Workload.TPCC) {
+      what.append(", ").append(kind.warehouses());
+      what.append(kind.warehouses() == 1 ? " warehouse" : " warehouses");
+    }
+    what.append(", ").append(kind.clients()).append(" clients");
+    kind.variant()
+        .filter(variant -> !variant.equals(Variant.USUAL))
+        .ifPresent(variant -> what.append(where(variant)));
+    return what.toString();
+  }
+
+  private static String where(Variant variant) {
+    return ", electorate %s, delays %s%s"
+        .formatted(
+            variant.electorate(),
+            onOrOff(variant.delays()),
+            variant.secure() ? ", secured by TLS" + (variant.users() ? " and users" : "") : "");
+  }
+
+  private static String onOrOff(boolean is) {
+    return is ? "on" : "off";
+  }
+
+  private static String line(Ratio ratio) {
+    String servers =
+        ratio.serverCpu().isPresent()
+            ? ", %.2f times the servers' time".formatted(ratio.serverCpu().getAsDouble())
+            : "";
+    String records =
+        ratio.logRecords().isPresent()
+            ? " and %+.1f log records a transaction".formatted(ratio.logRecords().getAsDouble())
+            : "";
+    return "%s: %.2f times the throughput at 1/%.1f of the median latency%s%s, against %s"
+        .formatted(
+            what(ratio.kind()),
+            ratio.throughput(),
+            ratio.latency(),
+            servers,
+            records,
+            other(ratio));
+  }
+
+  private static String other(Ratio ratio) {
+    Optional<Variant> elsewhere =
+        ratio
+            .other()
+            .variant()
+            .filter(variant -> !ratio.kind().variant().equals(Optional.of(variant)));
+    Optional<String> otherwise =
+        ratio
+            .other()
+            .mode()
+            .filter(mode -> !ratio.kind().mode().equals(Optional.of(mode)))
+            .map(mode -> ", " + mode.title());
+    return ratio.other().store() + otherwise.orElse("") + elsewhere.map(Report::where).orElse("");
+  }
+
+  private static Map<String, Object> fields(Ratio ratio) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("kind", what(ratio.kind()));
+    fields.put("than", other(ratio));
+    fields.put("workload", ratio.kind().workload().title());
+    fields.put("clients", ratio.kind().clients());
+    fields.put("warehouses", warehouses(ratio.kind().workload(), ratio.kind().warehouses()));
+    fields.put("throughput", rounded(ratio.throughput()));
+    fields.put("latency", rounded(ratio.latency()));
+    fields.put("serverCpu", known(ratio.serverCpu()));
+    fields.put("logRecordsMore", known(ratio.logRecords()));
+    return fields;
+  }
+
+  private static String padded(String cell, int width) {
+    return cell + " ".repeat(width - cell.length());
+  }
+
+  private void csv(PrintWriter out) {
+    out.println(String.join(",", fields(runs.getFirst()).keySet()));
+    for (Run run : runs) {
+      out.println(
+          fields(run).values().stream()
+              .map(value -> value.equals("") ? "" : cell(value))
+              .collect(Collectors.joining(",")));
+    }
+  }
+
+  private String json() {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("title", title);
+    document.put("runs", runs.stream().map(Report::fields).map(Report::withoutBlanks).toList());
+    document.put("ratios", ratios.stream().map(Report::fields).map(Report::withoutBlanks).toList());
+    try {
+      return new ObjectMapper()
+          .enable(SerializationFeature.INDENT_OUTPUT)
+          .writeValueAsString(document);
+    } catch (JsonProcessingException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private static Map<String, Object> withoutBlanks(Map<String, Object> fields) {
+    Map<String, Object> rest = new LinkedHashMap<>(fields);
+    rest.values().removeIf(value -> value.equals(""));
+    return rest;
+  }
+
+  /// What there is to say of a run; an empty text where nothing is known.
+  private static Map<String, Object> fields(Run run) {
+    Tally tally = run.tally();
+    Histogram corrected = tally.corrected();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("store", run.store());
+    fields.put("round", run.round());
+    fields.put("workload", run.plan().workload().title());
+    fields.put("mode", run.access().map(access -> access.mode().title()).orElse(""));
+    fields.put("electorate", run.variant().map(Variant::electorate).orElse(""));
+    fields.put("delays", run.variant().map(variant -> onOrOff(variant.delays())).orElse(""));
+    fields.put(
+        "secure",
+        run.variant()
+            .map(variant -> variant.users() ? "users" : onOrOff(variant.secure()))
+            .orElse(""));
+    fields.put("isolation", run.access().map(access -> access.isolation().label()).orElse(""));
+    fields.put("reads", run.access().map(access -> access.reads().title()).orElse(""));
+    fields.put("clients", tally.clients());
+    fields.put("warehouses", warehouses(run.plan().workload(), run.plan().warehouses().count()));
+    fields.put("seconds", rounded(tally.nanos() / NANOS_PER_SECOND));
+    fields.put("perSecond", rounded(tally.perSecond()));
+    fields.put("p50", millis(corrected.getValueAtPercentile(50)));
+    fields.put("p90", millis(corrected.getValueAtPercentile(90)));
+    fields.put("p99", millis(corrected.getValueAtPercentile(99)));
+    fields.put("p99.9", millis(corrected.getValueAtPercentile(99.9)));
+    fields.put("max", millis(corrected.getMaxValue()));
+    fields.put("rawP50", millis(tally.latencies().getValueAtPercentile(50)));
+    fields.put("rawP99", millis(tally.latencies().getValueAtPercentile(99)));
+    fields.put("committed", tally.committed());
+    fields.put("aborted", tally.aborted());
+    fields.put("unknown", tally.unknown());
+    fields.put("retries", tally.retries());
+    fields.put("messages", known(run.costs().messages()));
+    fields.put("bytes", known(run.costs().bytes()));
+    fields.put("syncsPerNode", known(run.costs().syncsPerNode()));
+    fields.put("logRecords", known(run.costs().logRecords()));
+    fields.put("wideRoundTrips", known(run.wideRoundTrips()));
+    fields.put("fast", known(run.costs().fast()));
+    fields.put("leastMillis", known(run.leastMillis()));
+    fields.put("ofBound", known(run.ofBound()));
+    fields.put("serverCpu", known(run.costs().serverMicros()));
+    fields.put("clientCpu", rounded(run.costs().clientMicros()));
+    return fields;
+  }
+
+  private static Object warehouses(Workload workload, int count) {
+    return workload == Workload.TPCC ? count : "";
+  }
+
+  private static Object known(OptionalDouble value) {
+    return value.isPresent() ? rounded(value.getAsDouble()) : "";
+  }
+
+  private static double millis(long nanos) {
+    return rounded(nanos / NANOS_PER_MILLI);
+  }
+
+  /// To three digits after the point, or to whole numbers above a thousand.
+  private static double rounded(double value) {
+    double unit = value >= 1_000 ? 1 : 1_000;
+    return Math.round(value * unit) / unit;
+  }
+
+  private static String cell(Object value) {
+    return switch (value) {
+      case Double number when number >= 1_000 -> String.valueOf(number.longValue());
+      case Double number -> String.valueOf(number);
+      case String text when text.isEmpty() -> "-";
+      default -> value.toString();
+    };
+  }
+}

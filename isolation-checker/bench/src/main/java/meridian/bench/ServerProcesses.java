@@ -1,0 +1,319 @@
+package meridian.bench;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.cert.Authority;
+import meridian.cli.admin.AdminCommand;
+import meridian.client.Login;
+import meridian.config.ClusterFile;
+import meridian.login.Secrets;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.runtime.Cluster;
+import meridian.runtime.Meters;
+import meridian.tls.TlsFiles;
+import picocli.CommandLine;
+
+/// A cluster of server processes on loopback, as `meridian server` runs them, with their files in a
+/// folder that is gone afterwards.
+final class ServerProcesses implements Target {
+  private static final String MAIN = "meridian.Main";
+  private static final long START_SECONDS = 60;
+  private static final long LOOK_MILLIS = 100;
+  private static final Duration ASK = Duration.ofSeconds(5);
+  private static final int FIT = 200;
+  private static final String CLIENT = "client";
+  private static final Authority.Validity FOR_A_DAY = Authority.Validity.ofDays(1);
+
+  private final List<String> meridian;
+  private final Path folder;
+  private final ClusterFile file;
+
+  /// Of each node, then those of each node's health.
+  private final List<Integer> ports;
+
+  private final Variant variant;
+  private final List<Child> children = new ArrayList<>();
+  private final List<Child> joined = new ArrayList<>();
+  private final HttpClient http = HttpClient.newHttpClient();
+
+  private ServerProcesses(
+      List<String> meridian, Path folder, ClusterFile file, List<Integer> ports, Variant variant) {
+    this.meridian = meridian;
+    this.folder = folder;
+    this.file = file;
+    this.ports = ports;
+    this.variant = variant;
+  }
+
+  /// How to run `meridian` as it is here.
+  static List<String> thisRelease() {
+    List<String> command = new ArrayList<>(Child.java());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
+    return command;
+  }
+
+  /// Starts them and waits until each says that clients may come.
+  ///
+  /// @param meridian how to run it, without arguments
+  /// @param parent where the folder is made
+  static ServerProcesses start(
+      List<String> meridian, ClusterSize layout, Variant variant, Path parent)
+      throws CannotMeasure, IOException, InterruptedException {
+    Path folder = Folders.create(parent, "meridian-");
+    List<Integer> ports = Folders.freePorts(2 * layout.nodes());
+    ClusterFile file = layout.write(folder, ports);
+    ServerProcesses servers = new ServerProcesses(meridian, folder, file, ports, variant);
+    try {
+      if (variant.secure()) {
+        servers.makeCertificates();
+      }
+      for (int node = 0; node < layout.nodes(); node++) {
+        servers.start(node, servers.ports.get(layout.nodes() + node));
+      }
+      for (int node = 0; node < layout.nodes(); node++) {
+        servers.awaitFit(node);
+      }
+      if (variant.users()) {
+        servers.addUsers();
+      }
+      return servers;
+    } catch (CannotMeasure | IOException | InterruptedException | RuntimeException failure) {
+      servers.close();
+      throw failure;
+    }
+  }
+
+  private void makeCertificates() throws IOException {
+    Authority authority = Authority.create(folder, file.name(), FOR_A_DAY);
+    for (Cluster.Member node : file.nodes()) {
+      authority.signNode(node, List.of(), FOR_A_DAY);
+    }
+    if (variant.users()) {
+      authority.signUser(CLIENT, FOR_A_DAY);
+    } else {
+      authority.signClient(CLIENT, FOR_A_DAY);
+    }
+  }
+
+  /// The client is no administrator, and has its rights by a role: that is the longest check.
+  private void addUsers() throws CannotMeasure, IOException, InterruptedException {
+    String password = Secrets.draw();
+    Login root = new Login("root", password);
+    post(0, root, "/users/root/init", JsonObject.of("password", password));
+    post(0, root, "/roles/writer/add", JsonObject.of("write", List.of("")));
+    post(
+        0,
+        root,
+        "/users/" + CLIENT + "/add",
+        JsonObject.of("password", password, "roles", List.of("writer")));
+    for (int node = 1; node < children.size(); node++) {
+      // A change that changes nothing: afterwards that node knows the user.
+      post(node, root, "/users/" + CLIENT + "/allow", new JsonObject());
+    }
+  }
+
+  /// Asks until a node does it, which it cannot before it has heard from the others.
+  private void post(int node, Login who, String path, JsonObject body)
+      throws CannotMeasure, IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(health(node, path))
+            .timeout(Duration.ofSeconds(START_SECONDS))
+            .header("authorization", who.authorization())
+            .POST(HttpRequest.BodyPublishers.ofString(body.encode()))
+            .build();
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    while (true) {
+      HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+      if (answer.statusCode() == FIT) {
+        return;
+      }
+      if (System.nanoTime() > end) {
+        throw new CannotMeasure("users cannot be added: " + answer.body());
+      }
+      Thread.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private URI health(int node, String path) {
+    return URI.create("http://127.0.0.1:" + ports.get(children.size() + node) + path);
+  }
+
+  @Override
+  public TlsFiles tls() {
+    return variant.secure() ? TlsFiles.parse(CLIENT, folder) : TlsFiles.NONE;
+  }
+
+  private void start(int node, int health) throws IOException {
+    Path config = folder.resolve("node" + (node + 1) + ".yaml");
+    Files.writeString(
+        config,
+        """
+        node: %d
+        cluster: cluster.yaml
+        data: node%d
+        health: 127.0.0.1:%d
+        delays: %s
+        tuning: {electorate: %s}
+        %s
+        """
+                .formatted(
+                    node + 1,
+                    node + 1,
+                    health,
+                    variant.delays(),
+                    variant.electorate(),
+                    // An earlier release does not know the key.
+                    variant.secure() ? "tls: node" + (node + 1) : "")
+            + roundTrips());
+    List<String> command = new ArrayList<>(meridian);
+    command.addAll(List.of("server", "--config", config.toString()));
+    children.add(Child.start(command, folder.resolve("node" + (node + 1) + ".log"), false));
+  }
+
+  /// A line for a node's file.
+  private String roundTrips() {
+    return variant.roundTrips().isEmpty() ? "" : "rtt: " + variant.roundTrips() + "\n";
+  }
+
+  /// Starts one more server, without TLS, and waits until the cluster knows it.
+  void join(String region) throws CannotMeasure, IOException, InterruptedException {
+    String name = "node" + (children.size() + joined.size() + 1);
+    Path config =
+        Files.writeString(
+            folder.resolve(name + ".yaml"),
+            "data: %s\nlisten: 127.0.0.1:%d\ndelays: %s\n%s"
+                .formatted(name, Folders.freePorts(1).getFirst(), variant.delays(), roundTrips()));
+    List<String> command = new ArrayList<>(meridian);
+    command.addAll(
+        List.of(
+            "server",
+            "--config=" + config,
+            "--region=" + region,
+            "--join=" + endpoints().getFirst()));
+    Child child = Child.start(command, folder.resolve(name + ".log"), false);
+    joined.add(child);
+    await(child, () -> child.lastWords().contains(" listens on "));
+  }
+
+  /// Runs `meridian admin` on this cluster, and returns what it has printed.
+  String admin(String... arguments) throws CannotMeasure {
+    var out = new StringWriter();
+    var err = new StringWriter();
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--at=" + endpoints().getFirst()))
+            .toArray(String[]::new);
+    CommandLine admin =
+        new CommandLine(new AdminCommand())
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err));
+    if (admin.execute(all) != 0) {
+      throw new CannotMeasure(
+          "admin %s has failed: %s".formatted(String.join(" ", arguments), err));
+    }
+    return out.toString();
+  }
+
+  private interface Condition {
+    boolean holds() throws InterruptedException;
+  }
+
+  private void awaitFit(int node) throws CannotMeasure, InterruptedException {
+    await(children.get(node), () -> isFit(node));
+  }
+
+  private static void await(Child child, Condition started)
+      throws CannotMeasure, InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    while (!started.holds()) {
+      if (!child.isAlive() || System.nanoTime() > end) {
+        throw new CannotMeasure("a server does not start:%n%s".formatted(child.lastWords()));
+      }
+      Thread.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private boolean isFit(int node) throws InterruptedException {
+    try {
+      return ask(node, "/healthz").statusCode() == FIT;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  private HttpResponse<String> ask(int node, String path) throws IOException, InterruptedException {
+
+    return http.send(
+        HttpRequest.newBuilder(health(node, path)).timeout(ASK).build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  /// What a server says that must say something.
+  private String asked(int node, String path) {
+    try {
+      return ask(node, path).body();
+    } catch (IOException unreachable) {
+      throw new IllegalStateException("a server does not say how it is", unreachable);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", interrupted);
+    }
+  }
+
+  @Override
+  public List<String> endpoints() {
+    return ports.subList(0, children.size()).stream().map(port -> "127.0.0.1:" + port).toList();
+  }
+
+  @Override
+  public List<Meters.Snapshot> meters() {
+    return IntStream.range(0, children.size())
+        .mapToObj(node -> Meters.Snapshot.ofText(asked(node, "/metrics")))
+        .toList();
+  }
+
+  @Override
+  public Optional<Geography> places() {
+    SortedMap<ShardId, NodeId> leaders = new TreeMap<>();
+    for (int node = 0; node < children.size(); node++) {
+      JsonObject health = new JsonObject(asked(node, "/healthz"));
+      for (Object each : health.getJsonArray("shards")) {
+        if (each instanceof JsonObject shard && shard.getBoolean("leads")) {
+          leaders.put(new ShardId(shard.getInteger("shard")), file.nodes().get(node).id());
+        }
+      }
+    }
+    return Optional.of(new Geography(file, leaders));
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
+    return children.stream().map(child -> child.process().toHandle()).toList();
+  }
+
+  @Override
+  public void close() {
+    children.forEach(child -> child.process().destroy());
+    joined.forEach(Child::close);
+    children.forEach(Child::close);
+    http.close();
+    Folders.delete(folder);
+  }
+}

@@ -1,0 +1,41 @@
+package meridian.bench;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.config.Electorates;
+import meridian.paxos.FastPath;
+import meridian.runtime.RegionMatrix;
+
+/// What the clusters are like that we start.
+///
+/// @param electorate who votes on the fast path, as a node's file names it
+/// @param delays whether regions are as far from each other as they are in truth
+/// @param secure whether nodes and clients speak TLS
+/// @param users whether clients log in, as a user whose rights are checked
+/// @param roundTrips those that are not as measured, such as `oregon-taiwan=80ms`
+record Variant(
+    String electorate, boolean delays, boolean secure, boolean users, List<String> roundTrips) {
+  static final Variant USUAL = new Variant(Electorates.USUAL, false, false);
+
+  Variant {
+    if (Electorates.parse(electorate).isEmpty()) {
+      throw new IllegalArgumentException(Electorates.WANTED + ", not " + electorate);
+    }
+  }
+
+  Variant(String electorate, boolean delays, boolean secure) {
+    this(electorate, delays, secure, false);
+  }
+
+  Variant(String electorate, boolean delays, boolean secure, boolean users) {
+    this(electorate, delays, secure, users, List.of());
+  }
+
+  FastPath fastPath() {
+    return Electorates.parse(electorate).orElseThrow();
+  }
+
+  Optional<RegionMatrix> matrix() {
+    return delays ? Optional.of(RegionMatrix.load()) : Optional.empty();
+  }
+}

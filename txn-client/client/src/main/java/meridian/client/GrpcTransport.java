@@ -1,0 +1,133 @@
+package meridian.client;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.grpc.client.GrpcClientOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import meridian.client.grpc.Dial;
+import meridian.client.grpc.Dialling;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.tls.Certificates;
+import meridian.tls.TlsFiles;
+import meridian.txn.ClientMessage.Request;
+import meridian.wire.ClientFrame;
+
+/// One stream to each coordinator that is turned to, all on one event loop.
+final class GrpcTransport implements Transport {
+  // Enough that a stream is not held up by waiting for its window over a long way.
+  private static final int STREAM_WINDOW_BYTES = 8 * 1024 * 1024;
+  private static final int CONNECTION_WINDOW_BYTES = 32 * 1024 * 1024;
+
+  /// Long after any process has ended, in milliseconds.
+  private static final long NEVER_MILLIS = Integer.MAX_VALUE;
+
+  /// Warns of nothing but "Connection evicted" whenever a coordinator was dialled in vain, which
+  /// `connect` and each transaction say with a reason. Loggers are forgotten, with what they were
+  /// told, when nobody holds them.
+  private static final Logger DIALS =
+      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnectionInternal");
+
+  static {
+    DIALS.setLevel(Level.SEVERE);
+  }
+
+  private final List<Endpoint> endpoints;
+  private final RegionId region;
+  private final Optional<Certificates> certificates;
+  private final Optional<Login> login;
+  private final Vertx vertx;
+  private final List<CoordinatorStream> streams = new ArrayList<>();
+
+  /// A transport without TLS that is not started yet.
+  ///
+  /// @param endpoints the nearest first
+  GrpcTransport(List<Endpoint> endpoints, RegionId region) {
+    this(endpoints, region, TlsFiles.NONE, Optional.empty());
+  }
+
+  /// A transport that is not started yet.
+  ///
+  /// @param endpoints the nearest first
+  /// @param login for clusters that have users
+  /// @throws IllegalArgumentException if the certificates cannot be used
+  GrpcTransport(List<Endpoint> endpoints, RegionId region, TlsFiles tls, Optional<Login> login) {
+    this.endpoints = List.copyOf(endpoints);
+    this.region = region;
+    this.certificates = tls.isNone() ? Optional.empty() : Optional.of(Certificates.open(tls));
+    this.login = login;
+    this.vertx = Vertx.vertx(vertxOptions());
+  }
+
+  @Override
+  public int endpoints() {
+    return endpoints.size();
+  }
+
+  @Override
+  public void start(long incarnation, Events events) {
+    var grpc = new GrpcClientOptions().setMaxMessageSize(ClientFrame.BYTES_MAX);
+    Supplier<Dial> dials =
+        () -> {
+          certificates.ifPresent(Certificates::look);
+          return new Dial(vertx, grpc, httpOptions(), certificates.map(Certificates::current));
+        };
+    Context loop = vertx.getOrCreateContext();
+    for (int i = 0; i < endpoints.size(); i++) {
+      streams.add(
+          new CoordinatorStream(
+              dials, loop, i, endpoints.get(i), new NodeId(incarnation), region, login, events));
+    }
+  }
+
+  @Override
+  public void open(int endpoint) {
+    streams.get(endpoint).open();
+  }
+
+  @Override
+  public void send(int endpoint, Request request) {
+    streams.get(endpoint).send(request);
+  }
+
+  @Override
+  public void close() {
+    streams.forEach(CoordinatorStream::close);
+    vertx.close();
+  }
+
+  private static VertxOptions vertxOptions() {
+    return new VertxOptions()
+        .setEventLoopPoolSize(1)
+        .setWorkerPoolSize(1)
+        .setInternalBlockingPoolSize(1)
+        .setUseDaemonThread(true)
+        // It would print stacks into the application's output when the machine is busy.
+        .setBlockedThreadCheckInterval(NEVER_MILLIS)
+        .setAddressResolverOptions(Dialling.freshAddresses())
+        .setFileSystemOptions(
+            new FileSystemOptions()
+                .setFileCachingEnabled(false)
+                .setClassPathResolvingEnabled(false));
+  }
+
+  private static HttpClientOptions httpOptions() {
+    return new HttpClientOptions()
+        .setProtocolVersion(HttpVersion.HTTP_2)
+        .setHttp2ClearTextUpgrade(false)
+        .setTcpNoDelay(true)
+        .setConnectTimeout(CoordinatorStream.CONNECT_MILLIS_MAX)
+        .setInitialSettings(new Http2Settings().setInitialWindowSize(STREAM_WINDOW_BYTES))
+        .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES);
+  }
+}
