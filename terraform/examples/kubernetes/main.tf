@@ -10,7 +10,7 @@ terraform {
 variable "image" {
   description = "The image, where the cluster can pull it; terraform/image/build makes it."
   type        = string
-  default     = "meridian:0.1.0"
+  default     = "meridian:0.2.0"
 }
 
 variable "namespace" {

@@ -7,7 +7,7 @@ import java.util.Properties;
 
 /// Which release this is: the version its build was given.
 public final class Version {
-  /// For example `0.1.0`.
+  /// For example `0.2.0`.
   public static final String CURRENT = read();
 
   private Version() {}
