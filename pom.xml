@@ -58,6 +58,8 @@
     <!-- Below each module; the quick profile has its own. -->
     <target.folder>target</target.folder>
     <archive.skip>false</archive.skip>
+    <format.phase>verify</format.phase>
+    <format.action>check</format.action>
     <formatter.java>${java.home}/bin/java</formatter.java>
     <!-- Most tests end before the optimizing compiler would pay. A module whose tests compute for long says 4. -->
     <meridian.test.tier>1</meridian.test.tier>
@@ -435,9 +437,6 @@
     <!-- Only the tests that the quick test command leaves out; see .ci/run. -->
     <profile>
       <id>ci</id>
-      <modules>
-        <module>.ci/simulations</module>
-      </modules>
       <build>
         <plugins>
           <plugin>
@@ -449,6 +448,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- Only the simulator's slow tests and the mutant hunt; see .ci/run. -->
+    <profile>
+      <id>simulations</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
     </profile>
 
     <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler
@@ -578,7 +585,7 @@
             <executions>
               <execution>
                 <id>formatter</id>
-                <phase>verify</phase>
+                <phase>${format.phase}</phase>
                 <goals>
                   <goal>copy</goal>
                 </goals>
@@ -605,8 +612,8 @@
             <inherited>false</inherited>
             <executions>
               <execution>
-                <id>format-check</id>
-                <phase>verify</phase>
+                <id>format</id>
+                <phase>${format.phase}</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
@@ -624,7 +631,7 @@
                     <argument>-cp</argument>
                     <argument>${project.build.directory}/formatter.jar</argument>
                     <argument>${project.basedir}/.mvn/Format.java</argument>
-                    <argument>check</argument>
+                    <argument>${format.action}</argument>
                     <argument>${project.basedir}</argument>
                   </arguments>
                 </configuration>
@@ -651,70 +658,10 @@
     <!-- mvn -q -N -Pformat validate: lays every source out. -->
     <profile>
       <id>format</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>formatter</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>com.google.googlejavaformat</groupId>
-                      <artifactId>google-java-format</artifactId>
-                      <version>${google-java-format.version}</version>
-                      <classifier>all-deps</classifier>
-                      <destFileName>formatter.jar</destFileName>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                  <useBaseVersion>true</useBaseVersion>
-                  <overWriteReleases>true</overWriteReleases>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>format-apply</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${formatter.java}</executable>
-                  <arguments>
-                    <argument>-XX:TieredStopAtLevel=1</argument>
-                    <argument>-XX:+UseParallelGC</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                    <argument>-cp</argument>
-                    <argument>${project.build.directory}/formatter.jar</argument>
-                    <argument>${project.basedir}/.mvn/Format.java</argument>
-                    <argument>apply</argument>
-                    <argument>${project.basedir}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <format.phase>validate</format.phase>
+        <format.action>apply</format.action>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -44,12 +44,55 @@
   </dependencies>
 
   <profiles>
-    <!-- The module .ci/simulations runs these tests then. -->
+    <!-- A separate build with the profile simulations runs these tests. -->
     <profile>
       <id>ci</id>
       <properties>
-        <maven.test.skip>true</maven.test.skip>
+        <skipTests>true</skipTests>
       </properties>
+    </profile>
+
+    <profile>
+      <id>simulations</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <groups>slow</groups>
+        <failIfNoTests>true</failIfNoTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- A class can have quick tests too, whose report must not be overwritten. -->
+              <reportNameSuffix>slow</reportNameSuffix>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludes>
+                    <exclude>**/MutantHuntTest.java</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <!-- Each mutant discards compiled code before the optimizing compiler would pay. -->
+              <execution>
+                <id>mutants</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>MutantHuntTest</test>
+                  <argLine>${meridian.jvm} ${meridian.test.heap} -XX:+UseParallelGC -XX:TieredStopAtLevel=1
+                    -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=400m -XX:+EnableDynamicAgentLoading</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
 
     <!-- The launcher builds without tests, and then there is no archive of them. -->

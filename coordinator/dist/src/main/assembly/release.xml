@@ -22,7 +22,6 @@
         <include>pom.xml</include>
         <include>.mvn/*.config</include>
         <include>.mvn/*.java</include>
-        <include>.ci/simulations/pom.xml</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?pom\.xml]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(java|kt|clj|proto)]</include>
         <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(txt|csv|sql|xml|properties|jsonl|gz|zst)]</include>
@@ -42,7 +41,6 @@
       <includes>
         <include>meridian</include>
         <include>.ci/run</include>
-        <include>.ci/simulations/bin/java</include>
         <include>terraform/check</include>
         <include>terraform/image/build</include>
         <include>terraform/tests/image/run</include>
