@@ -121,6 +121,12 @@ class CessionTest {
         SHARD, 3, 1, List.of(Reading.Range.point(Key.utf8("h"))), mode, at, false);
   }
 
+  /// N23: a request without a ballot passes every fence.
+  @Test
+  void aCessionNamesItsSendersBallot() {
+    assertEquals(Optional.of(bench.ballot()), cede(PLANNED).ballot());
+  }
+
   @Test
   void whatIsWrittenDuringTheCopyIsSentToo() {
     bench.written("a", "stays");

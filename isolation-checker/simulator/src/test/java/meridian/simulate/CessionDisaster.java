@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.directory.ClusterMap;
@@ -128,10 +129,18 @@ final class CessionDisaster {
     }
 
     void play() {
+      playAndCheck(any -> {});
+    }
+
+    void playAndCheck(Consumer<CessionDisaster> check) {
       try {
         StalledChangeTest.play(
             twists.contains(Twist.FIVE_REPLICAS) ? 5 : 3,
-            (cluster, operator) -> new CessionDisaster(cluster, operator, this).play());
+            (cluster, operator) -> {
+              var disaster = new CessionDisaster(cluster, operator, this);
+              disaster.play();
+              check.accept(disaster);
+            });
       } catch (NeedsBackup documented) {
         assertTrue(
             lag != Lag.CEDING || twists.contains(Twist.SECOND_CESSION),
@@ -218,6 +227,16 @@ final class CessionDisaster {
       splitAgain();
     }
     increments.check();
+  }
+
+  /// Fails unless a lost leader has ceded the keys, and the heir has logged a withdrawal instead.
+  /// Clients notice a breach only if they write before the ceding shard learns of it.
+  void checkLateCessionIsRefused() {
+    assertTrue(
+        late.stream().anyMatch(ParticipantMessage.KeysCeded.class::isInstance),
+        "no cession was late");
+    var logged = replicas(cluster, heir).findFirst().orElseThrow().ledger().ownership().cessions();
+    assertTrue(logged.last().orElseThrow().isWithdrawal(), "the heir has taken the keys");
   }
 
   private void cedeUntilTheLoss() {

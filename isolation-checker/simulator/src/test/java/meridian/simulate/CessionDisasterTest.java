@@ -30,7 +30,9 @@ class CessionDisasterTest {
 
   @Test
   void aLostLeaderCompletesNoMergeThatTheRebuildWithdraws() {
-    play(List.of(DIRECTORY, S2), Lag.CEDING, Step.START, Step.END_SENT, MERGE, LATE_MESSAGES);
+    Set<Twist> twists = Set.of(MERGE, LATE_MESSAGES);
+    new Schedule(List.of(DIRECTORY, S2), Lag.CEDING, Step.START, Step.END_SENT, twists)
+        .playAndCheck(CessionDisaster::checkLateCessionIsRefused);
   }
 
   @Test
