@@ -199,11 +199,14 @@ public final class Router {
     return false;
   }
 
-  /// A replica has spoken of the electorate of a ballot.
+  /// A replica has spoken of the electorate of a ballot. One of an earlier release names an empty
+  /// electorate if its damaged log lacks the barrier, so others may correct that (rule M2).
   void heard(ShardId shard, Ballot ballot, Electorate electorate) {
     heard(shard, ballot);
     Electors known = electors.get(shard);
-    if (known == null || ballot.isAbove(known.ballot())) {
+    if (known == null
+        || ballot.isAbove(known.ballot())
+        || (ballot.equals(known.ballot()) && known.electorate().isEmpty())) {
       electors.put(shard, new Electors(ballot, electorate));
     }
   }

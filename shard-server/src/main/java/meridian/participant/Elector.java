@@ -1,6 +1,7 @@
 package meridian.participant;
 
 import java.util.Optional;
+import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.ledger.Ledger;
 import meridian.log.Ballot;
@@ -50,9 +51,15 @@ final class Elector {
     this.unreported = unreported;
   }
 
-  /// The electorate of the ballot that the log is of.
+  /// The electorate of the ballot that the log is of; empty if it is unknown.
   Electorate electorate() {
-    return electorates.present();
+    return electorates.present().orElse(Electorate.EMPTY);
+  }
+
+  /// Queues a vote in the log's ballot for a coordinator. A report names the electorate, so there
+  /// is none while a damaged log lacks its barrier (rule M2).
+  void report(NodeId to, CoordinatorMessage.Vote vote) {
+    electorates.present().ifPresent(known -> unreported.add(to, group.logBallot(), known, vote));
   }
 
   /// Whether this replica may vote as a member of the electorate (rules E1 and P4). Between a
@@ -60,7 +67,7 @@ final class Elector {
   /// seen all votes. A leader that restarted has forgotten what it said of its own ballot.
   boolean mayVote() {
     return group.logBallot().equals(group.promised())
-        && electorates.present().contains(group.self())
+        && electorate().contains(group.self())
         && !group.logBallot().leader().equals(group.self())
         && !group.isDamaged();
   }
@@ -86,7 +93,7 @@ final class Elector {
     TxnPart held = before.map(Tentative::part).orElse(part);
     if (held.hash() == part.hash()) {
       // Its timestamp may be another than the one asked for now: what was said first is repeated.
-      unreported.add(from, group.logBallot(), electorates.present(), Votes.tentative(held));
+      report(from, Votes.tentative(held));
     }
   }
 

@@ -23,16 +23,17 @@ final class Electorates {
     this.ledger = ledger;
   }
 
-  Electorate present() {
+  /// Nothing while a damaged log lacks its barrier.
+  Optional<Electorate> present() {
     if (!group.logBallot().equals(ballot)) {
       Optional<Electorate> found = find(group.logBallot());
       if (found.isEmpty()) {
-        return Electorate.EMPTY; // A damaged log may lack its barrier, and get it again.
+        return Optional.empty();
       }
       ballot = group.logBallot();
       electorate = found.get();
     }
-    return electorate;
+    return Optional.of(electorate);
   }
 
   private Optional<Electorate> find(Ballot wanted) {

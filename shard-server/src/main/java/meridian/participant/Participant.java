@@ -83,8 +83,7 @@ public final class Participant {
     this.statuses = new StatusReplies(group, ledger, leadership, this);
     this.elector = new Elector(shard, settings, group, ledger, records, tentatives, unreported);
     this.requests =
-        new VoteRequests(
-            shard, settings, group, ledger, leadership, elector, records, statuses, unreported);
+        new VoteRequests(shard, settings, group, ledger, leadership, elector, records, statuses);
     this.recovery =
         new Recovery(shard, settings, group, ledger, records, statuses, leadership, random);
     this.horizon = new Horizon(settings, ledger);
@@ -219,7 +218,7 @@ public final class Participant {
       elector.drop(vote.get().txn(), out);
       NodeId to = Votes.coordinator(entry);
       if (!to.equals(NodeId.NONE) && mayReportVote(entry, ballot)) {
-        unreported.add(to, ballot, elector.electorate(), leadership.full(vote.get()));
+        elector.report(to, leadership.full(vote.get()));
       }
     }
   }

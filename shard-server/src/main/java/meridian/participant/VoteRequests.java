@@ -34,7 +34,6 @@ final class VoteRequests {
   private final Elector elector;
   private final Records records;
   private final StatusReplies statuses;
-  private final Unreported unreported;
 
   /// The shard as this node's map last had it, once that was said.
   private Optional<ShardMap.Shard> owned = Optional.empty();
@@ -49,8 +48,7 @@ final class VoteRequests {
       Leadership leadership,
       Elector elector,
       Records records,
-      StatusReplies statuses,
-      Unreported unreported) {
+      StatusReplies statuses) {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
@@ -59,7 +57,6 @@ final class VoteRequests {
     this.elector = elector;
     this.records = records;
     this.statuses = statuses;
-    this.unreported = unreported;
   }
 
   void owned(ShardMap.Shard present) {
@@ -271,10 +268,7 @@ final class VoteRequests {
     entry
         .filter(held -> !group.configuration().isAfterRebuild())
         .flatMap(Votes::of)
-        .ifPresent(
-            voted ->
-                unreported.add(
-                    from, group.logBallot(), elector.electorate(), leadership.full(voted)));
+        .ifPresent(voted -> elector.report(from, leadership.full(voted)));
     return entry.isPresent();
   }
 }

@@ -1,0 +1,26 @@
+package meridian.coordinate;
+
+import static meridian.coordinate.CoordinatorBench.LAYOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Map;
+import meridian.log.Ballot;
+import meridian.log.Electorate;
+import meridian.model.ShardId;
+import org.junit.jupiter.api.Test;
+
+/// A damaged replica of an earlier release may report an empty electorate (rule M2).
+class ElectorateRouteTest {
+  private static final ShardId SHARD = new ShardId(1);
+
+  @Test
+  void anEmptyElectorateDoesNotHideTheRealOne() {
+    var router = new Router(LAYOUT, Map.of());
+    var real = new Electorate(router.replicas(SHARD));
+    var ballot = new Ballot(2, real.members().getFirst());
+    router.heard(SHARD, ballot, Electorate.EMPTY);
+    router.heard(SHARD, ballot, real);
+    router.heard(SHARD, ballot, Electorate.EMPTY);
+    assertEquals(real, router.electorate(SHARD));
+  }
+}
