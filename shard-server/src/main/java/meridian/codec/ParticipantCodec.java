@@ -13,9 +13,8 @@ import java.util.TreeMap;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.CopyKeys;
 import meridian.commit.ParticipantMessage.Decided;
-import meridian.commit.ParticipantMessage.HeirReply;
 import meridian.commit.ParticipantMessage.KeepPast;
-import meridian.commit.ParticipantMessage.KeysCeded;
+import meridian.commit.ParticipantMessage.KeysMigrated;
 import meridian.commit.ParticipantMessage.LoadReport;
 import meridian.commit.ParticipantMessage.MapRequest;
 import meridian.commit.ParticipantMessage.PinLeader;
@@ -24,6 +23,7 @@ import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.ParticipantMessage.ReadRequest;
 import meridian.commit.ParticipantMessage.Resolved;
 import meridian.commit.ParticipantMessage.StatusReport;
+import meridian.commit.ParticipantMessage.TargetReply;
 import meridian.commit.ParticipantMessage.WhoLeads;
 import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
@@ -53,9 +53,9 @@ final class ParticipantCodec {
       case LoadReport report -> out.message(44, report, ParticipantCodec::loadReport);
       case PinLeader pin -> out.message(45, pin, ParticipantCodec::pinLeader);
       case KeepPast keep -> out.message(46, keep, ParticipantCodec::keepPast);
-      case CopyKeys copy -> out.message(47, copy, CessionCodec::copyKeys);
-      case KeysCeded ceded -> out.message(48, ceded, CessionCodec::keysCeded);
-      case HeirReply reply -> out.message(49, reply, CessionCodec::heirReply);
+      case CopyKeys copy -> out.message(47, copy, MigrationCodec::copyKeys);
+      case KeysMigrated ceded -> out.message(48, ceded, MigrationCodec::keysMigrated);
+      case TargetReply reply -> out.message(49, reply, MigrationCodec::targetReply);
     }
   }
 
@@ -72,9 +72,9 @@ final class ParticipantCodec {
       case 44 -> in.message(44, ParticipantCodec::loadReport);
       case 45 -> in.message(45, ParticipantCodec::pinLeader);
       case 46 -> in.message(46, ParticipantCodec::keepPast);
-      case 47 -> in.message(47, CessionCodec::copyKeys);
-      case 48 -> in.message(48, CessionCodec::keysCeded);
-      case 49 -> in.message(49, CessionCodec::heirReply);
+      case 47 -> in.message(47, MigrationCodec::copyKeys);
+      case 48 -> in.message(48, MigrationCodec::keysMigrated);
+      case 49 -> in.message(49, MigrationCodec::targetReply);
       default -> throw unknownCase(in);
     };
   }
@@ -188,8 +188,8 @@ final class ParticipantCodec {
     out.message(2, query.txn(), ModelCodec::txnId);
     shards(out, 3, query.participants());
     out.signed(4, query.asker().number());
-    out.number(5, query.cessions());
-    out.optional(6, query.lastCession(), ModelCodec::cession);
+    out.number(5, query.migrations());
+    out.optional(6, query.lastMigration(), ModelCodec::migration);
   }
 
   private static QueryOrFence queryOrFence(WireReader in) throws BadMessage {
@@ -206,7 +206,7 @@ final class ParticipantCodec {
         participants,
         new ShardId((int) asker),
         in.smallNatural(5),
-        in.optional(6, ModelCodec::cession));
+        in.optional(6, ModelCodec::migration));
   }
 
   private static void statusReport(WireWriter out, StatusReport report) {

@@ -149,12 +149,12 @@ public final class RecordCodec {
       case Command.Fence fence -> out.message(3, fence, RecordCodec::fence);
       case Command.Decide decide -> out.message(4, decide, RecordCodec::decide);
       case Command.OnePhase onePhase -> out.message(5, onePhase, RecordCodec::onePhase);
-      case Command.TsLimit limit -> out.fixedAlways(6, limit.limit().packed());
+      case Command.ClosedTimestamp limit -> out.fixedAlways(6, limit.limit().packed());
       case Command.Collect collect -> out.message(7, collect, RecordCodec::collect);
       case Command.Configure configure ->
           out.message(8, configure.next(), RecordCodec::configuration);
       case Command.Remap remap -> out.message(9, remap.map(), ModelCodec::shardMap);
-      case Command.Import piece -> out.message(10, piece, CessionCodec::piece);
+      case Command.Import piece -> out.message(10, piece, MigrationCodec::piece);
     }
   }
 
@@ -165,11 +165,11 @@ public final class RecordCodec {
       case 3 -> in.message(3, RecordCodec::fence);
       case 4 -> in.message(4, RecordCodec::decide);
       case 5 -> in.message(5, RecordCodec::onePhase);
-      case 6 -> new Command.TsLimit(ts(in, 6));
+      case 6 -> new Command.ClosedTimestamp(ts(in, 6));
       case 7 -> in.message(7, RecordCodec::collect);
       case 8 -> new Command.Configure(in.message(8, RecordCodec::configuration));
       case 9 -> new Command.Remap(in.message(9, ModelCodec::shardMap));
-      case 10 -> in.message(10, CessionCodec::piece);
+      case 10 -> in.message(10, MigrationCodec::piece);
       default -> throw unknownCase(in);
     };
   }
@@ -355,7 +355,7 @@ public final class RecordCodec {
     nodes(out, 3, tables.electorate().members());
     out.list(4, tables.prepared(), RecordCodec::prepared);
     out.list(5, tables.floors(), RecordCodec::floor);
-    ts(out, 6, tables.tsLimit());
+    ts(out, 6, tables.closedTimestamp());
     ts(out, 7, tables.ctsMax());
     ts(out, 8, tables.watermark());
     resolved(out, 9, tables.resolved());
@@ -372,7 +372,7 @@ public final class RecordCodec {
     var electorate = electorate(in, 3);
     var prepared = in.list(4, RecordCodec::prepared);
     var floors = in.list(5, RecordCodec::floor);
-    Timestamp tsLimit = ts(in, 6);
+    Timestamp closedTimestamp = ts(in, 6);
     Timestamp ctsMax = ts(in, 7);
     Timestamp watermark = ts(in, 8);
     var resolved = resolved(in, 9);
@@ -388,7 +388,7 @@ public final class RecordCodec {
         electorate,
         prepared,
         floors,
-        tsLimit,
+        closedTimestamp,
         ctsMax,
         watermark,
         resolved,

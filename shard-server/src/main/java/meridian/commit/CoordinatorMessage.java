@@ -160,6 +160,6 @@ public sealed interface CoordinatorMessage extends Message {
   /// horizon.
   record ReadTooOld(ShardId shard, long id, Timestamp horizon) implements CoordinatorMessage {}
 
-  /// A shard map: for who has asked the directory, or goes by a map that lacks a cession.
+  /// A shard map: for who has asked the directory, or goes by a map that lacks a migration.
   record MapReply(ShardId shard, long id, ShardMap map) implements CoordinatorMessage {}
 }

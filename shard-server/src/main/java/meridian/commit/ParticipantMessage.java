@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
-import meridian.model.Cessions;
 import meridian.model.Message;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -38,8 +38,8 @@ public sealed interface ParticipantMessage extends Message {
       case Resolved m -> false;
       case MapRequest m -> false;
       case CopyKeys m -> false;
-      case KeysCeded m -> false;
-      case HeirReply m -> false;
+      case KeysMigrated m -> false;
+      case TargetReply m -> false;
     };
   }
 
@@ -68,26 +68,26 @@ public sealed interface ParticipantMessage extends Message {
   /// @param asker the shard that wants to know, or shard -1 for a coordinator; the shard itself
   ///   where a member of its electorate reports a tentative vote that nothing has become of (rule
   ///   E5)
-  /// @param cessions how many the asker knows of (rule H7)
+  /// @param migrations how many the asker knows of (rule H7)
   /// @param lastCession the last of those, from a coordinator (rule N11); earlier releases omit it
   record QueryOrFence(
       ShardId shard,
       TxnId txn,
       List<ShardId> participants,
       ShardId asker,
-      int cessions,
-      Optional<Cessions.Made> lastCession)
+      int migrations,
+      Optional<Migrations.Made> lastMigration)
       implements ParticipantMessage {
     public QueryOrFence {
       participants = List.copyOf(participants);
     }
 
     public QueryOrFence(
-        ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker, int cessions) {
-      this(shard, txn, participants, asker, cessions, Optional.empty());
+        ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker, int migrations) {
+      this(shard, txn, participants, asker, migrations, Optional.empty());
     }
 
-    /// Of an asker that knows of no cession, or need not.
+    /// Of an asker that knows of no migration, or need not.
     public QueryOrFence(ShardId shard, TxnId txn, List<ShardId> participants, ShardId asker) {
       this(shard, txn, participants, asker, 0);
     }
@@ -165,8 +165,8 @@ public sealed interface ParticipantMessage extends Message {
   /// Asks any replica of the directory for the shard map.
   record MapRequest(ShardId shard, long id) implements ParticipantMessage {}
 
-  /// What the leader of a shard that cedes keys asks of the heir's.
-  sealed interface ToHeir extends ParticipantMessage {
+  /// What the leader of a shard that cedes keys asks of the target's.
+  sealed interface ToTarget extends ParticipantMessage {
     /// The shard that cedes.
     ShardId from();
 
@@ -177,36 +177,36 @@ public sealed interface ParticipantMessage extends Message {
     Optional<Ballot> ballot();
   }
 
-  /// Some versions of the keys that the heir is to get.
+  /// Some versions of the keys that the target is to get.
   ///
-  /// @param cessions how many were made before this one
+  /// @param migrations how many were made before this one
   record CopyKeys(
       ShardId shard,
       ShardId from,
       long id,
-      int cessions,
+      int migrations,
       Command.Import piece,
       Optional<Ballot> ballot)
-      implements ToHeir {
-    public CopyKeys(ShardId shard, ShardId from, long id, int cessions, Command.Import piece) {
-      this(shard, from, id, cessions, piece, Optional.empty());
+      implements ToTarget {
+    public CopyKeys(ShardId shard, ShardId from, long id, int migrations, Command.Import piece) {
+      this(shard, from, id, migrations, piece, Optional.empty());
     }
   }
 
-  /// The cession is chosen: the keys are the heir's.
+  /// The migration is chosen: the keys are the target's.
   ///
   /// @param floor nobody has read or written them at a later timestamp (rule H5)
-  record KeysCeded(
+  record KeysMigrated(
       ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor, Optional<Ballot> ballot)
-      implements ToHeir {
-    public KeysCeded(ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor) {
+      implements ToTarget {
+    public KeysMigrated(ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor) {
       this(shard, from, id, map, floor, Optional.empty());
     }
   }
 
-  /// The heir has applied what it was asked to, or this replica cannot log that now.
+  /// The target has applied what it was asked to, or this replica cannot log that now.
   ///
   /// @param leader whom to ask next
-  record HeirReply(ShardId shard, long id, boolean isDone, NodeId leader)
+  record TargetReply(ShardId shard, long id, boolean isDone, NodeId leader)
       implements ParticipantMessage {}
 }

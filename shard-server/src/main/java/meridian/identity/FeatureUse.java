@@ -22,7 +22,7 @@ import meridian.storage.Feature;
 final class FeatureUse {
   /// A coordinator that lacks one of these would admit every client, miss keys, or answer too soon.
   private static final List<Feature> NEEDED_BY_COORDINATORS =
-      List.of(Feature.USERS, Feature.CESSIONS, Feature.CLOCK_RULES);
+      List.of(Feature.USERS, Feature.MIGRATIONS, Feature.CLOCK_RULES);
 
   private final boolean isNew;
   private final Consumer<Feature> note;

@@ -37,14 +37,14 @@ public record Greeting(
     SortedSet<String> rest = new TreeSet<>(inUse);
     rest.remove(Feature.IDENTITIES.label());
     rest.remove(Feature.REBUILD_MARKS.label());
-    if (!uses(Feature.CESSIONS)) {
+    if (!uses(Feature.MIGRATIONS)) {
       rest.remove(Feature.WITHDRAWALS.label());
       rest.remove(Feature.MERGE_WITHDRAWALS.label());
     }
     return new Greeting(known, rest, isNew, NodeIdentity.RELEASED);
   }
 
-  /// The same as a peer is to get it. Withdrawn merges concern a coordinator only with cessions,
+  /// The same as a peer is to get it. Withdrawn merges concern a coordinator only with migrations,
   /// and rebuild marks never do.
   public Greeting forPeer(Greeting theirs) {
     if (theirs.identity().isReleased()) {
@@ -52,7 +52,7 @@ public record Greeting(
     }
     SortedSet<String> rest = new TreeSet<>(inUse);
     String label = Feature.MERGE_WITHDRAWALS.label();
-    if (!uses(Feature.CESSIONS) && !theirs.known().contains(label)) {
+    if (!uses(Feature.MIGRATIONS) && !theirs.known().contains(label)) {
       rest.remove(label);
     }
     if (!theirs.known().contains(Feature.REBUILD_MARKS.label())) {

@@ -72,7 +72,7 @@ public sealed interface Command {
   /// the first ballot of their configuration on (rules N2, N3).
   record Configure(Configuration next) implements OfGroup {}
 
-  /// The shard goes by this map from here on: a cession to it or from it is planned, or made.
+  /// The shard goes by this map from here on: a migration to it or from it is planned, or made.
   record Remap(ShardMap map) implements OfGroup {}
 
   /// Versions of keys that the shard does not own: copies of those that it is to inherit, or
@@ -128,7 +128,7 @@ public sealed interface Command {
   }
 
   /// Every promise about time up to here is known to all later leaders (rule K2).
-  record TsLimit(Timestamp limit) implements OfGroup {}
+  record ClosedTimestamp(Timestamp limit) implements OfGroup {}
 
   /// Moves on what may be forgotten (rule G3).
   ///

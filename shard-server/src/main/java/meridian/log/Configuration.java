@@ -32,7 +32,8 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
     return new Configuration(0, members, List.of());
   }
 
-  /// What an heir begins with. Number 0 is for groups whose members all know from the cluster file.
+  /// What a target begins with. Number 0 is for groups whose members all know from the cluster
+  /// file.
   public static Configuration founding(List<NodeId> members) {
     return new Configuration(1, members, List.of());
   }

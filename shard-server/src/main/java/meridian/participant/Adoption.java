@@ -7,8 +7,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import meridian.ledger.Floors;
-import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
@@ -22,6 +20,8 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
+import meridian.state.Floors;
+import meridian.state.ShardState;
 import meridian.storage.Version;
 
 /// What a new leader finds beyond the log that it starts from: transactions that may have been
@@ -36,7 +36,7 @@ import meridian.storage.Version;
 /// stand in its way later did so after its decision, which is in this log with everything before it
 /// (P1).
 final class Adoption {
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Tail tail;
 
   /// What readers who committed in the part of the log that is not applied have seen.
@@ -48,11 +48,11 @@ final class Adoption {
   private Electorate electorate;
 
   /// @param suffix the log from the first slot on that is not applied here
-  Adoption(Ledger ledger, List<LogEntry> suffix) {
-    this.ledger = ledger;
-    this.tail = new Tail(ledger);
-    this.barrier = ledger.barrier();
-    this.electorate = ledger.electorate();
+  Adoption(ShardState shardState, List<LogEntry> suffix) {
+    this.shardState = shardState;
+    this.tail = new Tail(shardState);
+    this.barrier = shardState.barrier();
+    this.electorate = shardState.electorate();
     suffix.forEach(this::append);
   }
 
@@ -71,7 +71,7 @@ final class Adoption {
       }
       case Command.Prepare p -> {}
       case Command.Fence f -> {}
-      case Command.TsLimit t -> {}
+      case Command.ClosedTimestamp t -> {}
       case Command.Collect c -> {}
       case Command.Configure c -> {}
       case Command.Remap r -> {}
@@ -149,8 +149,8 @@ final class Adoption {
   }
 
   private boolean isKnown(TxnId txn) {
-    return ledger.prepared().containsKey(txn)
-        || ledger.versions().outcome(txn).isPresent()
+    return shardState.prepared().containsKey(txn)
+        || shardState.versions().outcome(txn).isPresent()
         || tail.about(txn).isPresent();
   }
 
@@ -161,10 +161,10 @@ final class Adoption {
     if (reads.complaint().isPresent()) {
       return Timestamp.MAX;
     }
-    Timestamp floor = Timestamp.max(reads.above(), tail.tsLimit());
+    Timestamp floor = Timestamp.max(reads.above(), tail.closedTimestamp());
     for (Write write : part.writes()) {
       floor = Timestamp.max(floor, floors.at(write.key()));
-      floor = Timestamp.max(floor, ledger.floorAt(write.key()));
+      floor = Timestamp.max(floor, shardState.floorAt(write.key()));
       floor =
           Timestamp.max(floor, tail.latest(write.key()).map(Version::ts).orElse(Timestamp.ZERO));
     }

@@ -3,7 +3,6 @@ package meridian.participant;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
 import meridian.log.Tentative;
@@ -15,6 +14,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 
 /// A replica as a member of its group's electorate: it votes on transactions that the log knows
@@ -23,7 +23,7 @@ final class Elector {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Records records;
   private final Tentatives tentatives;
 
@@ -37,17 +37,17 @@ final class Elector {
       ShardId shard,
       Settings settings,
       Group group,
-      Ledger ledger,
+      ShardState shardState,
       Records records,
       Tentatives tentatives,
       Unreported unreported) {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.records = records;
     this.tentatives = tentatives;
-    this.electorates = new Electorates(group, ledger);
+    this.electorates = new Electorates(group, shardState);
     this.unreported = unreported;
   }
 
@@ -78,7 +78,7 @@ final class Elector {
   /// @param hasRoom whether the disk has
   void vote(TxnPart part, NodeId from, boolean hasRoom, Timestamp clock, Effects out) {
     boolean isTimely =
-        part.txn().begin().isAfter(ledger.watermark())
+        part.txn().begin().isAfter(shardState.watermark())
             && !part.ts().isAfter(clock.plusMillis(settings.aheadMillisMax()));
     Optional<Tentative> before = tentatives.of(part.txn());
     if (before.isEmpty()
@@ -105,7 +105,7 @@ final class Elector {
       for (Observed read : part.reads()) {
         if (!read.range().isPoint() && !budget.isSpent()) {
           budget.visited(0);
-          ledger.scan(
+          shardState.scan(
               read.range(),
               false,
               (key, version) -> {
@@ -146,8 +146,8 @@ final class Elector {
   }
 
   private boolean isCollected(Tentative vote) {
-    return !vote.part().txn().begin().isAfter(ledger.watermark())
-        || ledger.ownership().hasCeded(vote.part());
+    return !vote.part().txn().begin().isAfter(shardState.watermark())
+        || shardState.ownership().hasCeded(vote.part());
   }
 
   /// Drops every vote of which the log or the state tells, after one of them was replaced as a
@@ -181,7 +181,7 @@ final class Elector {
               vote.part().txn(),
               vote.part().participants(),
               shard,
-              ledger.ownership().cessions().count()));
+              shardState.ownership().migrations().count()));
     }
   }
 }

@@ -1,26 +1,26 @@
 package meridian.participant;
 
 import java.util.Optional;
-import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Electorate;
 import meridian.paxos.Log;
+import meridian.state.ShardState;
 
 /// Which electorate the ballot has that a replica's log is of: its barrier says so, in the log or,
 /// when that has been cut, in the state.
 final class Electorates {
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
 
   /// The ballot that was last asked for, and its electorate, which never changes.
   private Ballot ballot = Ballot.ZERO;
 
   private Electorate electorate = Electorate.EMPTY;
 
-  Electorates(Group group, Ledger ledger) {
+  Electorates(Group group, ShardState shardState) {
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
   }
 
   /// Nothing while a damaged log lacks its barrier.
@@ -43,6 +43,8 @@ final class Electorates {
         return Optional.of(b.electorate());
       }
     }
-    return ledger.barrier().equals(wanted) ? Optional.of(ledger.electorate()) : Optional.empty();
+    return shardState.barrier().equals(wanted)
+        ? Optional.of(shardState.electorate())
+        : Optional.empty();
   }
 }

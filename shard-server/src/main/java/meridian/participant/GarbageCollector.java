@@ -5,7 +5,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
 import meridian.log.Command;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -13,6 +12,7 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.ShardState;
 
 /// Has a leader log which outcomes and versions the replicas may delete (rules G3, G5), and tells
 /// the other shards what is settled here.
@@ -20,7 +20,7 @@ final class GarbageCollector {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Horizon horizon;
 
   /// How far other shards say that everything is settled there (rule G3).
@@ -31,11 +31,12 @@ final class GarbageCollector {
   /// Whether this leader has expired snapshots by a clock that may have stood still.
   private boolean isExpiryProvisional;
 
-  GarbageCollector(ShardId shard, Settings settings, Group group, Ledger ledger, Horizon horizon) {
+  GarbageCollector(
+      ShardId shard, Settings settings, Group group, ShardState shardState, Horizon horizon) {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.horizon = horizon;
   }
 
@@ -75,9 +76,9 @@ final class GarbageCollector {
 
   /// A message for each pair of shards would be most of what a large cluster does while it is idle.
   private void tellResolved(Effects out) {
-    Timestamp resolved = ledger.resolvedThrough();
-    Timestamp settled = ledger.closedThrough();
-    boolean isOneEnough = group.map().cessions().count() > 0;
+    Timestamp resolved = shardState.resolvedThrough();
+    Timestamp settled = shardState.closedThrough();
+    boolean isOneEnough = group.map().migrations().count() > 0;
     SortedSet<NodeId> told = new TreeSet<>();
     for (ShardMap.Shard other : group.otherShards()) {
       ShardId to = isOneEnough ? ParticipantMessage.Resolved.EVERY : other.id();
@@ -97,7 +98,7 @@ final class GarbageCollector {
     Timestamp watermark = clock.minusMillis(settings.outcomeMillis());
     if (watermark.isAfter(leading.tail().watermark())) {
       // Neither shard collects versions while they are copied (rule H3).
-      boolean isCopying = leading.tail().ownership().cessions().plan().isPresent();
+      boolean isCopying = leading.tail().ownership().migrations().plan().isPresent();
       leading.append(
           isCopying
               ? new Command.Collect(watermark, resolvedElsewhere, 0, Timestamp.ZERO)

@@ -99,7 +99,7 @@ public interface Group {
   /// The keys that the shard owns by its applied log.
   KeyRange keys();
 
-  /// Sends the newest map to a coordinator that may not know of a cession.
+  /// Sends the newest map to a coordinator that may not know of a migration.
   void tellMap(NodeId coordinator, Effects out);
 
   /// What a vote says of the participants that it was cast with (rule H8).

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import meridian.ledger.Ledger;
 import meridian.log.Command;
 import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
+import meridian.state.ShardState;
 
 /// How far back the past must be kept: for the longest transaction that has begun to read, and for
 /// whoever reads a snapshot of as long ago as the settings allow, or says that he is reading one.
@@ -31,7 +31,7 @@ final class Horizon {
   private record Sample(long micros, Timestamp ctsMax) {}
 
   private final Settings settings;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final NavigableMap<Long, Sample> samples = new TreeMap<>();
 
   /// As of when somebody reads, and until when that is believed. A hint: nobody else knows of it.
@@ -42,12 +42,12 @@ final class Horizon {
 
   private long appliedMicros;
 
-  Horizon(Settings settings, Ledger ledger) {
+  Horizon(Settings settings, ShardState shardState) {
     this.settings = settings;
-    this.ledger = ledger;
+    this.shardState = shardState;
   }
 
-  /// The ledger has come to another slot.
+  /// The shard state has come to another slot.
   void applied(Now now) {
     keepAllIfCutOff(now);
     appliedMicros = now.monotonicMicros();
@@ -55,8 +55,8 @@ final class Horizon {
     long gap = Math.max(SAMPLE_MICROS, 2_000 * settings.snapshotMillis() / samplesMax);
     if (samples.isEmpty()
         || now.monotonicMicros() - samples.lastEntry().getValue().micros() >= gap) {
-      samples.put(ledger.slot(), new Sample(now.monotonicMicros(), ledger.ctsMax()));
-      samples.headMap(ledger.horizonSlot()).clear();
+      samples.put(shardState.slot(), new Sample(now.monotonicMicros(), shardState.ctsMax()));
+      samples.headMap(shardState.horizonSlot()).clear();
       if (samples.size() > samplesMax) {
         thin(now);
       }
@@ -120,7 +120,7 @@ final class Horizon {
     keepAllIfCutOff(now);
     long before = now.monotonicMicros() - 1_000 * settings.txnMillisMax();
     Timestamp oldest = oldest(clock, now);
-    long slot = ledger.horizonSlot();
+    long slot = shardState.horizonSlot();
     // Not from this replica's own horizon: a repair may have raised that, and others have lost
     // nothing.
     Timestamp ts = Timestamp.ZERO;

@@ -6,8 +6,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import meridian.ledger.Ledger;
-import meridian.ledger.VersionStore;
 import meridian.log.Command.Import;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -15,32 +13,34 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 
-/// What a leader has still to send to an heir: the keys that it has not come to yet, and those that
-/// were written after it had (rule H2). The next leader begins anew.
+/// What a leader has still to send to a target: the keys that it has not come to yet, and those
+/// that were written after it had (rule H2). The next leader begins anew.
 final class KeyCopy {
   private static final long PIECE_BYTES = 1024 * 1024;
   private static final int PIECE_KEYS = 8_192;
   private static final int KEYS_PER_SCAN = 512;
 
-  /// With more in memory, since the heir is down or slower than clients, the copy begins anew.
+  /// With more in memory, since the target is down or slower than clients, the copy begins anew.
   private static final long UNSENT_BYTES_MAX = 16L * 1024 * 1024;
 
   private static final int KEY_OVERHEAD_BYTES = 100;
 
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final KeyRange keys;
   private KeyRange unseen;
 
-  /// Keys of which the heir lacks the versions from a timestamp on.
+  /// Keys of which the target lacks the versions from a timestamp on.
   private final NavigableMap<Key, Timestamp> unsent = new TreeMap<>();
 
   private long unsentBytes;
 
-  KeyCopy(Ledger ledger, KeyRange keys) {
-    this.ledger = ledger;
+  KeyCopy(ShardState shardState, KeyRange keys) {
+    this.shardState = shardState;
     this.keys = keys;
     this.unseen = keys;
   }
@@ -70,7 +70,7 @@ final class KeyCopy {
     return unseen.isEmpty() && unsent.isEmpty();
   }
 
-  /// The next piece, which the heir must have before it gets another.
+  /// The next piece, which the target must have before it gets another.
   ///
   /// @throws CorruptRecord if a version that it would begin with is stored damaged
   Import next() {
@@ -89,12 +89,12 @@ final class KeyCopy {
         throw damaged;
       }
     }
-    return new Import(rows, ledger.horizon());
+    return new Import(rows, shardState.horizon());
   }
 
   private void scan() {
     Found found = new Found();
-    ledger.scan(unseen, false, found);
+    shardState.scan(unseen, false, found);
     found.keys.forEach(key -> note(key, Timestamp.ZERO));
     unseen = found.isFull() ? new KeyRange(found.keys.getLast().next(), keys.end()) : KeyRange.NONE;
   }
@@ -123,10 +123,10 @@ final class KeyCopy {
     Key key = next.getKey();
     List<Import.Row> taken = new ArrayList<>();
     long bytes = 0;
-    Optional<Version> version = ledger.versions().oldestSince(key, next.getValue());
+    Optional<Version> version = shardState.versions().oldestSince(key, next.getValue());
     while (version.isPresent() && bytes < PIECE_BYTES) {
       Version here = version.get();
-      version = ledger.versions().oldestSince(key, here.ts().next());
+      version = shardState.versions().oldestSince(key, here.ts().next());
       Import.Row row = new Import.Row(key, here.ts(), here.value());
       boolean isCollectable =
           version.filter(this::isBehindHorizon).isPresent()
@@ -146,10 +146,10 @@ final class KeyCopy {
   /// A flush may have dropped a value since it was read, together with the deletion after it. The
   /// read of the next version has then missed that deletion.
   private boolean isGone(Key key, Version version) {
-    return ledger.versions().asOf(key, version.ts()).isEmpty();
+    return shardState.versions().asOf(key, version.ts()).isEmpty();
   }
 
   private boolean isBehindHorizon(Version version) {
-    return version.slot() <= ledger.horizonSlot();
+    return version.slot() <= shardState.horizonSlot();
   }
 }

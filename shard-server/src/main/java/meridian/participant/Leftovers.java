@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.ledger.Ledger;
-import meridian.ledger.VersionStore;
 import meridian.log.Command;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -13,11 +11,13 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
 import meridian.storage.Version;
 
 /// Deletes what a shard still stores of keys that it has ceded, or has not got after all. The
 /// deletions go through the log, so that replicas stay equal, and copies and repairs need not know
-/// of cessions.
+/// of migrations.
 final class Leftovers {
   private static final long STEP_MICROS = 50_000;
   private static final int KEYS_PER_STEP = 2_000;
@@ -25,37 +25,38 @@ final class Leftovers {
   /// Of keys and values that are read in a step.
   private static final long BYTES_PER_STEP = 1024 * 1024;
 
-  private final Ledger ledger;
+  private final ShardState shardState;
   private KeyRange rest;
   private long dueMicros;
   private long slotLogged;
 
-  private Leftovers(Ledger ledger, KeyRange keys) {
-    this.ledger = ledger;
+  private Leftovers(ShardState shardState, KeyRange keys) {
+    this.shardState = shardState;
     this.rest = keys;
   }
 
-  static List<Leftovers> of(Ledger ledger) {
+  static List<Leftovers> of(ShardState shardState) {
     // A shard without keys is erased as a whole.
     Optional<KeyRange> ceded =
-        ledger.ownership().ceded().filter(keys -> !keys.equals(KeyRange.ALL));
-    return Stream.concat(ceded.stream(), ledger.ownership().abandoned().stream())
-        .map(keys -> new Leftovers(ledger, keys))
+        shardState.ownership().ceded().filter(keys -> !keys.equals(KeyRange.ALL));
+    return Stream.concat(ceded.stream(), shardState.ownership().abandoned().stream())
+        .map(keys -> new Leftovers(shardState, keys))
         .toList();
   }
 
   /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
   void tick(Voter voter, Now now, Effects out) {
-    if (rest.isEmpty() || ledger.slot() < slotLogged || now.monotonicMicros() < dueMicros) {
+    if (rest.isEmpty() || shardState.slot() < slotLogged || now.monotonicMicros() < dueMicros) {
       return;
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
-    // A rebuilt shard may have lost decisions together with the cession (rule N11).
-    if (ledger.prepared().values().stream().anyMatch(p -> ledger.ownership().hasCeded(p.part()))) {
+    // A rebuilt shard may have lost decisions together with the migration (rule N11).
+    if (shardState.prepared().values().stream()
+        .anyMatch(p -> shardState.ownership().hasCeded(p.part()))) {
       return;
     }
     Step step = new Step();
-    ledger.scan(rest, false, step);
+    shardState.scan(rest, false, step);
     rest = rest.intersect(step.rest);
     if (!step.deletions.isEmpty()) {
       slotLogged = voter.append(new Command.Import(step.deletions, Timestamp.ZERO), out);

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import meridian.ledger.RangeMaxima;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
@@ -16,6 +15,7 @@ import meridian.model.Observed;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.state.RangeMaxima;
 import meridian.storage.Tables;
 
 /// Who holds what: every transaction of the table reads its ranges shared and writes its keys

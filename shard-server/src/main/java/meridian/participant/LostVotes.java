@@ -1,6 +1,5 @@
 package meridian.participant;
 
-import meridian.ledger.ProgramEffects;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Key;
@@ -8,6 +7,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.program.Inputs;
+import meridian.state.ProgramEffects;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 

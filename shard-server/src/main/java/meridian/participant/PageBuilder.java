@@ -3,13 +3,13 @@ package meridian.participant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.ledger.VersionStore;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.state.VersionStore;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 

@@ -7,9 +7,6 @@ import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Forgetting;
-import meridian.ledger.KeptInputs;
-import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
@@ -25,10 +22,13 @@ import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
+import meridian.state.Forgetting;
+import meridian.state.KeptInputs;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 
-/// One replica's part in transactions: every replica keeps the ledger and reports what it has
+/// One replica's part in transactions: every replica keeps the shard state and reports what it has
 /// accepted; the leader votes, decides, and finishes what others left undone.
 public final class Participant {
   private static final long HOUSEKEEPING_MICROS = 100_000;
@@ -39,7 +39,7 @@ public final class Participant {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Reads reads;
   private final Leadership leadership;
   private final Recovery recovery;
@@ -69,32 +69,33 @@ public final class Participant {
       ShardId shard,
       Settings settings,
       Group group,
-      Ledger ledger,
+      ShardState shardState,
       Tentatives tentatives,
       RandomGenerator random) {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.random = random;
-    this.reads = new Reads(shard, settings, group, ledger);
+    this.reads = new Reads(shard, settings, group, shardState);
     this.leadership = new Leadership(group);
-    this.records = new Records(group, ledger, leadership);
-    this.statuses = new StatusReplies(group, ledger, leadership, this);
-    this.elector = new Elector(shard, settings, group, ledger, records, tentatives, unreported);
+    this.records = new Records(group, shardState, leadership);
+    this.statuses = new StatusReplies(group, shardState, leadership, this);
+    this.elector = new Elector(shard, settings, group, shardState, records, tentatives, unreported);
     this.requests =
-        new VoteRequests(shard, settings, group, ledger, leadership, elector, records, statuses);
+        new VoteRequests(
+            shard, settings, group, shardState, leadership, elector, records, statuses);
     this.recovery =
-        new Recovery(shard, settings, group, ledger, records, statuses, leadership, random);
-    this.horizon = new Horizon(settings, ledger);
-    this.collector = new GarbageCollector(shard, settings, group, ledger, horizon);
-    this.forgetting = new Forgetting(ledger, other -> group.map().isDissolved(other));
-    this.keptInputs = new KeptInputs(shard, ledger);
+        new Recovery(shard, settings, group, shardState, records, statuses, leadership, random);
+    this.horizon = new Horizon(settings, shardState);
+    this.collector = new GarbageCollector(shard, settings, group, shardState, horizon);
+    this.forgetting = new Forgetting(shardState, other -> group.map().isDissolved(other));
+    this.keptInputs = new KeptInputs(shard, shardState);
     this.closed = new ClosedTimestamps(group);
   }
 
-  public Ledger ledger() {
-    return ledger;
+  public ShardState shardState() {
+    return shardState;
   }
 
   /// Undecided transactions in the log, and those that wait for a lock; while this replica leads.
@@ -102,7 +103,7 @@ public final class Participant {
     return leadership
         .voter()
         .map(v -> v.tail().locks().size() + v.waiters())
-        .orElse(ledger.prepared().size());
+        .orElse(shardState.prepared().size());
   }
 
   /// The size of the entries that this replica has not applied, while it leads.
@@ -150,14 +151,14 @@ public final class Participant {
       case ParticipantMessage.LoadReport m -> {}
       case ParticipantMessage.PinLeader m -> {}
       case ParticipantMessage.KeepPast m -> horizon.keep(m.at(), now);
-      case ParticipantMessage.HeirReply m -> resharding.ifPresent(leading -> leading.on(m, now));
-      case ParticipantMessage.ToHeir m -> {
+      case ParticipantMessage.TargetReply m -> resharding.ifPresent(leading -> leading.on(m, now));
+      case ParticipantMessage.ToTarget m -> {
         if (resharding.isEmpty() || !resharding.get().take(m, from, out)) {
           // A former leader that named itself would be asked for ever (rule H13).
           NodeId promised = group.promised().leader();
           boolean isDeposed = resharding.isEmpty() && promised.equals(group.self());
           NodeId leader = isDeposed ? NodeId.NONE : promised;
-          out.send(from, new ParticipantMessage.HeirReply(m.from(), m.id(), false, leader));
+          out.send(from, new ParticipantMessage.TargetReply(m.from(), m.id(), false, leader));
         }
       }
       case ParticipantMessage.WhoLeads m -> {
@@ -184,18 +185,20 @@ public final class Participant {
     return resharding.isPresent() && resharding.get().isInDoubt();
   }
 
-  /// The applied shard map, if nodes may act on it. They would erase the heir of a withdrawn split,
-  /// which each leader of a rebuilt shard must ask until the directory has that end (rule N22).
+  /// The applied shard map, if nodes may act on it. They would erase the target of a withdrawn
+  /// split, which each leader of a rebuilt shard must ask until the directory has that end (rule
+  /// N22).
   public Optional<ShardMap> confirmedMap() {
     return reportedMap()
         .filter(
             map ->
-                !hasUnconfirmedEnd(map) || !map.cessions().last().orElseThrow().isWithdrawnSplit());
+                !hasUnconfirmedEnd(map)
+                    || !map.migrations().last().orElseThrow().isWithdrawnSplit());
   }
 
   /// The applied shard map, if the directory may act on it (rule N22).
   public Optional<ShardMap> reportedMap() {
-    return ledger
+    return shardState
         .map()
         .filter(
             map ->
@@ -203,7 +206,7 @@ public final class Participant {
   }
 
   private boolean hasUnconfirmedEnd(ShardMap applied) {
-    return UnconfirmedEnd.isPossible(group.configuration(), ledger.barrier())
+    return UnconfirmedEnd.isPossible(group.configuration(), shardState.barrier())
         && UnconfirmedEnd.ends(applied, shard, group.map());
   }
 
@@ -259,7 +262,8 @@ public final class Participant {
   /// @throws CorruptRecord if a version that tells is stored damaged here
   public List<Command.Prepare> adoptable(
       Ballot logBallot, List<LogEntry> suffix, SortedMap<NodeId, PaxosMessage.Promise> promises) {
-    return new Adoption(ledger, suffix).of(logBallot, promises, group.members(logBallot).size());
+    return new Adoption(shardState, suffix)
+        .of(logBallot, promises, group.members(logBallot).size());
   }
 
   /// Drops the votes on the fast path of which the log or the state tells, after one of them was
@@ -272,7 +276,7 @@ public final class Participant {
   // ---- deciding
 
   private void onDecided(ParticipantMessage.Decided m, NodeId from, Timestamp clock, Effects out) {
-    Optional<TxnRecord> known = ledger.versions().outcome(m.txn());
+    Optional<TxnRecord> known = shardState.versions().outcome(m.txn());
     if (known.isPresent()) {
       checkAgreement(m.txn(), known.get().decision(), m.decision(), out);
       out.send(
@@ -326,8 +330,8 @@ public final class Participant {
   /// @throws CorruptRecord if a version that it builds on is stored damaged; nothing has changed
   ///   then
   public void apply(LogEntry entry, Now now, Effects out) {
-    Optional<TxnPart> settled = ledger.settledBy(entry.command());
-    ledger.apply(
+    Optional<TxnPart> settled = shardState.settledBy(entry.command());
+    shardState.apply(
         entry, leadership.voter().flatMap(leading -> leading.tail().effects(entry.slot())));
     records.applied(entry);
     if (entry.command() instanceof Command.Collect || entry.command() instanceof Command.Remap) {
@@ -358,14 +362,14 @@ public final class Participant {
 
   private void acknowledge(TxnPart part, Command.Decide d, Effects out) {
     // The record of a program tells what it came to, which the decision does not.
-    Decision known = ledger.versions().outcome(d.txn()).orElseThrow().decision();
+    Decision known = shardState.versions().outcome(d.txn()).orElseThrow().decision();
     statuses.send(part.coordinator(), d.txn(), new TxnStatus.Settled(known), out);
   }
 
   public void lead(Timestamp clock, Effects out) {
-    Voter voter = new Voter(settings, group, ledger, elector.electorate());
+    Voter voter = new Voter(settings, group, shardState, elector.electorate());
     leadership.lead(voter);
-    resharding = Optional.of(new Resharding(group, ledger, voter, random));
+    resharding = Optional.of(new Resharding(group, shardState, voter, random));
     collector.expireLostSnapshots(voter, clock, out);
     reads.changed();
   }
@@ -405,7 +409,7 @@ public final class Participant {
   }
 
   /// Coordinators send the claims of readers only to servers that hold keys in the directory's map.
-  /// A new server may found an heir, or follow and lead a shard, long before that (rule G5).
+  /// A new server may found a target, or follow and lead a shard, long before that (rule G5).
   private boolean isSentClaims() {
     return group.recordedMap().shards().stream()
         .anyMatch(other -> other.replicas().contains(group.self()));
@@ -419,12 +423,12 @@ public final class Participant {
 
   /// Logs a TsLimit where one is due.
   private void limitTime(Voter leading, Timestamp clock, Now now, Effects out) {
-    Timestamp logged = leading.tail().tsLimit();
-    boolean floors = leading.hasManyFloors() || ledger.hasManyFloors();
+    Timestamp logged = leading.tail().closedTimestamp();
+    boolean floors = leading.hasManyFloors() || shardState.hasManyFloors();
     Timestamp wanted = floors ? Timestamp.max(leading.floorsMax(), logged.next()) : Timestamp.ZERO;
     closed
         .due(clock, logged, reads.limitAwaited(), wanted, now)
-        .ifPresent(limit -> leading.append(new Command.TsLimit(limit), out));
+        .ifPresent(limit -> leading.append(new Command.ClosedTimestamp(limit), out));
   }
 
   /// Goes on with a split or merge, where this replica leads.
@@ -447,7 +451,9 @@ public final class Participant {
     if (leadership.voter().isPresent()) {
       Voter leading = leadership.voter().get();
       wake(leading, clock, out);
-      if (reads.hasBegunAfter(leading.tail().tsLimit()) && group.mayPropose() && !isInDoubt()) {
+      if (reads.hasBegunAfter(leading.tail().closedTimestamp())
+          && group.mayPropose()
+          && !isInDoubt()) {
         collector.confirmExpiry(leading, clock, out);
         limitTime(leading, clock, now, out);
       }

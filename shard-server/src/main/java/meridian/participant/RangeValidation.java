@@ -3,13 +3,13 @@ package meridian.participant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import meridian.ledger.RangeMaxima;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
+import meridian.state.RangeMaxima;
 import meridian.storage.Version;
 
 /// Validates the ranges that a part has read, in steps of bounded work (rule S12). A range may hold

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
-import meridian.ledger.RangeMaxima;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -19,6 +17,8 @@ import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.RangeMaxima;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
 
@@ -93,7 +93,7 @@ final class Reads {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
 
   private final SnapshotReads snapshots;
 
@@ -111,12 +111,12 @@ final class Reads {
   /// Whether something has happened that may let a waiting read go on.
   private boolean dirty;
 
-  Reads(ShardId shard, Settings settings, Group group, Ledger ledger) {
+  Reads(ShardId shard, Settings settings, Group group, ShardState shardState) {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.ledger = ledger;
-    this.snapshots = new SnapshotReads(shard, settings, group, ledger);
+    this.shardState = shardState;
+    this.snapshots = new SnapshotReads(shard, settings, group, shardState);
   }
 
   SnapshotReads snapshots() {
@@ -193,8 +193,8 @@ final class Reads {
       return Optional.of("the shard is now of generation " + owned.generation());
     }
     // A disk that took the place of a lost one looks like a shard that nobody has ever written to.
-    boolean isBlank = request.mode() == Reading.Mode.NEAREST && ledger.slot() == 0;
-    if (isBlank || !ledger.isWhole()) {
+    boolean isBlank = request.mode() == Reading.Mode.NEAREST && shardState.slot() == 0;
+    if (isBlank || !shardState.isWhole()) {
       return Optional.of(NOT_WHOLE);
     }
     boolean outside = request.ranges().stream().anyMatch(range -> !owned.owns(range.keys()));
@@ -259,7 +259,8 @@ final class Reads {
   ///
   /// @return whether it need not wait any longer
   private boolean answer(Waiting read, Voter voter, Now now, Effects out) {
-    // By the whole log: the heir may have written the keys before the cession is applied here (rule
+    // By the whole log: the target may have written the keys before the migration is applied here
+    // (rule
     // H5).
     if (read.request.ranges().stream()
         .anyMatch(range -> voter.tail().ownership().lacks(range.keys()))) {
@@ -267,18 +268,18 @@ final class Reads {
       return true;
     }
     boolean confirmed = !read.isStrong() || read.probe <= probeConfirmed;
-    boolean isClear = isClear(read, voter) && !read.begin.isAfter(ledger.tsLimit());
+    boolean isClear = isClear(read, voter) && !read.begin.isAfter(shardState.closedTimestamp());
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;
     boolean isTired =
         waitedMicros > (read.isStrongOfSeveral() ? RESERVED_WAIT_MICROS : UNDECIDED_WAIT_MICROS);
     // A repair may have brought later slots since the read arrived (rule M5).
-    if (confirmed && (isClear || isTired) && ledger.isWhole()) {
+    if (confirmed && (isClear || isTired) && shardState.isWhole()) {
       read.limit = serve(read.request, read.from, read.isStrong() && isClear, isTired, out);
       limitAwaited = Timestamp.max(limitAwaited, read.limit);
       return read.limit.equals(Timestamp.ZERO);
     }
     if (waitedMicros > MAJORITY_WAIT_MICROS) {
-      String why = ledger.isWhole() ? "no majority confirms the shard's leader" : NOT_WHOLE;
+      String why = shardState.isWhole() ? "no majority confirms the shard's leader" : NOT_WHOLE;
       refuse(read.request, read.from, why, out);
       return true;
     }
@@ -290,7 +291,7 @@ final class Reads {
   /// what came after the read need not be waited for; of several, one that is applied may have
   /// begun after one that is still undecided, and all must lie under a TsLimit.
   private boolean isClear(Waiting read, Voter voter) {
-    if (read.limit.isAfter(ledger.tsLimit())) {
+    if (read.limit.isAfter(shardState.closedTimestamp())) {
       return false;
     }
     List<KeyRange> ranges = read.ranges();
@@ -298,8 +299,8 @@ final class Reads {
       return true;
     }
     long slotLast = isOfOneKey(read.request) ? read.slotLast : Long.MAX_VALUE;
-    return ledger.slot() >= read.slotLast
-        && ledger.prepared().values().stream()
+    return shardState.slot() >= read.slotLast
+        && shardState.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= slotLast || !prepared.ts().isAfter(read.begin))
             .flatMap(prepared -> prepared.part().writes().stream())
             .map(Write::key)
@@ -324,7 +325,7 @@ final class Reads {
     List<Reading.Page> pages = new ArrayList<>();
     Timestamp newest = Timestamp.ZERO;
     // A key may be absent because of a deletion that has been collected (rule S10).
-    Timestamp deletion = ledger.horizon();
+    Timestamp deletion = shardState.horizon();
     try {
       long bytes = 0;
       ScanBudget budget = new ScanBudget(settings.budgets());
@@ -333,8 +334,8 @@ final class Reads {
           break; // What has no page is asked for again.
         }
         PageBuilder builder = new PageBuilder(range, budget);
-        ledger.scan(range.keys(), range.reverse(), builder);
-        long slot = ReadSlots.marked(ledger.slot(), ledger.barrier(), group);
+        shardState.scan(range.keys(), range.reverse(), builder);
+        long slot = ReadSlots.marked(shardState.slot(), shardState.barrier(), group);
         pages.add(builder.page(shard, request.generation(), slot));
         newest = Timestamp.max(newest, builder.newest());
         deletion = Timestamp.max(deletion, builder.newestDeletion());
@@ -345,7 +346,7 @@ final class Reads {
       refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
       return Timestamp.ZERO;
     }
-    boolean covered = isOfOneKey(request) || !newest.isAfter(ledger.tsLimit());
+    boolean covered = isOfOneKey(request) || !newest.isAfter(shardState.closedTimestamp());
     if (strong && !covered && !atOnce) {
       return newest;
     }

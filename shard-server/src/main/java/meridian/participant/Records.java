@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Ledger;
 import meridian.log.LogEntry;
 import meridian.model.Key;
 import meridian.model.Observed;
@@ -13,6 +12,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.program.Inputs;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
@@ -21,7 +21,7 @@ import meridian.storage.Version;
 /// What this replica's log and state say of a transaction, whether it leads or not.
 final class Records {
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Leadership leadership;
 
   /// Votes in the part of the log that is not applied yet.
@@ -30,9 +30,9 @@ final class Records {
   /// Whether the log may have changed other than by growing since it was last looked through.
   private boolean changed = true;
 
-  Records(Group group, Ledger ledger, Leadership leadership) {
+  Records(Group group, ShardState shardState, Leadership leadership) {
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.leadership = leadership;
   }
 
@@ -51,14 +51,15 @@ final class Records {
     Votes.txn(entry).ifPresent(votes::remove);
   }
 
-  /// What the ledger, which holds chosen entries alone, proves of a transaction. Nothing of
-  /// programs while the ledger is pieced together: their inputs may be of later slots (rule Q2).
+  /// What the shard state, which holds chosen entries alone, proves of a transaction. Nothing of
+  /// programs while the shard state is pieced together: their inputs may be of later slots (rule
+  /// Q2).
   ///
   /// @throws meridian.storage.CorruptRecord if an input is stored damaged here
   Optional<TxnStatus> chosen(TxnId txn) {
-    Tables.Prepared undecided = ledger.prepared().get(txn);
+    Tables.Prepared undecided = shardState.prepared().get(txn);
     if (undecided != null) {
-      return undecided.part().hasPrograms() && !ledger.isWhole()
+      return undecided.part().hasPrograms() && !shardState.isWhole()
           ? Optional.empty()
           : Optional.of(
               new TxnStatus.Prepared(
@@ -66,12 +67,13 @@ final class Records {
                   inputs(undecided.part()),
                   group.division(undecided.part().participants())));
     }
-    return ledger.versions().outcome(txn).map(TxnRecord::decision).map(TxnStatus.Settled::new);
+    return shardState.versions().outcome(txn).map(TxnRecord::decision).map(TxnStatus.Settled::new);
   }
 
-  /// Whether the ledger knows a transaction, also where it cannot tell yet what its programs read.
+  /// Whether the shard state knows a transaction, also where it cannot tell yet what its programs
+  /// read.
   boolean isChosen(TxnId txn) {
-    return ledger.prepared().containsKey(txn) || ledger.versions().outcome(txn).isPresent();
+    return shardState.prepared().containsKey(txn) || shardState.versions().outcome(txn).isPresent();
   }
 
   /// The same as `chosen`, but nothing where an input is stored damaged: whoever asks next finds
@@ -92,7 +94,7 @@ final class Records {
     SortedMap<Key, Optional<Value>> values = new TreeMap<>();
     for (Observed read : part.reads()) {
       Key key = read.range().start();
-      values.put(key, ledger.latest(key).flatMap(Version::value));
+      values.put(key, shardState.latest(key).flatMap(Version::value));
     }
     return new Inputs(values);
   }
@@ -108,7 +110,7 @@ final class Records {
     if (changed) {
       changed = false;
       votes.clear();
-      long first = Math.max(ledger.slot() + 1, group.log().slotFirst());
+      long first = Math.max(shardState.slot() + 1, group.log().slotFirst());
       for (long slot = first; slot <= group.log().slotLast(); slot++) {
         appended(group.log().get(slot));
       }
@@ -118,7 +120,7 @@ final class Records {
 
   /// Whether a transaction of this id, but with other content, is in the log (rule L7).
   boolean isOtherContent(TxnPart part) {
-    Tables.Prepared undecided = ledger.prepared().get(part.txn());
+    Tables.Prepared undecided = shardState.prepared().get(part.txn());
     return (undecided != null && undecided.part().hash() != part.hash())
         || unapplied(part.txn())
             .flatMap(Votes::of)

@@ -9,14 +9,14 @@ import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Ledger;
 import meridian.model.AbortReason;
-import meridian.model.Cessions;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.ShardState;
 import meridian.storage.Tables;
 
 /// Finishes what others left undone, without them (rules R1, R3): tells whoever asks how this shard
@@ -33,7 +33,7 @@ final class Recovery {
 
   private final ShardId shard;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Records records;
   private final StatusReplies statuses;
   private final Leadership leadership;
@@ -46,14 +46,14 @@ final class Recovery {
       ShardId shard,
       Settings settings,
       Group group,
-      Ledger ledger,
+      ShardState shardState,
       Records records,
       StatusReplies statuses,
       Leadership leadership,
       RandomGenerator random) {
     this.shard = shard;
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.records = records;
     this.statuses = statuses;
     this.leadership = leadership;
@@ -79,7 +79,7 @@ final class Recovery {
       tell(asker, m.txn(), chosen.get(), out);
       return;
     }
-    if (ledger.prepared().containsKey(m.txn())) {
+    if (shardState.prepared().containsKey(m.txn())) {
       return; // What its programs read cannot be told yet: he asks again.
     }
     if (leadership.active().isEmpty()) {
@@ -99,7 +99,7 @@ final class Recovery {
     if (!isVoteComing
         && leading.tail().about(m.txn()).isEmpty()
         && !leading.tail().isInBatch(m.txn())) {
-      if (!m.txn().begin().isAfter(ledger.watermark())) {
+      if (!m.txn().begin().isAfter(shardState.watermark())) {
         tell(asker, m.txn(), new TxnStatus.Forgotten(), out);
         return;
       }
@@ -107,7 +107,7 @@ final class Recovery {
         group.tellMap(from, out);
         return;
       }
-      if (awaitsCessionKnownTo(m, leading)) {
+      if (awaitsMigrationKnownTo(m, leading)) {
         return; // The coordinator asks again.
       }
       AbortReason reason = whyFenced(m);
@@ -142,25 +142,25 @@ final class Recovery {
     }
   }
 
-  /// Whether the asker does not know of a cession of this shard: the heir may commit the
+  /// Whether the asker does not know of a migration of this shard: the target may commit the
   /// transaction that it asks about (rule H7). A shard that asks has voted with this one, and that
   /// rules it out.
   ///
   /// A rebuild may end a plan otherwise than the lost members did, so a coordinator may also know
-  /// another cession of the same number (rule N11).
+  /// another migration of the same number (rule N11).
   private static boolean isOutdated(ParticipantMessage.QueryOrFence m, Voter leading) {
-    Cessions logged = leading.tail().ownership().cessions();
-    boolean isOtherEnd = m.lastCession().isPresent() && !m.lastCession().equals(logged.last());
-    return m.cessions() < logged.count() || (m.cessions() == logged.count() && isOtherEnd);
+    Migrations logged = leading.tail().ownership().migrations();
+    boolean isOtherEnd = m.lastMigration().isPresent() && !m.lastMigration().equals(logged.last());
+    return m.migrations() < logged.count() || (m.migrations() == logged.count() && isOtherEnd);
   }
 
-  /// Whether this is an heir, and the asker knows of an end of its plan that the log lacks. A
-  /// rebuild of the ceding shard may still undo that cession, and commit the transaction there
+  /// Whether this is a target, and the asker knows of an end of its plan that the log lacks. A
+  /// rebuild of the source shard may still undo that migration, and commit the transaction there
   /// (rule N11).
-  private boolean awaitsCessionKnownTo(ParticipantMessage.QueryOrFence m, Voter leading) {
-    Cessions logged = leading.tail().ownership().cessions();
-    return m.cessions() > logged.count()
-        && logged.plan().filter(plan -> plan.heir().equals(shard)).isPresent();
+  private boolean awaitsMigrationKnownTo(ParticipantMessage.QueryOrFence m, Voter leading) {
+    Migrations logged = leading.tail().ownership().migrations();
+    return m.migrations() > logged.count()
+        && logged.plan().filter(plan -> plan.target().equals(shard)).isPresent();
   }
 
   /// Why a transaction is kept out for good that somebody asks about.
@@ -202,7 +202,7 @@ final class Recovery {
   /// Whether a request repeats a prepared part without its content. With that a coordinator answers
   /// `WhatBecameOf` while a large part may still be in transit to another shard (rule R4).
   boolean isReminder(ParticipantMessage.PrepareTxn m) {
-    Tables.Prepared undecided = ledger.prepared().get(m.part().txn());
+    Tables.Prepared undecided = shardState.prepared().get(m.part().txn());
     return undecided != null && undecided.part().bare().equals(m.part());
   }
 
@@ -211,7 +211,7 @@ final class Recovery {
   }
 
   void on(ParticipantMessage.StatusReport m, Effects out) {
-    Tables.Prepared undecided = ledger.prepared().get(m.txn());
+    Tables.Prepared undecided = shardState.prepared().get(m.txn());
     // An answer that cannot be acted on now is not taken note of, so that it is asked for again.
     if (undecided == null) {
       return;
@@ -225,7 +225,7 @@ final class Recovery {
 
   /// Asks after what has been left undecided for too long; only while this replica leads.
   void tick(Voter leading, Now now, Effects out) {
-    NavigableMap<TxnId, Tables.Prepared> undecided = new TreeMap<>(ledger.prepared());
+    NavigableMap<TxnId, Tables.Prepared> undecided = new TreeMap<>(shardState.prepared());
     undecided.keySet().removeIf(txn -> leading.tail().decision(txn).isPresent());
     orphans
         .tick(undecided, now, out)

@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
-import meridian.ledger.RangeMaxima;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.Limits;
@@ -17,6 +15,8 @@ import meridian.model.Timestamp;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.RangeMaxima;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Tables;
 import meridian.txn.Reading;
@@ -40,7 +40,7 @@ final class SnapshotReads {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
 
   private List<Waiting> waiting = new ArrayList<>();
 
@@ -51,11 +51,11 @@ final class SnapshotReads {
   private long lookedMicros;
   private Optional<Key> damagedKey = Optional.empty();
 
-  SnapshotReads(ShardId shard, Settings settings, Group group, Ledger ledger) {
+  SnapshotReads(ShardId shard, Settings settings, Group group, ShardState shardState) {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
   }
 
   /// Takes a request whose keys are this shard's: answers it, or has it wait.
@@ -122,21 +122,21 @@ final class SnapshotReads {
 
   /// Whether no vote at or below the read's timestamp will be applied any more.
   private boolean isClosed(ParticipantMessage.ReadRequest request) {
-    return !request.at().isAfter(ledger.tsLimit());
+    return !request.at().isAfter(shardState.closedTimestamp());
   }
 
   private boolean answer(ParticipantMessage.ReadRequest request, NodeId from, Effects out) {
-    // What the shard closes after a cession says nothing about those keys (rule H5).
-    if (request.ranges().stream().anyMatch(range -> ledger.ownership().lacks(range.keys()))) {
+    // What the shard closes after a migration says nothing about those keys (rule H5).
+    if (request.ranges().stream().anyMatch(range -> shardState.ownership().lacks(range.keys()))) {
       refuse(request, from, "the shard has ceded some of these keys", out);
       return true;
     }
-    if (request.at().isBefore(ledger.horizon())) {
-      out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), ledger.horizon()));
+    if (request.at().isBefore(shardState.horizon())) {
+      out.send(from, new CoordinatorMessage.ReadTooOld(shard, request.id(), shardState.horizon()));
       return true;
     }
     // A snapshot that is being received shows some of what comes later.
-    if (!ledger.isWhole() || !isClosed(request) || isAnyUndecided(request)) {
+    if (!shardState.isWhole() || !isClosed(request) || isAnyUndecided(request)) {
       return false;
     }
     serve(request, from, out);
@@ -146,7 +146,7 @@ final class SnapshotReads {
   /// Whether something that may yet commit at or below the read's timestamp writes what it reads.
   private boolean isAnyUndecided(ParticipantMessage.ReadRequest request) {
     Predicate<Key> isRead = RangeMaxima.union(request.ranges().stream().map(range -> range.keys()));
-    for (Tables.Prepared prepared : ledger.prepared().values()) {
+    for (Tables.Prepared prepared : shardState.prepared().values()) {
       if (!prepared.ts().isAfter(request.at())) {
         for (Write write : prepared.part().writes()) {
           if (isRead.test(write.key())) {
@@ -169,8 +169,8 @@ final class SnapshotReads {
           break; // What has no page is asked for again.
         }
         PageBuilder builder = new PageBuilder(range, budget);
-        ledger.scanAsOf(range.keys(), range.reverse(), request.at(), builder);
-        long slot = ReadSlots.marked(ledger.slot(), ledger.barrier(), group);
+        shardState.scanAsOf(range.keys(), range.reverse(), request.at(), builder);
+        long slot = ReadSlots.marked(shardState.slot(), shardState.barrier(), group);
         pages.add(builder.page(shard, request.generation(), slot));
         deletion = Timestamp.max(deletion, builder.newestDeletion());
         bytes += builder.bytes();

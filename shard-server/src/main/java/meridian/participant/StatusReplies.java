@@ -3,32 +3,34 @@ package meridian.participant;
 import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Ledger;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.node.Effects;
+import meridian.state.ShardState;
 
 /// Tells coordinators the chosen status of transactions.
 ///
 /// A rebuild chooses entries that only its survivors had. If the shard had ceded their keys by
-/// then, the heir lacks their writes, so a rebuilt shard cannot vouch for every record (rule N21).
+/// then, the target lacks their writes, so a rebuilt shard cannot vouch for every record (rule
+/// N21).
 final class StatusReplies {
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Leadership leadership;
   private final Participant participant;
 
-  StatusReplies(Group group, Ledger ledger, Leadership leadership, Participant participant) {
+  StatusReplies(
+      Group group, ShardState shardState, Leadership leadership, Participant participant) {
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.leadership = leadership;
     this.participant = participant;
   }
 
   /// A coordinator that gets no status asks again.
   void send(NodeId coordinator, TxnId txn, TxnStatus chosen, Effects out) {
-    ShardId shard = ledger.shard();
+    ShardId shard = shardState.shard();
     if (!group.configuration().isAfterRebuild() || shard.equals(ShardId.DIRECTORY)) {
       out.send(coordinator, new CoordinatorMessage.Status(shard, txn, chosen));
     } else if (leadership.voter().isEmpty()) {
@@ -36,9 +38,9 @@ final class StatusReplies {
       out.send(
           coordinator,
           new CoordinatorMessage.NotLeader(shard, group.promised(), Optional.of(txn), 0));
-    } else if (!participant.isInDoubt() && ledger.barrier().equals(group.logBallot())) {
+    } else if (!participant.isInDoubt() && shardState.barrier().equals(group.logBallot())) {
       // Before its barrier, a leader's state may be from a time of doubt.
-      boolean isTrusted = txn.begin().isAfter(ledger.watermark());
+      boolean isTrusted = txn.begin().isAfter(shardState.watermark());
       TxnStatus status = isTrusted ? chosen : new TxnStatus.Forgotten();
       out.send(coordinator, new CoordinatorMessage.Status(shard, txn, status));
     }

@@ -7,11 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import meridian.ledger.Floors;
-import meridian.ledger.Ledger;
-import meridian.ledger.Ownership;
-import meridian.ledger.ProgramEffects;
-import meridian.ledger.VersionStore;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.LogEntry;
@@ -22,12 +17,17 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.state.Floors;
+import meridian.state.Ownership;
+import meridian.state.ProgramEffects;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 
 /// What a leader's log says beyond what is applied. A leader votes on the whole of its log: what it
 /// appends can be chosen only together with everything before it (rule P1), so an entry may rely on
-/// earlier ones that are not chosen yet. What others are shown comes from the ledger alone.
+/// earlier ones that are not chosen yet. What others are shown comes from the shard state alone.
 final class Tail {
   /// What the unapplied part of the log says of a transaction, by its last entry there.
   private final NavigableMap<TxnId, LogEntry> entries = new TreeMap<>();
@@ -64,7 +64,7 @@ final class Tail {
   /// The size of the unapplied entries.
   private long bytes;
 
-  private final Ledger ledger;
+  private final ShardState shardState;
 
   /// What was read before this slot cannot be validated any more, once the whole log is applied:
   /// versions from then may be gone.
@@ -76,27 +76,27 @@ final class Tail {
   /// The largest watermark and TsLimit in the log, and the largest timestamp of anything in it.
   private Timestamp watermark;
 
-  private Timestamp tsLimit;
+  private Timestamp closedTimestamp;
   private Timestamp tsMax;
 
   /// Once the whole log is applied.
   private Ownership ownership;
 
-  Tail(Ledger ledger) {
-    this(ledger, false);
+  Tail(ShardState shardState) {
+    this(shardState, false);
   }
 
   /// @param fast whether the ballot has a fast path
-  Tail(Ledger ledger, boolean fast) {
-    this.ledger = ledger;
-    this.ownership = ledger.ownership();
+  Tail(ShardState shardState, boolean fast) {
+    this.shardState = shardState;
+    this.ownership = shardState.ownership();
     this.ending = fast ? Optional.of(new LockTable()) : Optional.empty();
-    this.horizonSlot = ledger.horizonSlot();
-    this.horizon = ledger.horizon();
-    this.watermark = ledger.watermark();
-    this.tsLimit = ledger.tsLimit();
-    this.tsMax = Timestamp.max(ledger.ctsMax(), ledger.tsLimit());
-    ledger.prepared().values().forEach(p -> locks.add(p.part()));
+    this.horizonSlot = shardState.horizonSlot();
+    this.horizon = shardState.horizon();
+    this.watermark = shardState.watermark();
+    this.closedTimestamp = shardState.closedTimestamp();
+    this.tsMax = Timestamp.max(shardState.ctsMax(), shardState.closedTimestamp());
+    shardState.prepared().values().forEach(p -> locks.add(p.part()));
   }
 
   /// Takes note of an entry that was appended.
@@ -126,9 +126,9 @@ final class Tail {
         }
         return Optional.of(part);
       }
-      case Command.TsLimit t -> {
-        tsLimit = Timestamp.max(tsLimit, t.limit());
-        tsMax = Timestamp.max(tsMax, tsLimit);
+      case Command.ClosedTimestamp t -> {
+        closedTimestamp = Timestamp.max(closedTimestamp, t.limit());
+        tsMax = Timestamp.max(tsMax, closedTimestamp);
       }
       case Command.Collect c -> {
         watermark = Timestamp.max(watermark, c.watermark());
@@ -137,7 +137,7 @@ final class Tail {
       }
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
-      case Command.Remap r -> ownership = Ownership.of(ledger.shard(), Optional.of(r.map()));
+      case Command.Remap r -> ownership = Ownership.of(shardState.shard(), Optional.of(r.map()));
       case Command.Import i -> {
         for (Command.Import.Row row : i.rows()) {
           copies.merge(row.key(), new Version(row.ts(), entry.slot(), row.value()), Tail::newer);
@@ -189,11 +189,11 @@ final class Tail {
       }
       untold.remove(write.key());
       damage.ifPresent(damaged -> untold.put(write.key(), damaged));
-      writes.put(write.key(), new Version(ts, slot, Ledger.result(write, before)));
+      writes.put(write.key(), new Version(ts, slot, ShardState.result(write, before)));
     }
   }
 
-  /// An entry was applied: the ledger speaks for it from now on.
+  /// An entry was applied: the shard state speaks for it from now on.
   void applied(LogEntry entry) {
     bytes -= entry.sizeBytes();
     if (entry.command() instanceof Command.OfTxn step) {
@@ -214,7 +214,7 @@ final class Tail {
     return Optional.ofNullable(effects.get(slot));
   }
 
-  /// The writes of an applied part are in the ledger.
+  /// The writes of an applied part are in the shard state.
   void settled(TxnPart part, long slot) {
     effects.remove(slot);
     floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
@@ -242,7 +242,7 @@ final class Tail {
   Timestamp votedAt(TxnId txn) {
     return about(txn)
         .map(entry -> ((Command.Prepare) entry.command()).ts())
-        .orElseGet(() -> Optional.ofNullable(ledger.prepared().get(txn)).orElseThrow().ts());
+        .orElseGet(() -> Optional.ofNullable(shardState.prepared().get(txn)).orElseThrow().ts());
   }
 
   /// How a transaction was decided in the unapplied part of the log.
@@ -259,8 +259,8 @@ final class Tail {
                 });
   }
 
-  /// Whether a program is part of something that the log has, and of which the ledger does not tell
-  /// how it ended.
+  /// Whether a program is part of something that the log has, and of which the shard state does not
+  /// tell how it ended.
   boolean isInBatch(TxnId program) {
     return locks.hasProgram(program) || ranPrograms.containsKey(program);
   }
@@ -269,7 +269,7 @@ final class Tail {
   boolean isOver(TxnId program) {
     return ranPrograms.containsKey(program)
         || about(program).isPresent()
-        || ledger.versions().outcome(program).isPresent();
+        || shardState.versions().outcome(program).isPresent();
   }
 
   /// The newest version of a key in the whole log.
@@ -282,7 +282,7 @@ final class Tail {
   }
 
   private Optional<Version> appliedOrCopied(Key key) {
-    Optional<Version> applied = ledger.latest(key);
+    Optional<Version> applied = shardState.latest(key);
     Version copy = copies.get(key);
     return copy == null ? applied : Optional.of(newer(applied.orElse(copy), copy));
   }
@@ -294,7 +294,7 @@ final class Tail {
     Version pending = writes.get(key);
     return pending != null
         ? Optional.of(pending).filter(version -> !version.ts().isBefore(ts))
-        : ledger.latestSince(key, ts);
+        : shardState.latestSince(key, ts);
   }
 
   private void ensureTold(Key key) {
@@ -313,7 +313,7 @@ final class Tail {
   /// Visits the newest versions in a range, in no order between the applied and the unapplied.
   void scan(KeyRange range, VersionStore.Visitor visitor) {
     if (scanUnapplied(range, visitor)) {
-      ledger.scan(
+      shardState.scan(
           range, false, (key, version) -> writes.containsKey(key) || visitor.visit(key, version));
     }
   }
@@ -327,7 +327,7 @@ final class Tail {
       return Optional.empty();
     }
     List<Key> unvisited = new ArrayList<>(1);
-    ledger.scan(
+    shardState.scan(
         range,
         false,
         (key, version) -> {
@@ -377,7 +377,7 @@ final class Tail {
     return Stream.of(
             entries.keySet().stream(),
             ranPrograms.keySet().stream(),
-            ledger.versions().youngest().stream())
+            shardState.versions().youngest().stream())
         .flatMap(txns -> txns.map(TxnId::begin))
         .reduce(watermark, Timestamp::max);
   }
@@ -392,12 +392,12 @@ final class Tail {
 
   /// What is logged, and what this replica has lost beyond that, which others may not have.
   Timestamp horizon() {
-    return Timestamp.max(horizon, ledger.horizon());
+    return Timestamp.max(horizon, shardState.horizon());
   }
 
   /// The most bytes that the floors take in the tables of any slot of this log.
   long floorBytes() {
-    return ledger.floorBytes() + floorBytesUnapplied;
+    return shardState.floorBytes() + floorBytesUnapplied;
   }
 
   long bytes() {
@@ -412,8 +412,8 @@ final class Tail {
     return watermark;
   }
 
-  Timestamp tsLimit() {
-    return tsLimit;
+  Timestamp closedTimestamp() {
+    return closedTimestamp;
   }
 
   Timestamp tsMax() {

@@ -2,11 +2,11 @@ package meridian.participant;
 
 import meridian.log.Ballot;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
+import meridian.model.Migrations;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 
-/// Recognizes a cession or withdrawal that only a rebuild may have chosen (rule N22). A deposed
+/// Recognizes a migration or withdrawal that only a rebuild may have chosen (rule N22). A deposed
 /// leader may have logged it while the other members went on with the plan.
 final class UnconfirmedEnd {
   private UnconfirmedEnd() {}
@@ -24,9 +24,9 @@ final class UnconfirmedEnd {
   /// Whether the applied map of a shard shows that it has ended a plan, and its node knows that
   /// from no other source.
   static boolean ends(ShardMap applied, ShardId shard, ShardMap known) {
-    Cessions logged = applied.cessions();
+    Migrations logged = applied.migrations();
     return logged.plan().isEmpty()
         && logged.last().filter(made -> made.from().equals(shard)).isPresent()
-        && !logged.equals(known.cessions());
+        && !logged.equals(known.migrations());
   }
 }

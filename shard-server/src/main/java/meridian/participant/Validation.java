@@ -1,7 +1,6 @@
 package meridian.participant;
 
 import java.util.Optional;
-import meridian.ledger.Ledger;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
@@ -9,6 +8,7 @@ import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.state.ShardState;
 import meridian.storage.Version;
 import meridian.wire.BadMessage;
 import meridian.wire.ProgramCodec;
@@ -141,7 +141,7 @@ final class Validation {
       }
       if (write instanceof Write.Add add) {
         var before = tail.latest(add.key()).flatMap(Version::value);
-        if (Ledger.sum(before, add.delta()).isEmpty()) {
+        if (ShardState.sum(before, add.delta()).isEmpty()) {
           return Optional.of(
               AbortReason.at(
                   AbortReason.Kind.INVALID,

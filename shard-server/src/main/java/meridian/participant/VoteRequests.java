@@ -6,8 +6,6 @@ import java.util.stream.Collectors;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Ledger;
-import meridian.ledger.Ownership;
 import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.AbortReason;
@@ -19,6 +17,8 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Effects;
+import meridian.state.Ownership;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 
 /// Answers coordinators who ask for a vote: from the records, by the leader, by a member of the
@@ -29,7 +29,7 @@ final class VoteRequests {
   private final ShardId shard;
   private final Settings settings;
   private final Group group;
-  private final Ledger ledger;
+  private final ShardState shardState;
   private final Leadership leadership;
   private final Elector elector;
   private final Records records;
@@ -44,7 +44,7 @@ final class VoteRequests {
       ShardId shard,
       Settings settings,
       Group group,
-      Ledger ledger,
+      ShardState shardState,
       Leadership leadership,
       Elector elector,
       Records records,
@@ -52,7 +52,7 @@ final class VoteRequests {
     this.shard = shard;
     this.settings = settings;
     this.group = group;
-    this.ledger = ledger;
+    this.shardState = shardState;
     this.leadership = leadership;
     this.elector = elector;
     this.records = records;
@@ -82,7 +82,7 @@ final class VoteRequests {
     }
     Optional<AbortReason> foreign = foreign(part);
     if (leadership.active().isEmpty()) {
-      boolean predatesKeys = ledger.ownership().hasMovedSinceBegin(part);
+      boolean predatesKeys = shardState.ownership().hasMovedSinceBegin(part);
       if (m.fast() && elector.mayVote() && foreign.isEmpty() && !predatesKeys) {
         elector.vote(part, from, group.withoutRoom().isEmpty(), clock, out);
       } else {
@@ -97,11 +97,11 @@ final class VoteRequests {
       return;
     }
     // It may have been committed and forgotten since, and is not to be called refused (rule L2).
-    if (!part.txn().begin().isAfter(ledger.watermark())) {
+    if (!part.txn().begin().isAfter(shardState.watermark())) {
       out.send(from, new CoordinatorMessage.Status(shard, part.txn(), new TxnStatus.Forgotten()));
       return;
     }
-    if (leading.tail().ownership().lacks(part) || ledger.ownership().lacks(part)) {
+    if (leading.tail().ownership().lacks(part) || shardState.ownership().lacks(part)) {
       redirect(leading, part, from, out);
       return;
     }
@@ -117,7 +117,7 @@ final class VoteRequests {
     List<NodeId> full = group.withoutRoom();
     if (!full.isEmpty() && Write.needRoom(part.writes())) {
       leading.refuse(part, noRoom(full), out);
-    } else if (group.log().slotLast() - ledger.slot() > settings.unappliedMax()) {
+    } else if (group.log().slotLast() - shardState.slot() > settings.unappliedMax()) {
       busy(part, from, "the shard has too much under way", out);
     } else if (!group.hasMemoryForEntries()) {
       busy(part, from, "its replicas do not keep up with its log", out);
@@ -149,8 +149,9 @@ final class VoteRequests {
     busy(part, from, "its keys are moving between shards", out);
   }
 
-  /// The coordinator went by a cession that a rebuilt shard has repeated with a later cutoff. That
-  /// shard may have committed a client's transaction, so only a batch gets a NO (rules H7, N11).
+  /// The coordinator went by a migration that a rebuilt shard has repeated with a later cutoff.
+  /// That shard may have committed a client's transaction, so only a batch gets a NO (rules H7,
+  /// N11).
   private void leaveToFormerOwner(Voter leading, TxnPart part, NodeId from, Effects out) {
     if (part.isOfClient()) {
       busy(part, from, "another shard had its keys when it began", out);
@@ -260,7 +261,7 @@ final class VoteRequests {
       statuses.send(from, part.txn(), chosen.get(), out);
       return true;
     }
-    if (ledger.prepared().containsKey(part.txn())) {
+    if (shardState.prepared().containsKey(part.txn())) {
       return true; // What its programs read cannot be told yet; a second vote would be worse.
     }
     Optional<LogEntry> entry = records.unapplied(part.txn());

@@ -5,9 +5,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeSet;
-import meridian.ledger.Floors;
-import meridian.ledger.Ledger;
-import meridian.ledger.ProgramEffects;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.Electorate;
@@ -24,6 +21,9 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.program.Inputs;
+import meridian.state.Floors;
+import meridian.state.ProgramEffects;
+import meridian.state.ShardState;
 import meridian.storage.Tables;
 import meridian.storage.Version;
 
@@ -73,14 +73,14 @@ final class Voter {
   /// Keys on which nothing new is prepared, since they are about to be ceded (rule H4).
   private KeyRange closed = KeyRange.NONE;
 
-  Voter(Settings settings, Group group, Ledger ledger, Electorate electorate) {
+  Voter(Settings settings, Group group, ShardState shardState, Electorate electorate) {
     this.settings = settings;
     this.group = group;
     this.electorate = electorate;
     this.reservations = new Reservations(settings.waitersMax());
-    this.tail = new Tail(ledger, !electorate.isEmpty());
+    this.tail = new Tail(shardState, !electorate.isEmpty());
     this.validations = new LongValidations(tail);
-    for (long slot = ledger.slot() + 1; slot <= group.log().slotLast(); slot++) {
+    for (long slot = shardState.slot() + 1; slot <= group.log().slotLast(); slot++) {
       tail.appended(group.log().get(slot));
     }
     this.floorBase = tail.tsMax();
@@ -245,7 +245,7 @@ final class Voter {
   /// The smallest timestamp that is above every floor of what it touches, and no less than
   /// proposed.
   private Timestamp timestampFor(TxnPart part, Timestamp above) {
-    Timestamp floor = Timestamp.max(above, Timestamp.max(floorBase, tail.tsLimit()));
+    Timestamp floor = Timestamp.max(above, Timestamp.max(floorBase, tail.closedTimestamp()));
     floor = Timestamp.max(floor, part.snapshot());
     for (Write write : part.writes()) {
       floor = Timestamp.max(floor, floors.at(write.key()));
@@ -358,8 +358,8 @@ final class Voter {
           }
           wakeBehind(part);
         });
-    if (command instanceof Command.TsLimit) {
-      floors.dropThrough(tail.tsLimit());
+    if (command instanceof Command.ClosedTimestamp) {
+      floors.dropThrough(tail.closedTimestamp());
     }
     return slot;
   }

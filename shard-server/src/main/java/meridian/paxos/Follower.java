@@ -20,7 +20,7 @@ final class Follower {
   private final Membership membership;
   private final Acceptor acceptor;
   private final StateMachine machine;
-  private final Learner learner = new Learner();
+  private final ChosenTracker chosenTracker = new ChosenTracker();
 
   /// Whether entries that were accepted here can no longer be read from the disk. Such a replica
   /// follows, but backs no promise and no vote until it has a leader's log again to its end (rule
@@ -106,7 +106,7 @@ final class Follower {
     } else {
       transition(m, from, out);
     }
-    learner.leaderHolds(m.ballot(), m.heldThrough());
+    chosenTracker.leaderHolds(m.ballot(), m.heldThrough());
     if (damaged && isAsLongAs(m) && lacksVotes()) {
       out.send(from, new PaxosMessage.BallotWanted(shard, m.ballot()));
     }
@@ -201,21 +201,21 @@ final class Follower {
     long voted = damaged && !isAsLongAs(m) ? 0 : acceptor.log().slotLast();
     var vote = new PaxosMessage.Accepted(shard, m.ballot(), voted, m.probe(), room);
     out.send(to, vote);
-    if (membership.twoDecide(m.ballot()) && learner.wantsToKnow(m.ballot(), voted)) {
+    if (membership.twoDecide(m.ballot()) && chosenTracker.wantsToKnow(m.ballot(), voted)) {
       out.send(membership.self(), vote);
     }
   }
 
   /// This replica's own vote is durable.
   void selfAccepted(PaxosMessage.Accepted m) {
-    learner.selfHolds(m.ballot(), m.slotLast());
+    chosenTracker.selfHolds(m.ballot(), m.slotLast());
   }
 
   /// Every slot up to here is chosen, as far as the votes of the log's ballot tell that are known
   /// here.
   long chosenThrough() {
     Ballot ballot = acceptor.logBallot();
-    return membership.twoDecide(ballot) ? learner.chosenThrough(ballot) : 0;
+    return membership.twoDecide(ballot) ? chosenTracker.chosenThrough(ballot) : 0;
   }
 
   /// A candidate whose ballot was promised here fetches the log to go on from.

@@ -597,10 +597,10 @@ public final class Leader {
       sendTo(entry.getKey(), entry.getValue(), now, quietly, out);
     }
     probeWaits = false;
-    NodeId heir = successor.orElse(NodeId.NONE);
-    Progress follower = followers.get(heir);
+    NodeId target = successor.orElse(NodeId.NONE);
+    Progress follower = followers.get(target);
     if (follower != null && !takeOverSent && follower.match == acceptor.log().slotLast()) {
-      out.send(heir, new PaxosMessage.TakeOver(shard, ballot));
+      out.send(target, new PaxosMessage.TakeOver(shard, ballot));
       takeOverSent = true;
     }
   }

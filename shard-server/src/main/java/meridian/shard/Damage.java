@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
 import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -17,6 +15,8 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.state.ShardState;
+import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
@@ -263,12 +263,16 @@ public final class Damage {
   ///
   /// @throws CorruptRecord if the outcome is stored damaged here too
   void onOutcomeFetch(
-      StateMessage.OutcomeFetch m, NodeId from, Configuration newest, Ledger ledger, Effects out) {
-    Optional<TxnRecord> outcome = ledger.versions().outcome(m.txn());
-    long slot = ledger.isWhole() ? ledger.slot() : 0;
+      StateMessage.OutcomeFetch m,
+      NodeId from,
+      Configuration newest,
+      ShardState shardState,
+      Effects out) {
+    Optional<TxnRecord> outcome = shardState.versions().outcome(m.txn());
+    long slot = shardState.isWhole() ? shardState.slot() : 0;
     // Not the watermark itself: an earlier release goes by this timestamp alone, and the watermark
     // passes transactions that are still undecided here.
-    Timestamp settled = ledger.resolvedThrough();
+    Timestamp settled = shardState.resolvedThrough();
     out.send(
         from,
         new StateMessage.OutcomeRepair(

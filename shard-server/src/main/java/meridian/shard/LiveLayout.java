@@ -57,7 +57,7 @@ final class LiveLayout {
     return present;
   }
 
-  /// The directory's map, without the cessions that only logs have told of.
+  /// The directory's map, without the migrations that only logs have told of.
   ShardMap recorded() {
     return recorded;
   }
@@ -104,14 +104,14 @@ final class LiveLayout {
         .orElse(atStart);
   }
 
-  /// Takes in what the log of a shard says of cessions.
+  /// Takes in what the log of a shard says of migrations.
   void learn(ShardMap map) {
     present = present.and(map, present.directory());
   }
 
-  /// Sends the map to a coordinator, if it has cessions.
+  /// Sends the map to a coordinator, if it has migrations.
   void tell(NodeId coordinator, Effects out) {
-    if (present.map().cessions().count() > 0) {
+    if (present.map().migrations().count() > 0) {
       out.send(coordinator, new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, present.map()));
     }
   }

@@ -14,7 +14,7 @@ public final class LoggedMaps {
   /// a leader applies nothing beyond its last flush.
   public static Optional<ShardMap> newest(ShardReplica replica) {
     Log log = replica.group().log();
-    long first = Math.max(log.slotFirst(), replica.ledger().slot() + 1);
+    long first = Math.max(log.slotFirst(), replica.shardState().slot() + 1);
     for (long slot = log.slotLast(); slot >= first; slot--) {
       if (log.get(slot).command() instanceof Command.Remap(ShardMap map)
           && !isEndedBy(replica.shard().id(), map)) {
@@ -27,7 +27,7 @@ public final class LoggedMaps {
   /// A shard's own end of a plan counts only once it is chosen. Any other map was final before it
   /// reached this log.
   private static boolean isEndedBy(ShardId shard, ShardMap map) {
-    return map.cessions().plan().isEmpty()
-        && map.cessions().last().filter(made -> made.from().equals(shard)).isPresent();
+    return map.migrations().plan().isEmpty()
+        && map.migrations().last().filter(made -> made.from().equals(shard)).isPresent();
   }
 }

@@ -1,10 +1,10 @@
 package meridian.shard;
 
 import java.util.Optional;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.NodeId;
+import meridian.state.StateMessage;
 
 /// Recognizes messages that may bring state from before a rebuild (rule N13). The sender alone does
 /// not tell: it may have been erased and become a member again since it sent the message.

@@ -142,7 +142,7 @@ final class ReplicaGroup implements Group {
 
   @Override
   public int recordedConfiguration() {
-    return layout.recordedConfiguration(here.ledger().shard());
+    return layout.recordedConfiguration(here.shardState().shard());
   }
 
   @Override

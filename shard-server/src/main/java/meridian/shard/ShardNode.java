@@ -11,12 +11,11 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
 import meridian.model.Hlc;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -28,6 +27,7 @@ import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogArchive;
@@ -68,8 +68,8 @@ public final class ShardNode implements Node {
 
   private Timestamp clockBoundDurable;
 
-  /// The last heir whose replica was closed here because its plan was withdrawn.
-  private int withdrawnHeir;
+  /// The last target whose replica was closed here because its plan was withdrawn.
+  private int withdrawnTarget;
 
   private BooleanSupplier isListed = () -> true;
 
@@ -125,7 +125,7 @@ public final class ShardNode implements Node {
     this.clockBoundDurable = clockBound;
     this.clusterClock = new ClusterClock(layout.servers(), true, clockBound);
     SortedMap<ShardId, ShardMap.Shard> shards = new TreeMap<>();
-    recovered.keySet().forEach(id -> shards.put(id, ShardMap.Shard.heir(id, List.of())));
+    recovered.keySet().forEach(id -> shards.put(id, ShardMap.Shard.target(id, List.of())));
     layout.shards().forEach(shard -> shards.put(shard.id(), shard));
     for (ShardMap.Shard shard : shards.values()) {
       Optional<RecoveredLog> log = Optional.ofNullable(recovered.get(shard.id()));
@@ -199,19 +199,19 @@ public final class ShardNode implements Node {
         && log.promised().configuration() < next.number();
   }
 
-  /// Opens a replica of a new heir, and erases those of shards that are dissolved.
+  /// Opens a replica of a new target, and erases those of shards that are dissolved.
   private void followMap(Now now, Effects out) {
     ShardMap map = layout.present().map();
-    Optional<Cessions.Plan> plan =
-        map.cessions().plan().filter(any -> any.founders().contains(self));
+    Optional<Migrations.Plan> plan =
+        map.migrations().plan().filter(any -> any.founders().contains(self));
     if (plan.isPresent()) {
-      ShardMap.Shard heir = ShardMap.Shard.heir(plan.get().heir(), plan.get().founders());
+      ShardMap.Shard target = ShardMap.Shard.target(plan.get().target(), plan.get().founders());
       on(
           new PaxosMessage.Members(
-              heir.id(),
-              heir.range(),
-              heir.generation(),
-              Configuration.founding(heir.replicas()),
+              target.id(),
+              target.range(),
+              target.generation(),
+              Configuration.founding(target.replicas()),
               PaxosMessage.Wish.KEEP),
           self,
           now,
@@ -379,12 +379,12 @@ public final class ShardNode implements Node {
     long leadMillis = Math.max(0, -layout.closing().closedLagMillis());
     for (ShardReplica replica : attention.takeDueForTick(replicas.values(), roundMicrosMax, now)) {
       replica.tick(now, out);
-      clusterClock.logged(replica.ledger().tsLimit().minusMillis(leadMillis));
+      clusterClock.logged(replica.shardState().closedTimestamp().minusMillis(leadMillis));
     }
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
     // A log may tell of a withdrawal while the directory has no space to record it (rule H10).
-    if (layout.present().map().cessions().withdrawnHeir() > withdrawnHeir) {
-      withdrawnHeir = layout.present().map().cessions().withdrawnHeir();
+    if (layout.present().map().migrations().withdrawnTarget() > withdrawnTarget) {
+      withdrawnTarget = layout.present().map().migrations().withdrawnTarget();
       followMap(now, out);
     }
   }
@@ -455,7 +455,7 @@ public final class ShardNode implements Node {
         held.condition(),
         Optional.of(held.group().configuration()),
         // The state may be ahead of the log (rule N13).
-        Ballot.max(held.replica().acceptor().logBallot(), held.ledger().barrier()),
+        Ballot.max(held.replica().acceptor().logBallot(), held.shardState().barrier()),
         held.replica().acceptor().log().slotLast(),
         held.replica().leader().isPresent(),
         lacksMap);
@@ -492,9 +492,9 @@ public final class ShardNode implements Node {
                 m.shard(), Ballot.ZERO, Optional.of(m.part().txn()), 0));
       }
       case ParticipantMessage.QueryOrFence m -> layout.tell(from, out);
-      case ParticipantMessage.ToHeir m ->
-          out.send(from, new ParticipantMessage.HeirReply(m.from(), m.id(), false, NodeId.NONE));
-      case ParticipantMessage.HeirReply m -> {}
+      case ParticipantMessage.ToTarget m ->
+          out.send(from, new ParticipantMessage.TargetReply(m.from(), m.id(), false, NodeId.NONE));
+      case ParticipantMessage.TargetReply m -> {}
       case ParticipantMessage.Decided m -> {}
       case ParticipantMessage.StatusReport m -> {}
       case ParticipantMessage.Resolved m -> {}

@@ -6,9 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
-import meridian.ledger.VersionStore;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Configuration;
@@ -35,6 +32,9 @@ import meridian.paxos.Membership;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
 import meridian.paxos.StateMachine;
+import meridian.state.ShardState;
+import meridian.state.StateMessage;
+import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.LogArchive;
 import meridian.storage.RecoveredLog;
@@ -84,8 +84,8 @@ public final class ShardReplica implements StateMachine {
   private final RandomGenerator random;
   private final Replica replica;
   private final ReplicaGroup group;
-  private final Transfer transfer;
-  private final PieceSender sender;
+  private final SnapshotReceiver transfer;
+  private final SnapshotSender sender;
 
   /// Votes on the fast path; they outlive the participant, which a snapshot replaces.
   private final Tentatives tentatives;
@@ -134,9 +134,9 @@ public final class ShardReplica implements StateMachine {
     this.state = state;
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer);
-    long pieceBytes = PieceSender.pieceBytes(tuning);
-    this.transfer = new Transfer(owned.id(), state, pieceBytes, this::nearest);
-    this.sender = new PieceSender(owned.id(), state, pieceBytes);
+    long pieceBytes = SnapshotSender.pieceBytes(tuning);
+    this.transfer = new SnapshotReceiver(owned.id(), state, pieceBytes, this::nearest);
+    this.sender = new SnapshotSender(owned.id(), state, pieceBytes);
     this.damage = new Damage(owned.id(), this::repairers, state, pieceBytes);
     this.flushedTables = state.tables(owned.id()).orElse(Tables.empty());
     this.versions = new VersionStore(owned.id(), state);
@@ -165,7 +165,7 @@ public final class ShardReplica implements StateMachine {
     shareMap();
   }
 
-  /// Tells the node of the cessions that this replica has applied.
+  /// Tells the node of the migrations that this replica has applied.
   private void shareMap() {
     participant.confirmedMap().ifPresent(layout::learn);
   }
@@ -182,13 +182,13 @@ public final class ShardReplica implements StateMachine {
   }
 
   private Participant newParticipant(Tables tables) {
-    Ledger ledger = new Ledger(owned.id(), versions, tables);
-    return new Participant(owned.id(), tuning.settings(), group, ledger, tentatives, random);
+    ShardState shardState = new ShardState(owned.id(), versions, tables);
+    return new Participant(owned.id(), tuning.settings(), group, shardState, tentatives, random);
   }
 
   /// With the keys that it has by the applied log.
   public ShardMap.Shard shard() {
-    return ledger().ownership().keys().map(owned::with).orElse(owned);
+    return shardState().ownership().keys().map(owned::with).orElse(owned);
   }
 
   public Replica replica() {
@@ -204,8 +204,8 @@ public final class ShardReplica implements StateMachine {
     return participant;
   }
 
-  public Ledger ledger() {
-    return participant.ledger();
+  public ShardState shardState() {
+    return participant.shardState();
   }
 
   // ---- inputs
@@ -238,14 +238,15 @@ public final class ShardReplica implements StateMachine {
 
   /// Keeps lost history out of the rebuilt group (rule N13).
   private void survive(PaxosMessage.Members rebuild, NodeId from, Now now, Effects out) {
-    if (!ledger().isWhole() && rebuild.configuration().number() > group.configuration().number()) {
+    if (!shardState().isWhole()
+        && rebuild.configuration().number() > group.configuration().number()) {
       return; // No survivor's log may have the entries that the pieces show.
     }
     transfer.abandon();
     damage.dropAnswers();
     chosenElsewhere = 0;
     replica.on(rebuild, from, now, out);
-    replica.acceptor().catchUpWith(ledger().barrier(), out);
+    replica.acceptor().catchUpWith(shardState().barrier(), out);
   }
 
   void on(StateMessage message, NodeId from, Now now, Effects out) {
@@ -271,7 +272,9 @@ public final class ShardReplica implements StateMachine {
       case StateMessage.RepairRow m -> onRepairRow(m, from, out);
       case StateMessage.OutcomeFetch m ->
           orRepair(
-              () -> damage.onOutcomeFetch(m, from, group.configuration(), ledger(), out), now, out);
+              () -> damage.onOutcomeFetch(m, from, group.configuration(), shardState(), out),
+              now,
+              out);
       case StateMessage.OutcomeRepair m -> answered(tables -> damage.repair(m, tables), out);
     }
   }
@@ -382,7 +385,7 @@ public final class ShardReplica implements StateMachine {
       return StateMessage.Condition.DAMAGED;
     }
     // A log that reaches as far as the pieces may be a deposed leader's.
-    return ledger().isWhole() ? StateMessage.Condition.WHOLE : StateMessage.Condition.IN_PIECES;
+    return shardState().isWhole() ? StateMessage.Condition.WHOLE : StateMessage.Condition.IN_PIECES;
   }
 
   /// Who copies this shard to become a member, and how many slots each has to go.
@@ -437,12 +440,12 @@ public final class ShardReplica implements StateMachine {
   // ---- the state on disk
 
   private void flushIfDue(Now now, Effects out) {
-    long behind = ledger().slot() - flushedTables.slot();
+    long behind = shardState().slot() - flushedTables.slot();
     boolean due =
         versions.unflushedBytes() >= tuning.flushBytes()
             || behind >= tuning.flushEntries()
             // Until then the stored state is of no use to peers, and a restart would wait again.
-            || (ledger().isWhole() && !flushedTables.isWhole())
+            || (shardState().isWhole() && !flushedTables.isWhole())
             || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
     if (due && mayFlush()) {
       flush(now, out);
@@ -457,14 +460,14 @@ public final class ShardReplica implements StateMachine {
   /// between them would not show that ballot, and a rebuild could prefer another log (rule N13).
   private boolean mayBeStalledBeforeBarrier() {
     return replica.applied() < replica.acceptor().chosenThrough()
-        && ledger().barrier().isBelow(replica.ballot());
+        && shardState().barrier().isBelow(replica.ballot());
   }
 
   void flush(Now now, Effects out) {
     flushBegunMicros = now.monotonicMicros();
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
-    begin(Cargo.STATE, versions.flush(ledger().tables()), out);
+    begin(Cargo.STATE, versions.flush(shardState().tables()), out);
   }
 
   /// A log that only tells how time passes need not be brought to disk so often.
@@ -543,10 +546,10 @@ public final class ShardReplica implements StateMachine {
       return;
     }
     transfer
-        .onChunk(m, ledger(), flushedTables, now, out)
+        .onChunk(m, shardState(), flushedTables, now, out)
         .ifPresent(
             flush -> {
-              replica.wholeFrom(ledger().wholeFromSlot());
+              replica.wholeFrom(shardState().wholeFromSlot());
               begin(Cargo.PIECE, flush, out);
             });
   }
@@ -610,9 +613,9 @@ public final class ShardReplica implements StateMachine {
   /// Brings to disk what a peer has in place of something damaged.
   private void repair(StateFlush flush, Effects out) {
     Tables tables = flush.tables();
-    ledger().lose(tables.horizon());
-    if (tables.wholeFromSlot() > ledger().wholeFromSlot()) {
-      ledger().pieceTogether(tables.wholeFromSlot());
+    shardState().lose(tables.horizon());
+    if (tables.wholeFromSlot() > shardState().wholeFromSlot()) {
+      shardState().pieceTogether(tables.wholeFromSlot());
       replica.wholeFrom(tables.wholeFromSlot());
     }
     flushedTables = tables;

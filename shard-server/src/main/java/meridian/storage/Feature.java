@@ -19,7 +19,7 @@ public enum Feature {
   CONFIGURATIONS("configurations", false),
 
   /// Shards that split and merge, and the policies and settings that the directory keeps.
-  CESSIONS("cessions", false),
+  MIGRATIONS("cessions", false),
 
   /// A clock bound that changes while the cluster runs. An earlier release would not wait for it.
   CLOCK_RULES("clock-rules", false),
@@ -33,7 +33,7 @@ public enum Feature {
   /// Coordinators that hand programs on to each other.
   HANDING_ON("handing-on", true),
 
-  /// Splits that the ceding shard may withdraw. An earlier release would take that for a cession.
+  /// Splits that the source shard may withdraw. An earlier release would take that for a migration.
   WITHDRAWALS("withdrawals", true),
 
   /// The same of merges. An earlier release would merge into a shard that holds stale copies.

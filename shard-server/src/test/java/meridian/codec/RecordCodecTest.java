@@ -83,13 +83,13 @@ class RecordCodecTest {
 
   @Test
   void anEntryIsEncodedOnceForTheLogAndAllFollowers() {
-    var entry = new LogEntry(1, BALLOT, new Command.TsLimit(Timestamp.ofMillis(9)));
+    var entry = new LogEntry(1, BALLOT, new Command.ClosedTimestamp(Timestamp.ofMillis(9)));
     assertSame(RecordCodec.encode(entry), RecordCodec.encode(entry));
   }
 
   @Test
   void anEntryThatHasArrivedIsStoredAsItWasSent() throws BadMessage {
-    var entry = new LogEntry(1, BALLOT, new Command.TsLimit(Timestamp.ofMillis(9)));
+    var entry = new LogEntry(1, BALLOT, new Command.ClosedTimestamp(Timestamp.ofMillis(9)));
     var accept = new Accept(new ShardId(1), BALLOT, 1, 0, BALLOT, List.of(entry), 1, 0, 0);
     var arrived = (Accept) MessageCodec.decode(MessageCodec.encode(accept));
     assertArrayEquals(RecordCodec.encode(entry), RecordCodec.encode(arrived.entries().getFirst()));

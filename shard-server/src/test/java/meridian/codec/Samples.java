@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -153,15 +153,15 @@ final class Samples {
       return map;
     }
     map =
-        map.planning(new Cessions.Plan(low.id(), high.id(), low.range(), List.of()))
+        map.planning(new Migrations.Plan(low.id(), high.id(), low.range(), List.of()))
             .ceded(Timestamp.ofMillis(chance.nextInt(1_000)));
     return map.planning(
-        new Cessions.Plan(
+        new Migrations.Plan(
             high.id(),
             map.nextId(),
             high.range(),
             high.replicas(),
-            Cessions.Withdrawal.REQUESTED,
+            Migrations.Withdrawal.REQUESTED,
             1_000));
   }
 }

@@ -118,9 +118,9 @@ class FeaturesTest {
         why.startsWith("the new server runs a release that does not know [identities]"), why);
   }
 
-  /// With cessions it could plan a merge into a shard that holds stale copies (rule H11).
+  /// With migrations it could plan a merge into a shard that holds stale copies (rule H11).
   @Test
-  void aCoordinatorThatCannotWithdrawMergesIsToldOfThatOnlyWithCessions() {
+  void aCoordinatorThatCannotWithdrawMergesIsToldOfThatOnlyWithMigrations() {
     Run first = world.found().getFirst();
     Greeting ours = first.gate().greeting();
     var known = new TreeSet<>(ours.known());
@@ -128,7 +128,7 @@ class FeaturesTest {
     var old = new Greeting(known, new TreeSet<>(), false, ours.identity());
     assertTrue(ours.forPeer(ours).uses(Feature.MERGE_WITHDRAWALS));
     assertTrue(known.containsAll(ours.forPeer(old).inUse()));
-    first.gate().begin(Feature.CESSIONS, List.of());
+    first.gate().begin(Feature.MIGRATIONS, List.of());
     assertTrue(first.gate().greeting().forPeer(old).uses(Feature.MERGE_WITHDRAWALS));
   }
 

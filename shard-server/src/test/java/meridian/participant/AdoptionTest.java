@@ -140,7 +140,7 @@ class AdoptionTest {
                   yield !writes;
                 }
                 case 3 -> {
-                  bench.accept(ballot, new Command.TsLimit(ts));
+                  bench.accept(ballot, new Command.ClosedTimestamp(ts));
                   yield false;
                 }
                 // Too old to tell.
@@ -209,8 +209,8 @@ class AdoptionTest {
     assertEquals(TWO.members(), members);
     long slot = bench.log().slotLast();
     bench.choose(ballot, slot);
-    assertEquals(slot, bench.ledger().slot());
-    assertEquals(TWO.members(), bench.ledger().tables().electorate().members());
-    assertEquals(ballot, bench.ledger().tables().barrier());
+    assertEquals(slot, bench.shardState().slot());
+    assertEquals(TWO.members(), bench.shardState().tables().electorate().members());
+    assertEquals(ballot, bench.shardState().tables().barrier());
   }
 }

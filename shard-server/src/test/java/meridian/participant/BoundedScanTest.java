@@ -59,9 +59,9 @@ class BoundedScanTest {
   }
 
   private void fill(int keys, Timestamp ts, Optional<Value> value) {
-    var version = new Version(ts, bench.ledger().slot(), value);
+    var version = new Version(ts, bench.shardState().slot(), value);
     for (int i = 0; i < keys; i++) {
-      bench.ledger().versions().put(Key.utf8("b" + i), version);
+      bench.shardState().versions().put(Key.utf8("b" + i), version);
     }
   }
 

@@ -41,7 +41,7 @@ class DecidingTest {
   private final LeaderBench bench = new LeaderBench();
 
   private Optional<Value> value(String key) {
-    return bench.ledger().latest(Key.utf8(key)).flatMap(v -> v.value());
+    return bench.shardState().latest(Key.utf8(key)).flatMap(v -> v.value());
   }
 
   // ---- G1, G2
@@ -160,7 +160,7 @@ class DecidingTest {
             assertTrue(report.contains(second.toString()), report);
           }
           bench.chooseAll();
-          assertEquals(first, bench.ledger().versions().outcome(txn).orElseThrow().decision());
+          assertEquals(first, bench.shardState().versions().outcome(txn).orElseThrow().decision());
         });
   }
 

@@ -130,7 +130,7 @@ class FastVoteTest {
     bench.accept(
         ballot, new Command.Collect(Timestamp.ZERO, new TreeMap<>(), slot, Timestamp.ZERO));
     bench.leadAgain();
-    assertEquals(0, bench.ledger().horizonSlot());
+    assertEquals(0, bench.shardState().horizonSlot());
     TxnPart part = bench.part(bench.txn(), List.of(early), put("e", "1"));
     bench.prepareFast(part);
     assertEquals(
@@ -183,7 +183,7 @@ class FastVoteTest {
     bench.chooseAll();
     assertEquals(
         new Decision.Commit(part.ts()),
-        bench.ledger().versions().outcome(part.txn()).orElseThrow().decision());
+        bench.shardState().versions().outcome(part.txn()).orElseThrow().decision());
   }
 
   // ---- E1 to E4, P4

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import meridian.ledger.Ledger;
-import meridian.ledger.VersionStore;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.LogEntry;
@@ -18,6 +16,8 @@ import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
 import meridian.storage.Tables;
 import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
@@ -30,12 +30,12 @@ class HorizonTest {
   private static final long HOUR_MILLIS = 60 * MINUTE_MILLIS;
   private static final Timestamp START = Timestamp.ofMillis(1_800_000_000_000L);
 
-  private final Ledger ledger =
-      new Ledger(
+  private final ShardState shardState =
+      new ShardState(
           SHARD,
           new VersionStore(SHARD, new MemoryDisk(new StoredRecords()).openState()),
           Tables.empty());
-  private final Horizon horizon = new Horizon(Settings.DEFAULT, ledger);
+  private final Horizon horizon = new Horizon(Settings.DEFAULT, shardState);
 
   @Test
   void aReaderThatStaysAQuarterOfAnHourBehindHoldsNoMoreThanThat() {
@@ -59,7 +59,7 @@ class HorizonTest {
       Now now = new Now(1_000 * passed, 1_000 * clock.millis());
       apply(horizon.collect(Timestamp.ZERO, new TreeMap<>(), clock, now));
       horizon.applied(now);
-      assertEquals(passed > resumed + 30_000, ledger.horizon().isAfter(START));
+      assertEquals(passed > resumed + 30_000, shardState.horizon().isAfter(START));
     }
   }
 
@@ -75,12 +75,12 @@ class HorizonTest {
       apply(horizon.collect(Timestamp.ZERO, new TreeMap<>(), clock, now));
       Timestamp owed =
           Timestamp.max(read.apply(clock), clock.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX));
-      assertFalse(ledger.horizon().isAfter(owed));
+      assertFalse(shardState.horizon().isAfter(owed));
     }
-    return START.millis() + millis - ledger.horizon().millis();
+    return START.millis() + millis - shardState.horizon().millis();
   }
 
   private void apply(Command command) {
-    ledger.apply(new LogEntry(ledger.slot() + 1, Ballot.ZERO, command));
+    shardState.apply(new LogEntry(shardState.slot() + 1, Ballot.ZERO, command));
   }
 }

@@ -20,9 +20,9 @@ import meridian.log.Configuration;
 import meridian.log.Decision;
 import meridian.log.Electorate;
 import meridian.model.BatchedProgram;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -48,13 +48,13 @@ class InheritedKeysTest {
   /// Accepts the merge as a follower, and applies only its plan.
   private Ballot inherit(Timestamp cutoff) {
     List<ShardMap.Shard> first = LAYOUT.map().shards();
-    var left = ShardMap.Shard.heir(new ShardId(3), List.of(PEER)).with(KeyRange.of(Key.EMPTY, G));
-    var plan = new Cessions.Plan(left.id(), SHARD, left.range(), List.of());
+    var left = ShardMap.Shard.target(new ShardId(3), List.of(PEER)).with(KeyRange.of(Key.EMPTY, G));
+    var plan = new Migrations.Plan(left.id(), SHARD, left.range(), List.of());
     ShardMap planned =
         ShardMap.of(
             2,
             List.of(left, first.getFirst().with(KeyRange.of(G, Key.utf8("m"))), first.getLast()),
-            new Cessions(0, List.of(), Optional.of(plan)));
+            new Migrations(0, List.of(), Optional.of(plan)));
     Ballot ballot = bench.follow(PEER, new Electorate(List.of(PEER, SELF)));
     bench.accept(ballot, new Command.Remap(planned));
     bench.choose(ballot, bench.log().slotLast());
@@ -83,7 +83,7 @@ class InheritedKeysTest {
   }
 
   private Value a() {
-    return bench.ledger().latest(A).orElseThrow().value().orElseThrow();
+    return bench.shardState().latest(A).orElseThrow().value().orElseThrow();
   }
 
   @Test
@@ -126,7 +126,7 @@ class InheritedKeysTest {
 
   /// The rebuilt shard may have committed it, so a NO would be as wrong as a YES.
   @Test
-  void anHeirCastsNoVoteOnATransactionFromBeforeTheCutoff() {
+  void aTargetCastsNoVoteOnATransactionFromBeforeTheCutoff() {
     TxnId txn = bench.txn();
     leadWithCutoff(txn.begin());
     bench.prepare(bench.part(txn, List.of(SHARD), List.of(), new Write.Add(A, 1)));
@@ -135,20 +135,20 @@ class InheritedKeysTest {
 
   /// After a restart, its state may be from before its first plan, when `p` was not its key.
   @Test
-  void anHeirObeysACutoffThatItHasNotApplied() {
+  void aTargetObeysACutoffThatItHasNotApplied() {
     TxnId txn = bench.txn();
     Key cut = Key.utf8("t");
-    var left = ShardMap.Shard.heir(ELSEWHERE, List.of(PEER)).with(KeyRange.of(Key.EMPTY, cut));
-    var heir = LAYOUT.map().shards().getFirst().with(KeyRange.from(cut));
-    var plan = new Cessions.Plan(ELSEWHERE, SHARD, left.range(), List.of());
+    var left = ShardMap.Shard.target(ELSEWHERE, List.of(PEER)).with(KeyRange.of(Key.EMPTY, cut));
+    var target = LAYOUT.map().shards().getFirst().with(KeyRange.from(cut));
+    var plan = new Migrations.Plan(ELSEWHERE, SHARD, left.range(), List.of());
     ShardMap planned =
-        ShardMap.of(2, List.of(left, heir), new Cessions(0, List.of(), Optional.of(plan)));
+        ShardMap.of(2, List.of(left, target), new Migrations(0, List.of(), Optional.of(plan)));
     Ballot ballot = bench.follow(PEER, Electorate.EMPTY);
     bench.accept(ballot, new Command.Remap(planned));
     bench.accept(ballot, new Command.Remap(planned.ceded(txn.begin())));
     bench.restart();
     bench.leadAgain();
-    assertEquals(Optional.empty(), bench.ledger().ownership().keys());
+    assertEquals(Optional.empty(), bench.shardState().ownership().keys());
     bench.prepare(bench.part(txn, List.of(SHARD), List.of(), put("p", "1")));
     assertEquals(List.of(), bench.about(txn));
   }
@@ -164,7 +164,7 @@ class InheritedKeysTest {
   }
 
   @Test
-  void anHeirRefusesABatchWithAProgramFromBeforeTheCutoff() {
+  void aTargetRefusesABatchWithAProgramFromBeforeTheCutoff() {
     TxnId txn = bench.txn();
     leadWithCutoff(txn.begin());
     TxnPart part = batch(increment(txn, "a"));

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
@@ -25,6 +24,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.paxos.PaxosMessage;
 import meridian.sim.Exhaustive;
+import meridian.state.StateMessage;
 import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
 
@@ -99,7 +99,7 @@ class KeptVoteTest {
   /// The leader sends a snapshot in which a transaction is prepared.
   private static void restoreWith(LeaderBench bench, Ballot ballot, TxnPart part) {
     long slot = bench.log().slotLast() + 1;
-    Tables now = bench.ledger().tables();
+    Tables now = bench.shardState().tables();
     Tables then =
         new Tables(
             slot,
@@ -108,7 +108,7 @@ class KeptVoteTest {
             TWO,
             List.of(new Tables.Prepared(slot, part, part.ts())),
             now.floors(),
-            now.tsLimit(),
+            now.closedTimestamp(),
             part.ts(),
             now.watermark(),
             now.resolved(),
@@ -122,7 +122,7 @@ class KeptVoteTest {
         PEER,
         new StateMessage.SnapshotChunk(
             SHARD, ballot, slot, from, slot, List.of(), List.of(), Optional.empty()));
-    assertEquals(slot, bench.ledger().slot());
+    assertEquals(slot, bench.shardState().slot());
   }
 
   /// A promise shows the votes; the disk held them before.

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import meridian.ledger.Ledger;
-import meridian.ledger.VersionStore;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Command.Import.Row;
@@ -16,6 +14,8 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
 import meridian.storage.RacingFlush;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
@@ -34,16 +34,16 @@ class KeyCopyTest {
       StateStore store = new MemoryDisk(new StoredRecords()).openState();
       RacingFlush racing = new RacingFlush(store);
       VersionStore versions = new VersionStore(SHARD, racing.reader());
-      Ledger ledger = new Ledger(SHARD, versions, Tables.empty());
-      write(ledger, row("deleted", 10, "old"), live.getFirst(), row("rewritten", 10, "old"));
-      write(ledger, deletion("deleted", 20), deletion("rewritten", 20));
-      write(ledger, live.getLast());
-      store.flush(versions.flush(ledger.tables()));
+      ShardState shardState = new ShardState(SHARD, versions, Tables.empty());
+      write(shardState, row("deleted", 10, "old"), live.getFirst(), row("rewritten", 10, "old"));
+      write(shardState, deletion("deleted", 20), deletion("rewritten", 20));
+      write(shardState, live.getLast());
+      store.flush(versions.flush(shardState.tables()));
       versions.flushed();
-      apply(ledger, new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 2, new Timestamp(20)));
+      apply(shardState, new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 2, new Timestamp(20)));
 
-      racing.endAfter(reads, versions.flush(ledger.tables()));
-      assertEquals(live, new KeyCopy(ledger, KeyRange.ALL).next().rows(), reads + " reads");
+      racing.endAfter(reads, versions.flush(shardState.tables()));
+      assertEquals(live, new KeyCopy(shardState, KeyRange.ALL).next().rows(), reads + " reads");
     }
   }
 
@@ -55,11 +55,11 @@ class KeyCopyTest {
     return new Row(Key.utf8(key), new Timestamp(ts), Optional.empty());
   }
 
-  private static void write(Ledger ledger, Row... rows) {
-    apply(ledger, new Command.Import(List.of(rows), Timestamp.ZERO));
+  private static void write(ShardState shardState, Row... rows) {
+    apply(shardState, new Command.Import(List.of(rows), Timestamp.ZERO));
   }
 
-  private static void apply(Ledger ledger, Command command) {
-    ledger.apply(new LogEntry(ledger.slot() + 1, Ballot.ZERO, command));
+  private static void apply(ShardState shardState, Command command) {
+    shardState.apply(new LogEntry(shardState.slot() + 1, Ballot.ZERO, command));
   }
 }

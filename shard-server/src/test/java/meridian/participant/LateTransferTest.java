@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.state.StateMessage;
 import meridian.storage.Tables;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class LateTransferTest {
   void aLeaderTakesNoPieceAndGoesOnVoting() {
     LeaderBench twin = new LeaderBench();
     twin.prepared(twin.txn(), List.of(), put("a", "1"));
-    Tables offered = twin.ledger().tables();
+    Tables offered = twin.shardState().tables();
 
     LeaderBench bench = new LeaderBench();
     bench.prepare(bench.part(bench.txn(), List.of(), put("a", "1")));
@@ -40,6 +40,7 @@ class LateTransferTest {
     bench.prepare(bench.part(bench.txn(), List.of(SHARD), List.of(), put("b", "2")));
     bench.chooseAll();
     assertEquals(
-        Optional.of(Value.utf8("2")), bench.ledger().latest(Key.utf8("b")).flatMap(Version::value));
+        Optional.of(Value.utf8("2")),
+        bench.shardState().latest(Key.utf8("b")).flatMap(Version::value));
   }
 }

@@ -13,7 +13,6 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Configuration;
@@ -49,6 +48,7 @@ import meridian.shard.ShardReplica;
 import meridian.shard.Tuning;
 import meridian.sim.DurableLog;
 import meridian.sim.DurableLogs;
+import meridian.state.ShardState;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
@@ -159,8 +159,8 @@ public final class LeaderBench {
     return node.replica(SHARD).orElseThrow();
   }
 
-  public Ledger ledger() {
-    return replica().ledger();
+  public ShardState shardState() {
+    return replica().shardState();
   }
 
   public Log log() {
@@ -386,11 +386,11 @@ public final class LeaderBench {
   }
 
   public Observed sees(String key) {
-    return new Observed(KeyRange.point(Key.utf8(key)), ledger().slot());
+    return new Observed(KeyRange.point(Key.utf8(key)), shardState().slot());
   }
 
   public Observed sees(String first, String end) {
-    return new Observed(KeyRange.of(Key.utf8(first), Key.utf8(end)), ledger().slot());
+    return new Observed(KeyRange.of(Key.utf8(first), Key.utf8(end)), shardState().slot());
   }
 
   public void prepare(TxnPart part) {
@@ -411,7 +411,7 @@ public final class LeaderBench {
     TxnPart part = part(txn, reads, writes);
     prepare(part);
     chooseAll();
-    assertTrue(ledger().prepared().containsKey(txn), () -> txn + " is not prepared: " + sent);
+    assertTrue(shardState().prepared().containsKey(txn), () -> txn + " is not prepared: " + sent);
     return part;
   }
 

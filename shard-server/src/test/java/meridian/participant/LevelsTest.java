@@ -89,7 +89,7 @@ class LevelsTest {
     Timestamp horizon = bench.clock();
     LogEntry collect =
         new LogEntry(
-            bench.ledger().slot() + 1,
+            bench.shardState().slot() + 1,
             bench.ballot(),
             new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 1, horizon));
     bench.replica().participant().apply(collect, new Now(0, 0), new Effects());

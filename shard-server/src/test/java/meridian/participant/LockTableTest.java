@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import meridian.ledger.Floors;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
@@ -18,6 +17,7 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.sim.Exhaustive;
+import meridian.state.Floors;
 import org.junit.jupiter.api.Test;
 
 /// Conflicts against their definition, over all small read and write sets (rule L5).

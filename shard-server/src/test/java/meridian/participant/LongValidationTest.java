@@ -41,9 +41,9 @@ class LongValidationTest {
   private final TxnId older = bench.txn();
 
   LongValidationTest() {
-    var deleted = new Version(bench.written("a", "1"), bench.ledger().slot(), Optional.empty());
+    var deleted = new Version(bench.written("a", "1"), bench.shardState().slot(), Optional.empty());
     for (int i = 0; i < 2 * ScanBudget.KEYS_MAX + 5; i++) {
-      bench.ledger().versions().put(Key.utf8("c" + i), deleted);
+      bench.shardState().versions().put(Key.utf8("c" + i), deleted);
     }
   }
 
@@ -136,11 +136,11 @@ class LongValidationTest {
   /// A deletion in the rest of the range may have been collected.
   @Test
   void aHorizonThatPassesTheReadBetweenStepsRefusesIt() {
-    Tail tail = new Tail(bench.ledger());
+    Tail tail = new Tail(bench.shardState());
     TxnPart scan = scan();
     RangeValidation ranges = new RangeValidation(scan, Budgets.DEFAULT);
     assertEquals(Optional.empty(), Validation.step(scan, ranges, tail));
-    long slot = bench.ledger().slot() + 1;
+    long slot = bench.shardState().slot() + 1;
     var collect = new Command.Collect(Timestamp.ZERO, new TreeMap<>(), slot, Timestamp.ZERO);
     tail.appended(new LogEntry(slot, bench.ballot(), collect));
     assertEquals(
@@ -176,7 +176,7 @@ class LongValidationTest {
     bench.prepare(scan);
     bench.prepare(program(older, older, List.of(SHARD), true));
     bench.chooseAll();
-    assertTrue(bench.ledger().latest(Key.utf8("b")).isPresent());
+    assertTrue(bench.shardState().latest(Key.utf8("b")).isPresent());
     assertEquals(Optional.of(AbortReason.Kind.READ_CONFLICT), refusal(scan));
   }
 

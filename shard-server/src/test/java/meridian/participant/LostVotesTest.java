@@ -60,7 +60,7 @@ class LostVotesTest {
     ShardMap first = LAYOUT.map();
     bench.learnRebuilt(
         ShardMap.of(
-            5, first.all().stream().map(s -> s.with(List.of(SELF))).toList(), first.cessions()));
+            5, first.all().stream().map(s -> s.with(List.of(SELF))).toList(), first.migrations()));
   }
 
   /// Adds one to `a`.
@@ -86,11 +86,11 @@ class LostVotesTest {
   }
 
   private Decision outcome(TxnPart part) {
-    return bench.ledger().versions().outcome(part.txn()).orElseThrow().decision();
+    return bench.shardState().versions().outcome(part.txn()).orElseThrow().decision();
   }
 
   private String a() {
-    return bench.ledger().latest(A).orElseThrow().value().orElseThrow().toUtf8();
+    return bench.shardState().latest(A).orElseThrow().value().orElseThrow().toUtf8();
   }
 
   @Test
@@ -216,7 +216,7 @@ class LostVotesTest {
   void aSnapshotFromBeforeEndsWithoutTheDirectory() {
     Timestamp before = bench.clock();
     leadAlone();
-    assertTrue(before.isBefore(bench.ledger().horizon()));
+    assertTrue(before.isBefore(bench.shardState().horizon()));
   }
 
   private void readAsOf(Timestamp at) {
@@ -256,7 +256,7 @@ class LostVotesTest {
     bench.useNoFeatures();
     rebuild();
     Observed read = read();
-    assertEquals(bench.ledger().slot(), read.slot());
+    assertEquals(bench.shardState().slot(), read.slot());
     assertTrue(passes(read));
   }
 }

@@ -73,12 +73,12 @@ class ProgramVoteTest {
   }
 
   private Optional<String> a() {
-    return bench.ledger().latest(A).flatMap(version -> version.value()).map(Value::toUtf8);
+    return bench.shardState().latest(A).flatMap(version -> version.value()).map(Value::toUtf8);
   }
 
   private Optional<ProgramEnd> end(TxnId program) {
     return bench
-        .ledger()
+        .shardState()
         .versions()
         .outcome(program)
         .map(TxnRecord::decision)
@@ -154,7 +154,7 @@ class ProgramVoteTest {
     bench.prepare(part);
     bench.chooseAll();
     bench.votes();
-    bench.ledger().pieceTogether(bench.ledger().slot() + 1);
+    bench.shardState().pieceTogether(bench.shardState().slot() + 1);
     bench.prepare(part);
     bench.ask(
         new ParticipantMessage.QueryOrFence(SHARD, part.txn(), BOTH, Participant.COORDINATOR));
@@ -176,8 +176,8 @@ class ProgramVoteTest {
     TxnPart part = batch(bench.txn(), BOTH, program(bench.txn(), BOTH));
     bench.accept(ballot, new Command.Prepare(part, part.ts()));
     bench.choose(ballot, bench.log().slotLast());
-    assertTrue(bench.ledger().prepared().containsKey(part.txn()));
-    bench.ledger().pieceTogether(bench.ledger().slot() + 1);
+    assertTrue(bench.shardState().prepared().containsKey(part.txn()));
+    bench.shardState().pieceTogether(bench.shardState().slot() + 1);
     bench.votes();
     bench.prepareFast(part);
     assertEquals(List.of(), bench.votes());
@@ -210,7 +210,7 @@ class ProgramVoteTest {
   }
 
   private Decision decision(TxnId txn) {
-    return bench.ledger().versions().outcome(txn).orElseThrow().decision();
+    return bench.shardState().versions().outcome(txn).orElseThrow().decision();
   }
 
   /// Q4: what a shard says of itself.
@@ -221,11 +221,11 @@ class ProgramVoteTest {
     Timestamp ts = bench.ts(undecided);
     bench.pass(5_000_000);
     bench.chooseAll();
-    assertTrue(bench.ledger().tsLimit().isAfter(ts), "the past was not closed");
-    assertTrue(bench.ledger().closedThrough().isBefore(ts));
+    assertTrue(bench.shardState().closedTimestamp().isAfter(ts), "the past was not closed");
+    assertTrue(bench.shardState().closedThrough().isBefore(ts));
     bench.commit(undecided, ts);
     bench.chooseAll();
-    assertEquals(bench.ledger().tsLimit(), bench.ledger().closedThrough());
+    assertEquals(bench.shardState().closedTimestamp(), bench.shardState().closedThrough());
   }
 
   // ---- Q5
@@ -350,7 +350,7 @@ class ProgramVoteTest {
     TxnId program = bench.txn();
     bench.prepare(batch(bench.txn(), BOTH, program(program, BOTH)));
     bench.chooseAll();
-    while (bench.ledger().watermark().isBefore(program.begin())) {
+    while (bench.shardState().watermark().isBefore(program.begin())) {
       bench.skip(10_000_000);
       bench.tick();
       bench.chooseAll();

@@ -96,7 +96,8 @@ class SnapshotReadTest {
     read(written);
     assertEquals(0, replies());
     bench.pass(1_000_000);
-    assertTrue(bench.log().get(bench.log().slotLast()).command() instanceof Command.TsLimit);
+    assertTrue(
+        bench.log().get(bench.log().slotLast()).command() instanceof Command.ClosedTimestamp);
     assertEquals(0, replies(), "a limit that is not chosen");
     bench.chooseAll();
     assertEquals(List.of("a=1"), rows());
@@ -107,7 +108,7 @@ class SnapshotReadTest {
     Timestamp now = bench.clock();
     read(now, Reading.Mode.LEADER, "a", "d");
     bench.tick();
-    var limit = (Command.TsLimit) bench.log().get(bench.log().slotLast()).command();
+    var limit = (Command.ClosedTimestamp) bench.log().get(bench.log().slotLast()).command();
     assertEquals(now, limit.limit());
     bench.chooseAll();
     assertEquals(1, replies());
@@ -200,7 +201,7 @@ class SnapshotReadTest {
     Timestamp horizon = written.plusMillis(1);
     LogEntry collect =
         new LogEntry(
-            bench.ledger().slot() + 1,
+            bench.shardState().slot() + 1,
             bench.ballot(),
             new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 1, horizon));
     bench.replica().participant().apply(collect, new Now(0, 0), new Effects());
@@ -216,7 +217,7 @@ class SnapshotReadTest {
     for (int i = 0; i < 20; i++) {
       bench.pass(400_000);
       bench.chooseAll();
-      long lag = bench.clock().millis() - bench.ledger().tsLimit().millis();
+      long lag = bench.clock().millis() - bench.shardState().closedTimestamp().millis();
       assertTrue(lag <= 800, () -> "closed " + lag + " ms ago");
       assertTrue(lag >= Settings.DEFAULT.closedLagMillis(), () -> "closed " + lag + " ms ago");
     }
@@ -257,11 +258,11 @@ class SnapshotReadTest {
   void aSnapshotWaitsWhileTheStateIsBeingPiecedTogether() {
     Timestamp written = bench.written("a", "1");
     read(written);
-    bench.ledger().pieceTogether(bench.ledger().slot() + 3);
+    bench.shardState().pieceTogether(bench.shardState().slot() + 3);
     bench.pass(400_000);
     bench.chooseAll();
-    assertFalse(written.isAfter(bench.ledger().tsLimit()));
-    assertFalse(bench.ledger().isWhole());
+    assertFalse(written.isAfter(bench.shardState().closedTimestamp()));
+    assertFalse(bench.shardState().isWhole());
     assertEquals(0, replies());
     bench.pass(2_000_000);
     bench.chooseAll();
@@ -272,7 +273,7 @@ class SnapshotReadTest {
   void aSnapshotWaitsInVainForFiveSecondsAtMost() {
     bench.prepared(bench.txn(), List.of(), put("b", "1"));
     close();
-    read(bench.ledger().tsLimit());
+    read(bench.shardState().closedTimestamp());
     bench.pass(6_000_000);
     assertEquals(1, bench.take(CoordinatorMessage.ReadRefused.class).size());
   }

@@ -237,7 +237,7 @@ class StrictReadTest {
 
   /// S5: the next leader must not give a later write a timestamp below what was shown together.
   @Test
-  void aStrictReadOfSeveralKeysIsStrongOnlyUnderAChosenTsLimit() {
+  void aStrictReadOfSeveralKeysIsStrongOnlyUnderAChosenClosedTimestamp() {
     bench.written("a", "1");
     bench.written("b", "1");
     read(Reading.Mode.STRICT, range("a", "c", 0, false));
@@ -246,7 +246,7 @@ class StrictReadTest {
 
     bench.pass(1_000);
     assertTrue(
-        bench.log().get(bench.log().slotLast()).command() instanceof Command.TsLimit,
+        bench.log().get(bench.log().slotLast()).command() instanceof Command.ClosedTimestamp,
         "nobody logs the limit that is wanted");
     assertEquals(List.of(), replies(), "a limit that is not chosen");
 
@@ -338,12 +338,12 @@ class StrictReadTest {
 
   /// K2.
   @Test
-  void aTsLimitTrailsTheClockAndEveryLaterWriteIsAboveIt() {
+  void aClosedTimestampTrailsTheClockAndEveryLaterWriteIsAboveIt() {
     bench.written("a", "1");
     read(Reading.Mode.STRICT, range("a", "c", 0, false));
     bench.confirm();
     bench.pass(2_000_000);
-    var limit = (Command.TsLimit) bench.log().get(bench.log().slotLast()).command();
+    var limit = (Command.ClosedTimestamp) bench.log().get(bench.log().slotLast()).command();
     long lag = Settings.DEFAULT.closedLagMillis();
     assertFalse(limit.limit().isAfter(bench.clock().minusMillis(lag)));
 
@@ -391,7 +391,7 @@ class StrictReadTest {
   @Test
   void aReadNearByShowsOnlyWhatIsAppliedAndSaysAsOfWhichSlot() {
     bench.written("a", "1");
-    long slot = bench.ledger().slot();
+    long slot = bench.shardState().slot();
     bench.prepare(bench.part(bench.txn(), List.of(SHARD), List.of(), put("a", "2")));
     read(Reading.Mode.NEAREST, point("a"));
     var reply = reply();

@@ -45,8 +45,9 @@ class UnappliedCopiesTest {
   @Test
   void aRepeatOfAnUnappliedCopyIsLeftOut() {
     var bench = new LeaderBench(Settings.DEFAULT, LeaderBench.FAST);
-    var tail = new Tail(bench.ledger());
-    tail.appended(new LogEntry(bench.ledger().slot() + 1, bench.ledger().barrier(), copy(2, 5)));
+    var tail = new Tail(bench.shardState());
+    tail.appended(
+        new LogEntry(bench.shardState().slot() + 1, bench.shardState().barrier(), copy(2, 5)));
     assertEquals(List.of(), tail.withoutRepeats(copy(1, 3)).rows());
     assertEquals(List.of(), tail.withoutRepeats(copy(2, 5)).rows());
     assertEquals(copy(3, 7), tail.withoutRepeats(copy(3, 7)));

@@ -295,7 +295,7 @@ class VotingTest {
     assertEquals(
         5,
         bench
-            .ledger()
+            .shardState()
             .latest(Key.utf8("k"))
             .orElseThrow()
             .value()

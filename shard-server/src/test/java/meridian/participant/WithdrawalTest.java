@@ -15,37 +15,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ownership;
 import meridian.log.Command;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.paxos.PaxosMessage;
+import meridian.state.Ownership;
 import org.junit.jupiter.api.Test;
 
 /// A shard gives up a planned split or merge (rules H10, H11).
 class WithdrawalTest {
-  private static final ShardId HEIR = new ShardId(3);
+  private static final ShardId TARGET = new ShardId(3);
   private static final KeyRange KEYS = KeyRange.of(Key.utf8("g"), Key.utf8("m"));
 
-  private static final Cessions.Plan MERGE =
-      new Cessions.Plan(SHARD, ELSEWHERE, LAYOUT.map().shards().getFirst().range(), List.of());
+  private static final Migrations.Plan MERGE =
+      new Migrations.Plan(SHARD, ELSEWHERE, LAYOUT.map().shards().getFirst().range(), List.of());
 
   private final LeaderBench bench = new LeaderBench();
 
-  private static ShardMap plan(long epoch, Cessions.Withdrawal terms) {
+  private static ShardMap plan(long epoch, Migrations.Withdrawal terms) {
     ShardMap planned =
-        LAYOUT.map().planning(new Cessions.Plan(SHARD, HEIR, KEYS, List.of(PEER), terms));
-    return ShardMap.of(epoch, planned.all(), planned.cessions());
+        LAYOUT.map().planning(new Migrations.Plan(SHARD, TARGET, KEYS, List.of(PEER), terms));
+    return ShardMap.of(epoch, planned.all(), planned.migrations());
   }
 
-  /// The heir takes nothing meanwhile, as when its disk is full.
+  /// The target takes nothing meanwhile, as when its disk is full.
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i += 10) {
       bench.skip(10_000_000);
@@ -55,112 +55,112 @@ class WithdrawalTest {
   }
 
   private ShardMap logged() {
-    return bench.ledger().map().orElseThrow();
+    return bench.shardState().map().orElseThrow();
   }
 
   @Test
   void aStalledSplitIsWithdrawnAndVersionsAreCollectedAgain() {
     bench.written("h", "1");
-    bench.learn(plan(2, Cessions.Withdrawal.IF_STALLED));
+    bench.learn(plan(2, Migrations.Withdrawal.IF_STALLED));
     pass(80);
-    assertTrue(logged().cessions().plan().isPresent());
+    assertTrue(logged().migrations().plan().isPresent());
     pass(220);
     assertEquals(LAYOUT.map().all(), logged().all());
-    assertTrue(bench.ledger().horizonSlot() > 0);
-    assertEquals(List.of(), bench.take(ParticipantMessage.KeysCeded.class));
+    assertTrue(bench.shardState().horizonSlot() > 0);
+    assertEquals(List.of(), bench.take(ParticipantMessage.KeysMigrated.class));
   }
 
   @Test
   void aSplitThatEarlierReleasesTakePartInIsNeverWithdrawn() {
-    bench.learn(plan(2, Cessions.Withdrawal.NEVER));
+    bench.learn(plan(2, Migrations.Withdrawal.NEVER));
     pass(300);
-    assertTrue(logged().cessions().plan().isPresent());
+    assertTrue(logged().migrations().plan().isPresent());
   }
 
   @Test
   void anOperatorsRequestOpensClosedKeysAgain() {
     bench.prepared(bench.txn(), List.of(), put("h", "1"));
-    bench.learn(plan(2, Cessions.Withdrawal.IF_STALLED));
+    bench.learn(plan(2, Migrations.Withdrawal.IF_STALLED));
     bench.tick();
     bench.chooseAll();
     bench.tick();
     long id = bench.takeOne(ParticipantMessage.CopyKeys.class).id();
-    bench.from(PEER, new ParticipantMessage.HeirReply(SHARD, id, true, PEER));
+    bench.from(PEER, new ParticipantMessage.TargetReply(SHARD, id, true, PEER));
     bench.pass(60_000);
     TxnPart early = bench.part(bench.txn(), List.of(), put("i", "1"));
     bench.prepare(early);
     assertEquals(Optional.of(Voter.MOVING), bench.refusal(early.txn()));
 
-    bench.learn(plan(3, Cessions.Withdrawal.REQUESTED));
+    bench.learn(plan(3, Migrations.Withdrawal.REQUESTED));
     bench.pass(60_000);
     bench.chooseAll();
-    assertTrue(logged().isDissolved(HEIR));
+    assertTrue(logged().isDissolved(TARGET));
     bench.prepared(bench.txn(), List.of(), put("i", "1"));
   }
 
-  /// The shard was rebuilt from a replica that has the plan and lacks the cession (rule N9). A
+  /// The shard was rebuilt from a replica that has the plan and lacks the migration (rule N9). A
   /// starting server goes by its logs until it has read its map.
   @Test
-  void aRebuiltShardDoesNotWithdrawACessionThatItHasLost() {
-    ShardMap planned = plan(2, Cessions.Withdrawal.IF_STALLED);
+  void aRebuiltShardDoesNotWithdrawAMigrationThatItHasLost() {
+    ShardMap planned = plan(2, Migrations.Withdrawal.IF_STALLED);
     ShardMap made = planned.ceded(bench.clock());
-    Configuration heirs = Configuration.founding(List.of(PEER, SELF));
+    Configuration targets = Configuration.founding(List.of(PEER, SELF));
     bench.learn(planned);
-    bench.from(PEER, new PaxosMessage.Members(HEIR, KEYS, 1, heirs, PaxosMessage.Wish.KEEP));
+    bench.from(PEER, new PaxosMessage.Members(TARGET, KEYS, 1, targets, PaxosMessage.Wish.KEEP));
     pass(10);
-    bench.learn(ShardMap.of(3, made.all(), made.cessions()));
+    bench.learn(ShardMap.of(3, made.all(), made.migrations()));
     pass(300);
 
     bench.restart();
     bench.tick();
-    bench.from(PEER, new PaxosMessage.AskStanding(HEIR, 1));
-    assertEquals(1, bench.take(PaxosMessage.Standing.class).size(), "the heir is erased");
+    bench.from(PEER, new PaxosMessage.AskStanding(TARGET, 1));
+    assertEquals(1, bench.take(PaxosMessage.Standing.class).size(), "the target is erased");
   }
 
   @Test
   void aRebuiltShardRepeatsAWithdrawalThatItHasLost() {
-    ShardMap planned = plan(2, Cessions.Withdrawal.IF_STALLED);
+    ShardMap planned = plan(2, Migrations.Withdrawal.IF_STALLED);
     bench.learn(planned);
     pass(10);
     bench.learn(planned.withdrawn());
     pass(300);
-    assertTrue(logged().isDissolved(HEIR));
+    assertTrue(logged().isDissolved(TARGET));
   }
 
   @Test
-  void theNumberOfAWithdrawnHeirIsNotUsedAgain() {
-    ShardMap planned = plan(5, Cessions.Withdrawal.REQUESTED);
-    ShardMap known = planned.and(plan(2, Cessions.Withdrawal.REQUESTED).withdrawn());
-    assertTrue(known.isDissolved(HEIR));
+  void theNumberOfAWithdrawnTargetIsNotUsedAgain() {
+    ShardMap planned = plan(5, Migrations.Withdrawal.REQUESTED);
+    ShardMap known = planned.and(plan(2, Migrations.Withdrawal.REQUESTED).withdrawn());
+    assertTrue(known.isDissolved(TARGET));
     assertEquals(new ShardId(4), known.nextId());
     assertEquals(Optional.of(SHARD), known.ownerAt(Key.utf8("h"), Timestamp.ZERO));
   }
 
   @Test
   void aMergeThatEarlierReleasesTakePartInIsNeverWithdrawn() {
-    Cessions planned = LAYOUT.map().planning(MERGE).cessions();
-    assertEquals(planned, planned.with(Cessions.Withdrawal.REQUESTED));
+    Migrations planned = LAYOUT.map().planning(MERGE).migrations();
+    assertEquals(planned, planned.with(Migrations.Withdrawal.REQUESTED));
   }
 
   @Test
-  void aStalledMergeIsWithdrawnAndItsHeirIsTold() {
+  void aStalledMergeIsWithdrawnAndItsTargetIsTold() {
     bench.written("h", "1");
     ShardMap planned = LAYOUT.map().planning(MERGE);
-    bench.learn(ShardMap.of(2, planned.all(), planned.cessions().withdrawableMerge()));
+    bench.learn(ShardMap.of(2, planned.all(), planned.migrations().withdrawableMerge()));
     pass(80);
     bench.written("h", "2");
-    assertTrue(logged().cessions().plan().isPresent());
+    assertTrue(logged().migrations().plan().isPresent());
     pass(220);
     assertEquals(LAYOUT.map().all(), logged().all());
-    assertTrue(bench.ledger().horizonSlot() > 0);
-    var told = bench.take(ParticipantMessage.KeysCeded.class).getLast();
+    assertTrue(bench.shardState().horizonSlot() > 0);
+    var told = bench.take(ParticipantMessage.KeysMigrated.class).getLast();
     assertEquals(ELSEWHERE, told.shard());
     assertEquals(logged(), told.map());
     assertTrue(logged().mayHoldStaleCopies(ELSEWHERE));
     assertFalse(logged().mayHoldStaleCopies(logged().nextId()));
   }
 
-  // ---- the shard as the heir of a merge
+  // ---- the shard as the target of a merge
 
   /// The shard has the keys from `g` on, and has taken copies of so many keys before these.
   private ShardMap awaitMerge(int copies) {
@@ -170,11 +170,11 @@ class WithdrawalTest {
         ShardMap.of(
             2,
             List.of(
-                ShardMap.Shard.heir(HEIR, List.of(PEER)).with(before),
+                ShardMap.Shard.target(TARGET, List.of(PEER)).with(before),
                 first.shards().getFirst().with(KEYS),
                 first.shards().getLast()),
-            new Cessions(
-                0, List.of(), Optional.of(new Cessions.Plan(HEIR, SHARD, before, List.of()))));
+            new Migrations(
+                0, List.of(), Optional.of(new Migrations.Plan(TARGET, SHARD, before, List.of()))));
     bench.written("h", "own");
     bench.learn(planned);
     pass(10);
@@ -193,14 +193,14 @@ class WithdrawalTest {
     bench.from(
         PEER,
         new ParticipantMessage.CopyKeys(
-            SHARD, HEIR, 1, 0, new Command.Import(rows, Timestamp.ZERO)));
+            SHARD, TARGET, 1, 0, new Command.Import(rows, Timestamp.ZERO)));
     bench.chooseAll();
   }
 
   private List<String> stored() {
     List<String> values = new ArrayList<>();
     bench
-        .ledger()
+        .shardState()
         .scan(
             KeyRange.ALL,
             false,
@@ -212,36 +212,37 @@ class WithdrawalTest {
   }
 
   @Test
-  void theHeirOfAWithdrawnMergeDeletesItsCopiesAndCollectsAgain() {
+  void theTargetOfAWithdrawnMergeDeletesItsCopiesAndCollectsAgain() {
     ShardMap withdrawn = awaitMerge(2_500).withdrawn();
     pass(100);
     assertEquals(List.of("copy", "own"), stored());
-    bench.from(PEER, new ParticipantMessage.KeysCeded(SHARD, HEIR, 2, withdrawn, Timestamp.ZERO));
+    bench.from(
+        PEER, new ParticipantMessage.KeysMigrated(SHARD, TARGET, 2, withdrawn, Timestamp.ZERO));
     pass(100);
     offer(List.of("b"));
     assertEquals(List.of("own"), stored());
-    assertTrue(bench.ledger().horizonSlot() > 0);
+    assertTrue(bench.shardState().horizonSlot() > 0);
   }
 
   @Test
-  void anHeirThatWasNotToldLearnsOfTheWithdrawalFromTheMap() {
+  void aTargetThatWasNotToldLearnsOfTheWithdrawalFromTheMap() {
     ShardMap withdrawn = awaitMerge(1).withdrawn();
     var next =
-        new Cessions.Plan(
-            HEIR, withdrawn.nextId(), KeyRange.of(Key.utf8("c"), KEYS.start()), List.of(PEER));
+        new Migrations.Plan(
+            TARGET, withdrawn.nextId(), KeyRange.of(Key.utf8("c"), KEYS.start()), List.of(PEER));
     bench.learn(withdrawn.planning(next));
     pass(30);
-    assertEquals(withdrawn.cessions(), logged().cessions());
+    assertEquals(withdrawn.migrations(), logged().migrations());
     assertEquals(List.of("own"), stored());
   }
 
-  /// Only the ceding shard's message has the floor for its votes (rule H5).
+  /// Only the source shard's message has the floor for its votes (rule H5).
   @Test
-  void anHeirDoesNotTakeACessionFromTheMap() {
+  void aTargetDoesNotTakeAMigrationFromTheMap() {
     ShardMap planned = awaitMerge(1);
     bench.learn(planned.ceded(bench.clock()));
     pass(30);
-    assertEquals(planned.cessions(), logged().cessions());
+    assertEquals(planned.migrations(), logged().migrations());
     assertEquals(List.of("copy", "own"), stored());
   }
 
@@ -249,7 +250,7 @@ class WithdrawalTest {
   @Test
   void aShardThatMayHoldStaleCopiesKeepsThoseOfARunningMerge() {
     ShardMap planned = awaitMerge(1);
-    var later = new Cessions(0, List.of(), planned.cessions().plan(), 9);
+    var later = new Migrations(0, List.of(), planned.migrations().plan(), 9);
     ShardMap map = ShardMap.of(2, planned.all(), later);
     assertEquals(Optional.empty(), Ownership.of(SHARD, Optional.of(map)).abandoned());
   }

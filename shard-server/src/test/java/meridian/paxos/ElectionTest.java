@@ -236,7 +236,8 @@ class ElectionTest {
     group.beat(B, A, C);
     assertEquals(group.get(B).applied, group.get(A).applied);
     assertTrue(
-        group.get(A).applied.stream().noneMatch(e -> e.command() instanceof Command.TsLimit),
+        group.get(A).applied.stream()
+            .noneMatch(e -> e.command() instanceof Command.ClosedTimestamp),
         "what only a deposed leader had was chosen");
   }
 

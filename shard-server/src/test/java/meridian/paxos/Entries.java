@@ -29,7 +29,7 @@ public final class Entries {
   /// An entry that says nothing but where it stands and who put it there.
   static LogEntry entry(long slot, Ballot origin) {
     return new LogEntry(
-        slot, origin, new Command.TsLimit(new Timestamp(1_000 * origin.round() + slot)));
+        slot, origin, new Command.ClosedTimestamp(new Timestamp(1_000 * origin.round() + slot)));
   }
 
   static LogEntry barrier(long slot, Ballot ballot) {

@@ -190,7 +190,7 @@ final class HandGroup {
 
     long propose() {
       Effects out = new Effects();
-      long slot = replica().propose(new Command.TsLimit(new Timestamp(++proposals)), out);
+      long slot = replica().propose(new Command.ClosedTimestamp(new Timestamp(++proposals)), out);
       emit(out);
       return slot;
     }

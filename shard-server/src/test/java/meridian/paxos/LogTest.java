@@ -93,7 +93,7 @@ class LogTest {
   }
 
   @Test
-  void aRunOfEntriesKeepsToItsLimitsButIsNeverEmptyWhileThereIsAnEntry() {
+  void aRunOfEntriesKeepsToIclosedTimestampsButIsNeverEmptyWhileThereIsAnEntry() {
     Log log = new Log(2, Entries.B1, Entries.run(3, 6, Entries.B1));
     long size = log.get(3).sizeBytes();
 

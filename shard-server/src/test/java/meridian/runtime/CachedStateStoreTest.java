@@ -101,8 +101,8 @@ class CachedStateStoreTest extends StateStoreContract {
     assertEquals(2, cache.version(SHARD, KEY, Timestamp.MAX).orElseThrow().slot());
   }
 
-  /// No version in memory hides what a piece or a repair brings. The ledger skips a write that it
-  /// finds stored, and would then build on the cached version before it.
+  /// No version in memory hides what a piece or a repair brings. The shard state skips a write that
+  /// it finds stored, and would then build on the cached version before it.
   @Test
   void aPieceOrARepairShowsAsSoonAsTheStoreHasIt() {
     List<SnapshotRow> rows = flush(2).rows();

@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
-import meridian.ledger.StateMessage;
 import meridian.log.LogEntry;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// What a replica cannot apply until a repair or a majority arrives is bounded (rule M7).

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
-import meridian.ledger.StateMessage;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
@@ -21,6 +20,7 @@ import meridian.paxos.FastPath;
 import meridian.paxos.Log;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.Timing;
+import meridian.state.StateMessage;
 import meridian.storage.LogArchive;
 import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
@@ -62,7 +62,7 @@ class BusyTransferTest {
   void theLeaderContinuesWhatANearReplicaHasBegun() {
     bench.step(C, new Input.Measured(A, 100_000));
     bench.step(C, new Input.Measured(B, 500));
-    for (int i = 0; fromB().noneMatch(m -> m.sentAtSlot() == PieceSender.NOT_TO_BE_HAD); i++) {
+    for (int i = 0; fromB().noneMatch(m -> m.sentAtSlot() == SnapshotSender.NOT_TO_BE_HAD); i++) {
       assertTrue(i < 100, "B does not refuse");
       load(1);
     }
@@ -83,7 +83,7 @@ class BusyTransferTest {
             asked.ballot(),
             asked.slot(),
             asked.after(),
-            PieceSender.NOT_TO_BE_HAD,
+            SnapshotSender.NOT_TO_BE_HAD,
             List.of(),
             List.of(),
             Optional.empty());

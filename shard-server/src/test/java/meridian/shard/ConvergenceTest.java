@@ -16,8 +16,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
 import meridian.log.Decision;
 import meridian.model.Key;
 import meridian.model.NodeId;
@@ -26,6 +24,8 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
+import meridian.state.ShardState;
+import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
@@ -49,15 +49,15 @@ class ConvergenceTest {
     bench.run(500_000, A, B, C);
     bench.write(A, new Write.Delete(K), A, B);
     bench.run(4_000_000, A, B);
-    assertEquals(Optional.empty(), ledger(A).latest(K), "the deletion is not collected");
+    assertEquals(Optional.empty(), shardState(A).latest(K), "the deletion is not collected");
     Timestamp between = Timestamp.ofMicros(bench.now().wallMicros());
     bench.run(50_000, A, B);
     bench.write(A, new Write.Put(K, Value.utf8("new")), A, B);
     bench.run(50_000, A, B);
     bench.run(300_000, A, B, C);
 
-    assertTrue(ledger(C).isWhole() && !bench.fetches().isEmpty());
-    assertFalse(ledger(C).horizon().isAfter(between));
+    assertTrue(shardState(C).isWhole() && !bench.fetches().isEmpty());
+    assertFalse(shardState(C).horizon().isAfter(between));
     assertEquals(Optional.empty(), valueAt(C, K, between));
     assertEquals(Optional.of(Value.utf8("new")), valueAt(C, K, Timestamp.MAX));
   }
@@ -81,18 +81,18 @@ class ConvergenceTest {
     bench.run(500_000, A, B);
     RepairTest.damageVersionAt(bench, B, K, early);
     bench.run(5_000_000, A, B);
-    assertTrue(ledger(B).horizon().isAfter(early) && !ledger(A).horizon().isAfter(early));
+    assertTrue(shardState(B).horizon().isAfter(early) && !shardState(A).horizon().isAfter(early));
 
     bench.machines.get(A).isStuck = true; // So that B has flushed what A offers.
     bench.run(100_000, A, B);
     bench.step(C, new Input.Measured(A, 100_000));
     bench.step(C, new Input.Measured(B, 500));
     bench.run(3_000_000, A, B, C);
-    assertTrue(ledger(C).isWhole());
+    assertTrue(shardState(C).isWhole());
     assertEquals(Optional.empty(), valueAt(C, K, early), "the pieces did not come from B");
-    assertTrue(ledger(C).horizon().isAfter(early));
+    assertTrue(shardState(C).horizon().isAfter(early));
     bench.restart(C);
-    assertTrue(ledger(C).horizon().isAfter(early));
+    assertTrue(shardState(C).horizon().isAfter(early));
   }
 
   @Test
@@ -194,7 +194,7 @@ class ConvergenceTest {
 
   private boolean isSettled(NodeId node, Map.Entry<TxnId, Write> txn) {
     Optional<Decision> known =
-        ledger(node).versions().outcome(txn.getKey()).map(TxnRecord::decision);
+        shardState(node).versions().outcome(txn.getKey()).map(TxnRecord::decision);
     if (known.isPresent() && known.get() instanceof Decision.Commit commit) {
       assertEquals(null, committed.put(commit.ts(), txn.getValue()));
     }
@@ -202,19 +202,20 @@ class ConvergenceTest {
   }
 
   private boolean check(NodeId node, String where) {
-    Ledger ledger = ledger(node);
-    if (!ledger.isWhole() || ledger.horizon().isAfter(ledger.tsLimit())) {
+    ShardState shardState = shardState(node);
+    if (!shardState.isWhole() || shardState.horizon().isAfter(shardState.closedTimestamp())) {
       return false;
     }
     Map<Key, Optional<Value>> expected = new TreeMap<>();
     KEYS.forEach(key -> expected.put(key, Optional.empty()));
-    Timestamp at = ledger.horizon();
-    for (var write : committed.headMap(ledger.tsLimit(), true).entrySet()) {
+    Timestamp at = shardState.horizon();
+    for (var write : committed.headMap(shardState.closedTimestamp(), true).entrySet()) {
       if (write.getKey().isAfter(at)) {
         check(node, at, expected, where);
         at = write.getKey();
       }
-      expected.compute(write.getValue().key(), (_, old) -> Ledger.result(write.getValue(), old));
+      expected.compute(
+          write.getValue().key(), (_, old) -> ShardState.result(write.getValue(), old));
     }
     check(node, at, expected, where);
     return true;
@@ -227,17 +228,19 @@ class ConvergenceTest {
   }
 
   private Optional<Value> valueAt(NodeId node, Key key, Timestamp at) {
-    return ledger(node).versions().asOf(key, at).flatMap(Version::value);
+    return shardState(node).versions().asOf(key, at).flatMap(Version::value);
   }
 
-  private Ledger ledger(NodeId node) {
-    return bench.machines.get(node).node.replica(SHARD).orElseThrow().ledger();
+  private ShardState shardState(NodeId node) {
+    return bench.machines.get(node).node.replica(SHARD).orElseThrow().shardState();
   }
 
   private List<String> positions() {
     return ALL.stream()
-        .map(this::ledger)
-        .map(ledger -> "slot " + ledger.slot() + ", whole from " + ledger.wholeFromSlot())
+        .map(this::shardState)
+        .map(
+            shardState ->
+                "slot " + shardState.slot() + ", whole from " + shardState.wholeFromSlot())
         .toList();
   }
 }

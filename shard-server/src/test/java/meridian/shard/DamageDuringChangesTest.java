@@ -50,7 +50,8 @@ class DamageDuringChangesTest {
     bench.run(20_000_000, A, B, C);
 
     bench.write(A, "new", 1, A, B, C);
-    assertTrue(replica(A).ledger().latest(Key.utf8("new")).isPresent(), "the shard has stalled");
+    assertTrue(
+        replica(A).shardState().latest(Key.utf8("new")).isPresent(), "the shard has stalled");
     bench.catchUp(A);
   }
 

@@ -15,11 +15,10 @@ import java.util.Random;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -32,6 +31,7 @@ import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
 import meridian.shard.TransferBench.Letter;
+import meridian.state.StateMessage;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +59,7 @@ class DeposedRepairTest {
     tell(A, new ParticipantMessage.ReadRequest(SHARD, 0, 1, ranges, Reading.Mode.STRICT));
     bench.deliver(letter -> letter.from().equals(A));
     List<Letter> confirmations = bench.letters.stream().filter(l -> l.from().equals(C)).toList();
-    var plan = new Cessions.Plan(SHARD, new ShardId(2), KeyRange.from(KEY), List.of(B, C));
+    var plan = new Migrations.Plan(SHARD, new ShardId(2), KeyRange.from(KEY), List.of(B, C));
     var map = TransferBench.LAYOUT.map().planning(plan);
     var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
     List.of(B, C).forEach(node -> bench.step(node, mapped));
@@ -96,7 +96,7 @@ class DeposedRepairTest {
     bench.run(1_200_000, B, C);
     bench.write(bench.leads(B) ? B : C, new Write.Put(KEY, Value.number(5)), B, C);
     bench.run(200_000, B, C);
-    var successor = bench.machines.get(B).replica().ledger();
+    var successor = bench.machines.get(B).replica().shardState();
     assertEquals(Optional.of(Value.number(5)), successor.latest(KEY).orElseThrow().value());
     assertTrue(successor.prepared().isEmpty());
 

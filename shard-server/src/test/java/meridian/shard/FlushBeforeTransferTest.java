@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
-import meridian.ledger.StateMessage;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Write;
@@ -17,6 +16,7 @@ import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.Timing;
+import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// A transfer holds up flushes, so a replica flushes before it begins one (rule M7).

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import meridian.ledger.Ledger;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Key;
@@ -19,6 +18,7 @@ import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
+import meridian.state.ShardState;
 import meridian.storage.LogWrite;
 import meridian.storage.StateFlush;
 import org.junit.jupiter.api.Test;
@@ -59,9 +59,9 @@ class ForgottenMembersTest {
     bench.run(5_000_000, B, C);
     bench.write(bench.leads(B) ? B : C, "next", 1, B, C);
     bench.run(500_000, B, C);
-    Ledger ledger = bench.machines.get(C).replica().ledger();
-    assertTrue(ledger.latest(Key.utf8("k")).isPresent());
-    assertTrue(ledger.latest(Key.utf8("next")).isPresent());
+    ShardState shardState = bench.machines.get(C).replica().shardState();
+    assertTrue(shardState.latest(Key.utf8("k")).isPresent());
+    assertTrue(shardState.latest(Key.utf8("next")).isPresent());
   }
 
   /// The members before may hold ballots that the lost disk has promised.
@@ -137,14 +137,14 @@ class ForgottenMembersTest {
                 .withWholeFrom(before.replica().group().log().slotLast())));
     bench.restart(B);
     bench.letters.clear();
-    assertFalse(before.replica().ledger().isWhole());
+    assertFalse(before.replica().shardState().isWhole());
 
     var next = new Configuration(1, List.of(C), List.of(A, B, C));
     var told = new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, next, PaxosMessage.Wish.KEEP);
     bench.step(C, new Input.Deliver(A, Timestamp.ZERO, told));
     bench.run(15_000_000, B, C);
     assertTrue(bench.leads(C));
-    assertTrue(bench.machines.get(C).replica().ledger().latest(Key.utf8("last")).isPresent());
+    assertTrue(bench.machines.get(C).replica().shardState().latest(Key.utf8("last")).isPresent());
   }
 
   /// N10: C has acknowledged the log with its lost disk, and the next configuration needs its

@@ -61,9 +61,9 @@ class InterruptedChangeTest {
     }
     NodeId leader = nextLeader(bench).orElseThrow(() -> new AssertionError(schedule));
     bench.write(leader, "after", 1, ALL);
-    var ledger = replica(bench, leader).orElseThrow().ledger();
-    assertTrue(ledger.latest(Key.utf8("before")).isPresent(), schedule);
-    assertTrue(ledger.latest(Key.utf8("after")).isPresent(), schedule);
+    var shardState = replica(bench, leader).orElseThrow().shardState();
+    assertTrue(shardState.latest(Key.utf8("before")).isPresent(), schedule);
+    assertTrue(shardState.latest(Key.utf8("after")).isPresent(), schedule);
   }
 
   private static void order(TransferBench bench) {

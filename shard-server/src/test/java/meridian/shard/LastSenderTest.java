@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.Message;
@@ -17,6 +16,7 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// B fails while C needs the state. A leads and gets no entry chosen before that transfer ends, so
@@ -61,10 +61,10 @@ class LastSenderTest {
     assertTrue(bench.machines.get(C).disk.corruptVersion(SHARD, Key.utf8("z"), new Random(1)));
     var tables = bench.machines.get(B).state.tables(SHARD).orElseThrow();
     tell(B, C, new StateMessage.SnapshotOffer(SHARD, replica(A).replica().ballot(), tables));
-    bench.deliver(among(B, C).and(_ -> replica(C).ledger().isWhole()));
+    bench.deliver(among(B, C).and(_ -> replica(C).shardState().isWhole()));
     bench.letters.clear();
     bench.restart(C);
-    assertEquals(bench.slot(B), replica(C).ledger().wholeFromSlot());
+    assertEquals(bench.slot(B), replica(C).shardState().wholeFromSlot());
 
     assertCommitsWithoutB();
   }
@@ -132,7 +132,8 @@ class LastSenderTest {
   private void assertCommitsWithoutB() {
     bench.run(6_000_000, A, C);
     bench.write(A, "new", 1, A, C);
-    assertTrue(replica(A).ledger().latest(Key.utf8("new")).isPresent(), "the shard has stalled");
+    assertTrue(
+        replica(A).shardState().latest(Key.utf8("new")).isPresent(), "the shard has stalled");
     bench.catchUp(A);
   }
 

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.Message;
@@ -22,6 +21,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class LostDiskTest {
         .machines
         .get(node)
         .replica()
-        .ledger()
+        .shardState()
         .versions()
         .latest(KEY)
         .flatMap(Version::value);

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -26,6 +25,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Input;
+import meridian.state.ShardState;
 import org.junit.jupiter.api.Test;
 
 /// The work of a transaction does not grow with the square of its ranges, nor with the product of
@@ -46,8 +46,8 @@ class ManyRangesTest {
     assertTrue(spent.compareTo(CPU_TIME_MAX) < 0, "took " + spent);
   }
 
-  private Ledger ledger(NodeId node) {
-    return bench.machines.get(node).replica().ledger();
+  private ShardState shardState(NodeId node) {
+    return bench.machines.get(node).replica().shardState();
   }
 
   private void send(int txn, List<ShardId> shards, List<Observed> reads, List<Write> writes) {
@@ -85,7 +85,7 @@ class ManyRangesTest {
             .<Write>mapToObj(i -> new Write.Delete(Key.utf8("rows/" + (1_000_000 + i))))
             .toList();
     send(2, List.of(SHARD), List.of(), writes);
-    assertTrue(ledger(A).latest(writes.getLast().key()).isPresent());
+    assertTrue(shardState(A).latest(writes.getLast().key()).isPresent());
   }
 
   @Test
@@ -94,10 +94,10 @@ class ManyRangesTest {
         () -> {
           scanMany(List.of(SHARD));
           tick(15);
-          assertEquals(MANY, ledger(A).tables().floors().size());
+          assertEquals(MANY, shardState(A).tables().floors().size());
           writeMany();
           bench.restart(A);
-          assertEquals(MANY, ledger(A).tables().floors().size());
+          assertEquals(MANY, shardState(A).tables().floors().size());
         });
   }
 
@@ -107,7 +107,7 @@ class ManyRangesTest {
         () -> {
           scanMany(List.of(SHARD, new ShardId(2)));
           tick(15);
-          assertEquals(1, ledger(A).prepared().size());
+          assertEquals(1, shardState(A).prepared().size());
           writeMany();
         });
   }
@@ -118,7 +118,7 @@ class ManyRangesTest {
         () -> {
           scanMany(List.of(SHARD, new ShardId(2)));
           writeMany();
-          assertEquals(0, ledger(A).prepared().size());
+          assertEquals(0, shardState(A).prepared().size());
         });
   }
 }

@@ -51,7 +51,7 @@ class MemberWithoutLogTest {
   void itPromisesAndThenLeavesForGood() {
     bench.run(8_000_000, B, C, D);
     assertTrue(bench.leads(B) || bench.leads(D));
-    assertTrue(bench.machines.get(D).replica().ledger().latest(Key.utf8("k")).isPresent());
+    assertTrue(bench.machines.get(D).replica().shardState().latest(Key.utf8("k")).isPresent());
 
     tellC(B, KeyRange.ALL);
     assertFalse(bench.machines.get(C).node.replica(SHARD).isPresent());

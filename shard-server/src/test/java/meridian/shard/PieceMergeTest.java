@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.ledger.StateMessage.Cursor;
-import meridian.ledger.StateMessage.SnapshotChunk;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.state.StateMessage.Cursor;
+import meridian.state.StateMessage.SnapshotChunk;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;

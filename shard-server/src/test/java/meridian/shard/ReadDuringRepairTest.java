@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
 import meridian.log.Decision;
 import meridian.model.Key;
 import meridian.model.Message;
@@ -22,6 +21,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
 import meridian.node.Input;
+import meridian.state.StateMessage;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +45,7 @@ class ReadDuringRepairTest {
     bench.run(200_000, A, B, C);
     tell(A, B, new StateMessage.RepairFetch(SHARD, Key.utf8("b")));
     bench.run(1_200_000, A, B, C);
-    assertFalse(bench.machines.get(A).replica().ledger().isWhole());
+    assertFalse(bench.machines.get(A).replica().shardState().isWhole());
     assertEquals(List.of(), replies());
 
     bench.lost = _ -> false;

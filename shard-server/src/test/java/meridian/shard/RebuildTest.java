@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Key;
@@ -26,6 +25,7 @@ import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import meridian.storage.LogWrite;
 import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class RebuildTest {
   }
 
   private boolean has(NodeId node, String key) {
-    return replica(node).ledger().latest(Key.utf8(key)).isPresent();
+    return replica(node).shardState().latest(Key.utf8(key)).isPresent();
   }
 
   /// B applies a commit that C lacks, and is down while C goes on alone.
@@ -139,7 +139,7 @@ class RebuildTest {
       bench.deliver(among(leader, C).and(any -> bench.slot(C) == before));
       bench.letters.clear();
     }
-    assertTrue(replica(C).ledger().barrier().isAbove(replica(C).group().logBallot()));
+    assertTrue(replica(C).shardState().barrier().isAbove(replica(C).group().logBallot()));
     assertEquals(Optional.empty(), replica(C).obstacleToLeading());
   }
 
@@ -181,8 +181,8 @@ class RebuildTest {
   void aStateInPiecesIsNotCompletedFromALogThatWasNeverChosen() {
     leaveInPiecesWithLongLog();
     bench.deliver(among(A, B));
-    assertFalse(replica(A).ledger().isWhole());
-    assertTrue(replica(A).ledger().wholeFromSlot() <= replica(A).group().log().slotLast());
+    assertFalse(replica(A).shardState().isWhole());
+    assertTrue(replica(A).shardState().wholeFromSlot() <= replica(A).group().log().slotLast());
     assertTrue(replica(A).obstacleToLeading().isPresent());
 
     announce(A, rebuilt(A));
@@ -196,7 +196,7 @@ class RebuildTest {
     leaveInPiecesWithLongLog();
     announce(A, rebuilt(A));
     bench.deliver(among(A, B));
-    assertTrue(replica(A).ledger().isWhole());
+    assertTrue(replica(A).shardState().isWhole());
   }
 
   /// A's message is delayed until the rebuilt group has changed its members.
@@ -254,7 +254,8 @@ class RebuildTest {
 
     bench.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
 
-    assertEquals(1, replica(C).ledger().latest(Key.utf8("k")).orElseThrow().value().get().size());
+    assertEquals(
+        1, replica(C).shardState().latest(Key.utf8("k")).orElseThrow().value().get().size());
   }
 
   @Test
@@ -401,7 +402,8 @@ class RebuildTest {
     survivor.isStuck = false;
     bench.run(5_000_000, C);
     assertTrue(bench.leads(C));
-    assertEquals(1, replica(C).ledger().latest(Key.utf8("k")).orElseThrow().value().get().size());
+    assertEquals(
+        1, replica(C).shardState().latest(Key.utf8("k")).orElseThrow().value().get().size());
   }
 
   /// A server whose replica lags reports that it is unhealthy.
@@ -450,7 +452,7 @@ class RebuildTest {
     }
     bench.step(C, new Input.Tick());
     assertTrue(has(C, "old"));
-    assertTrue(replica(C).ledger().barrier().isBelow(replica(C).group().logBallot()));
+    assertTrue(replica(C).shardState().barrier().isBelow(replica(C).group().logBallot()));
     assertTrue(
         bench.machines.get(C).state.version(SHARD, Key.utf8("old"), Timestamp.MAX).isEmpty());
 

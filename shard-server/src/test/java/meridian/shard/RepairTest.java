@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
-import meridian.ledger.VersionStore;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.LogEntry;
@@ -38,6 +35,9 @@ import meridian.participant.Participant;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
+import meridian.state.ShardState;
+import meridian.state.StateMessage;
+import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
@@ -284,11 +284,11 @@ class RepairTest {
     bench.leaveBehind();
     var state = bench.machines.get(A).state;
     TxnId txn = state.newestOutcome(SHARD).orElseThrow();
-    var ledger =
-        new Ledger(SHARD, new VersionStore(SHARD, state), state.tables(SHARD).orElseThrow());
+    var shardState =
+        new ShardState(SHARD, new VersionStore(SHARD, state), state.tables(SHARD).orElseThrow());
     var collect = new Command.Collect(txn.begin(), new TreeMap<>(), 0, Timestamp.ZERO);
-    ledger.apply(new LogEntry(ledger.slot() + 1, Ballot.ZERO, collect));
-    Tables here = ledger.tables();
+    shardState.apply(new LogEntry(shardState.slot() + 1, Ballot.ZERO, collect));
+    Tables here = shardState.tables();
     Damage damage = new Damage(SHARD, List::of, state, 1 << 20);
     for (long behind = 0; behind <= 1; behind++) {
       var answer =
@@ -317,7 +317,7 @@ class RepairTest {
         new ParticipantMessage.QueryOrFence(SHARD, txn, List.of(SHARD), Participant.COORDINATOR);
     Predicate<TransferBench.Letter> isLate =
         letter -> letter.from().equals(B) && letter.to().equals(A);
-    Ledger ahead = bench.machines.get(B).replica().ledger();
+    ShardState ahead = bench.machines.get(B).replica().shardState();
     for (int tick = 0; tick < 10 && ahead.versions().outcome(txn).isPresent(); tick++) {
       bench.micros += 50_000;
       List.of(A, B).forEach(node -> bench.step(node, new Input.Tick()));

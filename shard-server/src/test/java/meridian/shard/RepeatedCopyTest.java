@@ -11,22 +11,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Input;
 import meridian.shard.TransferBench.Letter;
+import meridian.state.ShardState;
+import meridian.state.StateMessage;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
 
 /// The ceding leader is cut off during a split. When its links recover, its last piece arrives, and
-/// its replica of the heir needs a state transfer (rules H3, M5).
+/// its replica of the target needs a state transfer (rules H3, M5).
 class RepeatedCopyTest {
-  private static final ShardId HEIR = new ShardId(2);
+  private static final ShardId TARGET = new ShardId(2);
   private static final Key Z = Key.utf8("z");
   private static final List<NodeId> ALL = List.of(B, A, C);
   private static final Predicate<Letter> IS_PIECE =
@@ -41,7 +41,7 @@ class RepeatedCopyTest {
       bench.write(A, "n" + i, 100, A, B, C);
     }
     bench.write(A, "z", 1, A, B, C);
-    var plan = new Cessions.Plan(SHARD, HEIR, KeyRange.from(Key.utf8("m")), ALL);
+    var plan = new Migrations.Plan(SHARD, TARGET, KeyRange.from(Key.utf8("m")), ALL);
     var mapped = new Input.Mapped(TransferBench.LAYOUT.map().planning(plan), List.of(A));
     ALL.forEach(node -> bench.step(node, mapped));
     Letter late = firstPiece();
@@ -49,16 +49,16 @@ class RepeatedCopyTest {
     bench.lost = IS_PIECE;
     bench.run(2_000_000, B, C);
     bench.delete(bench.leads(B) ? B : C, "z", B, C);
-    // The heir's plan stays open, as during a long copy.
-    bench.lost = letter -> letter.message() instanceof ParticipantMessage.KeysCeded;
+    // The target's plan stays open, as during a long copy.
+    bench.lost = letter -> letter.message() instanceof ParticipantMessage.KeysMigrated;
     bench.run(2_000_000, B, C);
-    assertEquals(Optional.empty(), heir(B).latest(Z).orElseThrow().value());
+    assertEquals(Optional.empty(), target(B).latest(Z).orElseThrow().value());
 
     bench.lost = _ -> false;
     healWithSlowTransfer(late);
-    assertEquals(Optional.empty(), heir(B).latest(Z), "the deletion is not collected");
-    assertTrue(heir(A).isWhole() && !heir(A).ownership().lacks(KeyRange.point(Z)));
-    assertEquals(Optional.empty(), heir(A).latest(Z).flatMap(Version::value));
+    assertEquals(Optional.empty(), target(B).latest(Z), "the deletion is not collected");
+    assertTrue(target(A).isWhole() && !target(A).ownership().lacks(KeyRange.point(Z)));
+    assertEquals(Optional.empty(), target(A).latest(Z).flatMap(Version::value));
   }
 
   /// Runs until A has sent a piece, and holds that back.
@@ -70,11 +70,12 @@ class RepeatedCopyTest {
     return bench.letters.removeFirst();
   }
 
-  /// The late piece arrives right after the offer, and then one chunk of the heir's state per tick.
+  /// The late piece arrives right after the offer, and then one chunk of the target's state per
+  /// tick.
   private void healWithSlowTransfer(Letter late) {
     Predicate<Letter> isChunk =
         letter ->
-            letter.message() instanceof StateMessage.SnapshotChunk m && m.shard().equals(HEIR);
+            letter.message() instanceof StateMessage.SnapshotChunk m && m.shard().equals(TARGET);
     for (int step = 0; step < 10 && bench.letters.isEmpty(); step++) {
       tick();
       bench.deliver(isChunk.negate());
@@ -92,7 +93,7 @@ class RepeatedCopyTest {
     ALL.forEach(node -> bench.step(node, new Input.Tick()));
   }
 
-  private Ledger heir(NodeId node) {
-    return bench.machines.get(node).node.replica(HEIR).orElseThrow().ledger();
+  private ShardState target(NodeId node) {
+    return bench.machines.get(node).node.replica(TARGET).orElseThrow().shardState();
   }
 }

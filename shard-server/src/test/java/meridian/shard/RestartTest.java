@@ -138,7 +138,7 @@ class RestartTest {
   }
 
   private boolean holds(String key) {
-    Optional<Version> newest = replica().ledger().versions().latest(Key.utf8(key));
+    Optional<Version> newest = replica().shardState().versions().latest(Key.utf8(key));
     return newest.flatMap(Version::value).equals(Optional.of(Value.utf8(key)));
   }
 

@@ -76,7 +76,7 @@ class SharedBufferTest {
   }
 
   @Test
-  void aNodeThatHoldsTwiceItsLimitHasNoReserve() {
+  void aNodeThatHoldsTwiceIclosedTimestampHasNoReserve() {
     write(A, 1, Value.wrap(new byte[32 * UNIT]));
     bench.run(100_000, A, B, C);
 
@@ -108,7 +108,7 @@ class SharedBufferTest {
 
   private boolean isTakenByC(int shard, Value value) {
     TxnId txn = write(C, shard, value);
-    return atC(shard).ledger().versions().outcome(txn).isPresent();
+    return atC(shard).shardState().versions().outcome(txn).isPresent();
   }
 
   private TxnId write(NodeId leader, int shard, Value value) {

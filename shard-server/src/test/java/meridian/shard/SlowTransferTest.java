@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -23,6 +22,7 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// A shard needs a replica that is far behind, and reaches it over a link of 2 MB/s (rule P10).

@@ -15,8 +15,6 @@ import java.util.stream.IntStream;
 import meridian.codec.MessageCodec;
 import meridian.codec.RecordCodec;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.LogEntry;
@@ -32,6 +30,8 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
+import meridian.state.ShardState;
+import meridian.state.StateMessage;
 import meridian.storage.Tables;
 import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
@@ -75,7 +75,7 @@ class TablesSizeTest {
   }
 
   private void assertTablesFitAMessage() {
-    int bytes = RecordCodec.encode(bench.machines.get(A).replica().ledger().tables()).length;
+    int bytes = RecordCodec.encode(bench.machines.get(A).replica().shardState().tables()).length;
     assertTrue(bytes > 14_000_000 && bytes < 2 * Limits.MESSAGE_BYTES_MAX, bytes + " bytes");
   }
 
@@ -87,7 +87,7 @@ class TablesSizeTest {
 
     bench.run(600_000, A, B);
     send(parts.getLast());
-    assertTrue(bench.machines.get(A).replica().ledger().latest(Key.utf8("w2")).isPresent());
+    assertTrue(bench.machines.get(A).replica().shardState().latest(Key.utf8("w2")).isPresent());
   }
 
   @Test
@@ -123,7 +123,7 @@ class TablesSizeTest {
     }
     bench.run(50_000, A, B);
     bench.restart(B);
-    Tables stored = bench.machines.get(B).replica().ledger().tables();
+    Tables stored = bench.machines.get(B).replica().shardState().tables();
     assertTrue(stored.prepared().size() > 1, "several parts are undecided");
 
     var offer = new StateMessage.SnapshotOffer(SHARD, stored.barrier(), stored);
@@ -151,13 +151,13 @@ class TablesSizeTest {
   void storedTablesOpenWithMoreElementsThanAMessageMayHave() throws BadMessage {
     List<ShardId> all = IntStream.rangeClosed(1, 1_000).mapToObj(ShardId::new).toList();
     Timestamp ts = Timestamp.ofMicros(1);
-    Ledger ledger = bench.machines.get(A).replica().ledger();
+    ShardState shardState = bench.machines.get(A).replica().shardState();
     for (int i = 1; i <= 2_001; i++) {
       TxnId txn = new TxnId(ts, 1, i, 0);
       TxnPart part = TxnPart.of(txn, SHARD, ts, ts, COORDINATOR, all, List.of(), deletions(i, 1));
-      ledger.apply(new LogEntry(i, Ballot.ZERO, new Command.Prepare(part, ts)));
+      shardState.apply(new LogEntry(i, Ballot.ZERO, new Command.Prepare(part, ts)));
     }
-    Tables tables = ledger.tables();
+    Tables tables = shardState.tables();
     assertTrue(tables.equals(RecordCodec.decodeTables(RecordCodec.encode(tables))));
   }
 

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 import meridian.commit.ParticipantMessage;
-import meridian.ledger.StateMessage;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Hlc;
@@ -32,6 +31,7 @@ import meridian.node.Now;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.Timing;
+import meridian.state.StateMessage;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.Tables;
@@ -269,7 +269,7 @@ final class TransferBench {
             now.electorate(),
             now.prepared(),
             now.floors(),
-            now.tsLimit(),
+            now.closedTimestamp(),
             now.ctsMax(),
             now.watermark(),
             now.resolved(),
@@ -307,7 +307,7 @@ final class TransferBench {
   }
 
   long slot(NodeId node) {
-    return machines.get(node).replica().ledger().slot();
+    return machines.get(node).replica().shardState().slot();
   }
 
   void catchUp(NodeId leader) {
@@ -317,9 +317,9 @@ final class TransferBench {
       run(50_000, leader, C);
     }
     assertEquals(
-        machines.get(leader).replica().ledger().digest(),
-        machines.get(C).replica().ledger().digest());
-    assertTrue(machines.get(C).replica().ledger().isWhole());
+        machines.get(leader).replica().shardState().digest(),
+        machines.get(C).replica().shardState().digest());
+    assertTrue(machines.get(C).replica().shardState().isWhole());
   }
 
   /// The machine is back at once, with an empty disk.

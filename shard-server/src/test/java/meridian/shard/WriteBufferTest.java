@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import meridian.commit.CoordinatorMessage;
-import meridian.ledger.StateMessage;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -16,6 +15,7 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.paxos.Log;
+import meridian.state.StateMessage;
 import meridian.storage.Tables;
 import org.junit.jupiter.api.Test;
 

@@ -33,7 +33,8 @@ class ChosenLogTest {
   private static final Ballot BALLOT = new Ballot(1, A);
   private static final LogWrite BEGIN = new LogWrite.Ballots(SHARD, BALLOT, BALLOT);
   private static final LogWrite APPEND =
-      new LogWrite.Append(SHARD, new LogEntry(1, BALLOT, new Command.TsLimit(new Timestamp(1))));
+      new LogWrite.Append(
+          SHARD, new LogEntry(1, BALLOT, new Command.ClosedTimestamp(new Timestamp(1))));
   private static final LogWrite LEAVE = new LogWrite.Left(SHARD, BALLOT);
   private static final Tentative VOTE = Samples.vote(new SplittableRandom(1));
 
@@ -103,7 +104,7 @@ class ChosenLogTest {
   }
 
   private static LogEntry limit(long slot, Ballot origin) {
-    return new LogEntry(slot, origin, new Command.TsLimit(new Timestamp(slot)));
+    return new LogEntry(slot, origin, new Command.ClosedTimestamp(new Timestamp(slot)));
   }
 
   private record Idle() implements Node {

@@ -73,7 +73,7 @@ class GroupTest {
         case Input.Tick tick -> {
           replica.tick(now, out);
           if (replica.leader().filter(leader -> !leader.isHandingOver()).isPresent()) {
-            replica.propose(new Command.TsLimit(new Timestamp(++proposed)), out);
+            replica.propose(new Command.ClosedTimestamp(new Timestamp(++proposed)), out);
           }
         }
         case Input.Mapped mapped -> {}

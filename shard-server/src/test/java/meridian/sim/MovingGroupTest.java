@@ -97,7 +97,7 @@ class MovingGroupTest {
     private void tick(Replica here, Now now, Effects out) {
       here.tick(now, out);
       if (here.mayPropose()) {
-        here.propose(new Command.TsLimit(new Timestamp(++proposed)), out);
+        here.propose(new Command.ClosedTimestamp(new Timestamp(++proposed)), out);
       }
     }
 

@@ -142,7 +142,7 @@ public final class Samples {
         none.electorate(),
         none.prepared(),
         none.floors(),
-        none.tsLimit(),
+        none.closedTimestamp(),
         none.ctsMax(),
         none.watermark(),
         none.resolved(),
@@ -154,7 +154,7 @@ public final class Samples {
 
   private static Command command(RandomGenerator random) {
     return switch (random.nextInt(3)) {
-      case 0 -> new Command.TsLimit(new Timestamp(random.nextLong(1, 1_000)));
+      case 0 -> new Command.ClosedTimestamp(new Timestamp(random.nextLong(1, 1_000)));
       case 1 -> new Command.Decide(txn(random), new Decision.Commit(new Timestamp(5)));
       default -> {
         List<Write> writes = new ArrayList<>();

@@ -14,7 +14,7 @@ import meridian.directory.Planner;
 import meridian.directory.Refused;
 import meridian.directory.Watched;
 import meridian.host.MapKeeper;
-import meridian.model.Cessions;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -99,25 +99,26 @@ final class DevChanges {
   }
 
   Table split(ShardId shard, String at) {
-    return change(keeper -> cut(keeper, map -> keeper.cutter(map).split(shard, KeyText.parse(at))));
+    return change(
+        keeper -> cut(keeper, map -> keeper.splitPlanner(map).split(shard, KeyText.parse(at))));
   }
 
   Table merge(ShardId one, ShardId other) {
-    return change(keeper -> cut(keeper, map -> keeper.cutter(map).merge(one, other)));
+    return change(keeper -> cut(keeper, map -> keeper.splitPlanner(map).merge(one, other)));
   }
 
   private static String cut(MapKeeper keeper, Watched.Change<ClusterMap, Refused> change)
       throws Refused {
     var _ = change.apply(keeper.map()); // A mistake changes nothing.
-    keeper.use(Feature.CESSIONS);
-    Optional<Cessions.Plan> plan =
-        keeper.cut("an operator wants it", change).cuts().cessions().plan();
+    keeper.use(Feature.MIGRATIONS);
+    Optional<Migrations.Plan> plan =
+        keeper.cut("an operator wants it", change).cuts().migrations().plan();
     await(() -> !keeper.map().cuts().isChanging());
-    if (plan.isPresent() && keeper.map().cuts().cessions().last().orElseThrow().isWithdrawal()) {
-      throw new Refused(Contents.cession(plan.get()) + ": withdrawn");
+    if (plan.isPresent() && keeper.map().cuts().migrations().last().orElseThrow().isWithdrawal()) {
+      throw new Refused(Contents.migration(plan.get()) + ": withdrawn");
     }
     return plan.map(made -> keeper.map().shardMap().owner(made.keys().start()))
-        .map(heir -> heir.id() + " has its keys: " + Contents.keys(heir.range()))
+        .map(target -> target.id() + " has its keys: " + Contents.keys(target.range()))
         .orElse("there is nothing to do");
   }
 

@@ -18,7 +18,7 @@ import meridian.config.ClusterFile;
 import meridian.config.NodeConfig;
 import meridian.config.RightsConfig;
 import meridian.config.TlsConfig;
-import meridian.coordinate.Patience;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.directory.ClusterMap;
 import meridian.host.HostedNode;
 import meridian.host.Identities;
@@ -155,7 +155,7 @@ public final class DevCluster implements AutoCloseable {
             plan.delays(),
             Optional.empty(),
             Tuning.DEFAULT.withFastPath(plan.fastPath()),
-            Patience.DEFAULT,
+            CoordinatorLimits.DEFAULT,
             HEADROOM_BYTES,
             "");
     List<Service> services = List.of(RemoteCommands.of(this));

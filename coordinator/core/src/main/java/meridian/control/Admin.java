@@ -15,21 +15,21 @@ import meridian.client.MeridianException;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.State;
-import meridian.directory.Cutter;
 import meridian.directory.OpenOrders;
 import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
+import meridian.directory.SplitPlanner;
 import meridian.directory.Succession;
 import meridian.directory.Survivors;
 import meridian.directory.Watched;
-import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.AbortReason;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.state.StateMessage.Holding;
 import meridian.storage.Feature;
 
 /// The commands by which servers join, move their replicas, and leave. Each may wait for the
@@ -64,22 +64,23 @@ public final class Admin {
   }
 
   /// Plans splits and merges by a map.
-  public Cutter cutter(ClusterMap map) {
-    return new Cutter(map, new Planner(map, host::isUp, local.reports()));
+  public SplitPlanner splitPlanner(ClusterMap map) {
+    return new SplitPlanner(map, new Planner(map, host::isUp, local.reports()));
   }
 
-  /// Asks the ceding shard to withdraw the split that is under way.
+  /// Asks the source shard to withdraw the split that is under way.
   ///
   /// @param isDry whether only to check that this is possible
   /// @return the map before the request
   public ClusterMap cancelSplit(boolean isDry) throws Refused {
     local.refresh();
     ClusterMap known = local.map();
-    var _ = Cutter.cancelled(known);
+    var _ = SplitPlanner.cancelled(known);
     if (!isDry) {
-      long stage = known.cuts().cessions().stage();
+      long stage = known.cuts().migrations().stage();
       // The next plan is not the one that the operator has seen.
-      local.change(map -> map.cuts().cessions().stage() == stage ? Cutter.cancelled(map) : map);
+      local.change(
+          map -> map.cuts().migrations().stage() == stage ? SplitPlanner.cancelled(map) : map);
       local.note("an operator wants the split cancelled");
     }
     return known;
@@ -291,7 +292,7 @@ public final class Admin {
         .or(() -> host.self().filter(self -> map.node(self).isEmpty()));
   }
 
-  /// Such a server may know of a cession that the shard has lost (rule N11), or have its newest
+  /// Such a server may know of a migration that the shard has lost (rule N11), or have its newest
   /// replica (rule N15).
   private void checkAllHaveReported(ShardId id, ClusterMap map) throws Refused {
     Optional<NodeId> late = unreported(map);
@@ -320,7 +321,7 @@ public final class Admin {
         map.with(id, next).shard(id).orElseThrow(), lost.stream().distinct().toList());
   }
 
-  /// The servers that are down and may know of a cession that the rebuilt directory has lost. If
+  /// The servers that are down and may know of a migration that the rebuilt directory has lost. If
   /// one returned later, the shard would lose all that it has written to those keys (rule N11).
   ///
   /// @throws Refused unless each is being given up, or is part of a lost majority
@@ -371,8 +372,8 @@ public final class Admin {
         : "start a lost member with its disk, or restore a backup into a new cluster";
   }
 
-  /// Whether this server is a survivor that lacks the end of a cession to the shard. It may then
-  /// lack any of those keys, and the ceding shard has deleted them.
+  /// Whether this server is a survivor that lacks the end of a migration to the shard. It may then
+  /// lack any of those keys, and the source shard has deleted them.
   public boolean lacksInheritance(ClusterMap.Shard next) {
     KeyRange keys = next.shard().range();
     return !keys.isEmpty()

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.directory.Refused;
-import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.PaxosMessage;
+import meridian.state.StateMessage.Holding;
 
 /// Asks all servers what they have of a shard (rule N15). It needs no leader and no directory. Any
 /// thread may call.

@@ -7,9 +7,9 @@ import java.util.Optional;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapText;
 import meridian.directory.Refused;
-import meridian.ledger.StateMessage.Holding;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.state.StateMessage.Holding;
 import meridian.storage.Feature;
 
 /// The precondition of a cluster's first change.

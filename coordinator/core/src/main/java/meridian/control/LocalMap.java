@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
-import meridian.directory.Cutter;
 import meridian.directory.Events;
 import meridian.directory.MapRows;
 import meridian.directory.MapText;
@@ -16,10 +15,11 @@ import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.ReportRows;
 import meridian.directory.Reports;
+import meridian.directory.SplitPlanner;
 import meridian.directory.Watch;
 import meridian.directory.Watched;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.PaxosMessage;
@@ -106,7 +106,7 @@ public final class LocalMap {
 
   /// Whether the map may have changed since the cluster began.
   boolean isInDirectory() {
-    return host.isInUse(Feature.CONFIGURATIONS) || host.isInUse(Feature.CESSIONS);
+    return host.isInUse(Feature.CONFIGURATIONS) || host.isInUse(Feature.MIGRATIONS);
   }
 
   /// Whether servers keep their reports in the directory. All servers must be able to write there.
@@ -164,23 +164,23 @@ public final class LocalMap {
     }
   }
 
-  /// Changes the map, and records the cession that this plans.
+  /// Changes the map, and records the migration that this plans.
   public ClusterMap cut(String why, Watched.Change<ClusterMap, Refused> change) throws Refused {
-    Optional<Cessions.Plan> known = plan(map);
+    Optional<Migrations.Plan> known = plan(map);
     ClusterMap after = change(before -> planned(before, change.apply(before)));
     plan(after)
         .filter(plan -> !known.equals(Optional.of(plan)))
-        .ifPresent(plan -> note(why + ": " + MapText.cession(plan)));
+        .ifPresent(plan -> note(why + ": " + MapText.migration(plan)));
     return after;
   }
 
-  private static Optional<Cessions.Plan> plan(ClusterMap map) {
-    return map.cuts().cessions().plan();
+  private static Optional<Migrations.Plan> plan(ClusterMap map) {
+    return map.cuts().migrations().plan();
   }
 
   /// Checks the plan that a change has made, if any, and sets the terms of its withdrawal.
   private ClusterMap planned(ClusterMap before, ClusterMap after) throws Refused {
-    if (after.cuts().cessions().stage() == before.cuts().cessions().stage()) {
+    if (after.cuts().migrations().stage() == before.cuts().migrations().stage()) {
       return after;
     }
     List<String> awaited = Rebuilds.awaited(before);
@@ -190,8 +190,8 @@ public final class LocalMap {
                   .formatted(String.join(" ", awaited))
               + " rebuild each shard, and start, upgrade or retire each server");
     }
-    ClusterMap next = host.isInUse(Feature.WITHDRAWALS) ? Cutter.withdrawable(after) : after;
-    return host.isInUse(Feature.MERGE_WITHDRAWALS) ? Cutter.withdrawableMerge(next) : next;
+    ClusterMap next = host.isInUse(Feature.WITHDRAWALS) ? SplitPlanner.withdrawable(after) : after;
+    return host.isInUse(Feature.MERGE_WITHDRAWALS) ? SplitPlanner.withdrawableMerge(next) : next;
   }
 
   /// The configuration of this server's replica of the directory, if a map lacks its rebuild.

@@ -10,7 +10,7 @@ import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.Watch;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -54,7 +54,7 @@ public final class MapSync {
         cancelCopyToLeaving(replica);
       }
       if (replica.serves()) {
-        recordCessions(replica);
+        recordMigrations(replica);
       }
     }
   }
@@ -75,7 +75,7 @@ public final class MapSync {
         .orElse(map);
   }
 
-  /// Gives a rebuilt directory the cessions in this server's logs (rule N9).
+  /// Gives a rebuilt directory the migrations in this server's logs (rule N9).
   private void mergeLogs(NodeId self) throws Refused {
     List<LocalReplica> replicas = host.replicas();
     ClusterMap known = local.map();
@@ -91,12 +91,12 @@ public final class MapSync {
         all = Rebuilds.merged(all, replica.logged().get());
       }
       all = Rebuilds.withReplicaOf(all, replica.shard());
-      // A transaction that names a lost heir holds its locks until that heir is dissolved.
+      // A transaction that names a lost target holds its locks until that target is dissolved.
       all = Rebuilds.withReplicaOf(all, replica.lastParticipant());
       all = replica.serves() ? Rebuilds.heard(all, replica.shard(), replica.range()) : all;
     }
     all = Rebuilds.heard(all, self);
-    return host.isInUse(Feature.WITHDRAWALS) ? Rebuilds.withoutLostHeir(all) : all;
+    return host.isInUse(Feature.WITHDRAWALS) ? Rebuilds.withoutLostTarget(all) : all;
   }
 
   /// The directory records the rebuild of a shard before the survivors hear of it, and that message
@@ -183,16 +183,16 @@ public final class MapSync {
     }
   }
 
-  /// An heir reports that it has its keys, a ceding shard that it has withdrawn the plan, and a
+  /// A target reports that it has its keys, a source shard that it has withdrawn the plan, and a
   /// shard without keys that it is no longer needed.
-  private void recordCessions(LocalReplica replica) throws Refused {
+  private void recordMigrations(LocalReplica replica) throws Refused {
     ShardId shard = replica.shard();
-    Cessions applied = replica.logged().map(ShardMap::cessions).orElse(Cessions.NONE);
+    Migrations applied = replica.logged().map(ShardMap::migrations).orElse(Migrations.NONE);
     ClusterMap known = local.map();
     Configuration led = replica.configuration();
     if (!Rebuilds.withReport(known, shard, led, applied).equals(known)) {
       local.change(before -> Rebuilds.withReport(before, shard, led, applied));
-      Cessions.Made made = applied.last().orElseThrow();
+      Migrations.Made made = applied.last().orElseThrow();
       local.note(
           made.isWithdrawal()
               ? "%s has withdrawn its %s, and keeps its keys"

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.directory.Automation;
-import meridian.directory.Cutter;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
+import meridian.directory.SplitPlanner;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -122,6 +122,7 @@ final class Survey {
   }
 
   private static Key cut(Key key) {
-    return Key.wrap(Arrays.copyOf(key.unsafeBytes(), Math.min(key.size(), Cutter.CUT_BYTES_MAX)));
+    return Key.wrap(
+        Arrays.copyOf(key.unsafeBytes(), Math.min(key.size(), SplitPlanner.CUT_BYTES_MAX)));
   }
 }

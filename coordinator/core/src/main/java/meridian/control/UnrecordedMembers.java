@@ -7,10 +7,10 @@ import meridian.directory.ClusterMap;
 import meridian.directory.MapText;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
-import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.state.StateMessage.Holding;
 
 /// Finds members that a rebuilt directory does not know of (rule N7). The rebuild may have lost the
 /// record of an order. The shard may carry it out even after it has reported, and cannot report

@@ -26,11 +26,11 @@ final class Admission {
   private static final long FULL_RETRY_MICROS = 100_000;
 
   private final Hlc hlc;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final Router router;
   private final FullShards fullShards;
 
-  Admission(Hlc hlc, Patience patience, Router router) {
+  Admission(Hlc hlc, CoordinatorLimits patience, Router router) {
     this.hlc = hlc;
     this.patience = patience;
     this.router = router;
@@ -134,7 +134,7 @@ final class Admission {
       ShardId shard = division.outdated().get();
       // Where the read may be newer than this map, the same commit can succeed later.
       boolean hasCeded =
-          map.cessions().count() > 0 && m.reads().stream().anyMatch(read -> isCeded(read, map));
+          map.migrations().count() > 0 && m.reads().stream().anyMatch(read -> isCeded(read, map));
       String why = " is not what it was when it was read: run the transaction again";
       return Optional.of(
           refused(
@@ -153,11 +153,11 @@ final class Admission {
                     now));
   }
 
-  /// An heir gets no transaction that the shard before it may have committed (rule H6). A client
+  /// A target gets no transaction that the shard before it may have committed (rule H6). A client
   /// that has sent it before asks how it ended; any other sends it under a new id.
   private Optional<ClientMessage.Refused> moved(
       long id, TxnId txn, Supplier<Stream<KeyRange>> keys, ShardMap map, Now now) {
-    if (map.cessions().areBefore(txn.begin())
+    if (map.migrations().areBefore(txn.begin())
         || keys.get().noneMatch(range -> map.hasMovedSince(range, txn.begin()))) {
       return Optional.empty();
     }

@@ -18,7 +18,7 @@ final class Batches {
   private final Hlc hlc;
   private final Router router;
   private final Canvass canvass;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final Contention contention;
   private final NavigableMap<TxnId, List<PendingProgram>> underWay = new TreeMap<>();
 
@@ -27,7 +27,7 @@ final class Batches {
       Hlc hlc,
       Router router,
       Canvass canvass,
-      Patience patience,
+      CoordinatorLimits patience,
       Contention contention) {
     this.self = self;
     this.hlc = hlc;

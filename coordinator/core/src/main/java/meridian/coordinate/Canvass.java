@@ -18,12 +18,12 @@ final class Canvass {
   private final Hlc hlc;
   private final MachineClock machineClock;
   private final Router router;
-  private final Ahead ahead;
+  private final TimestampLead ahead;
   private final FastGain gain = new FastGain();
   private final LoadCount load;
 
   Canvass(Hlc hlc, MachineClock machineClock, Router router, LoadCount load, ClockBound bound) {
-    this.ahead = new Ahead(bound.aheadMillis());
+    this.ahead = new TimestampLead(bound.aheadMillis());
     this.hlc = hlc;
     this.machineClock = machineClock;
     this.router = router;

@@ -39,7 +39,7 @@ final class Commits implements TwoPhaseCommit.Owner {
   private final NodeId self;
   private final Hlc hlc;
   private final Router router;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final Admission admission;
   private final Canvass canvass;
   private final VoteCollector collector;
@@ -47,7 +47,7 @@ final class Commits implements TwoPhaseCommit.Owner {
   private final Contention contention;
 
   private final NavigableMap<TxnId, Awaited> running = new TreeMap<>();
-  private final Remembered<Finished> finished;
+  private final OutcomeCache<Finished> finished;
   private final LargeCommits large = new LargeCommits();
   private Committed committed = Committed.NOTHING;
   private long tickedMicros;
@@ -58,7 +58,7 @@ final class Commits implements TwoPhaseCommit.Owner {
       Router router,
       Canvass canvass,
       VoteCollector collector,
-      Patience patience,
+      CoordinatorLimits patience,
       CommitWait commitWait,
       Contention contention) {
     this.self = self;
@@ -70,7 +70,7 @@ final class Commits implements TwoPhaseCommit.Owner {
     this.commitWait = commitWait;
     this.contention = contention;
     this.admission = new Admission(hlc, patience, router);
-    this.finished = new Remembered<>(patience);
+    this.finished = new OutcomeCache<>(patience);
   }
 
   Committed committed() {

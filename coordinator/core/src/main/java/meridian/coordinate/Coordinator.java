@@ -52,13 +52,19 @@ public final class Coordinator implements Node {
   private final DirectorySearch search;
 
   /// Of a cluster in which nobody vouches for clocks.
-  public Coordinator(NodeId self, RegionId region, Hlc hlc, Router router, Patience patience) {
+  public Coordinator(
+      NodeId self, RegionId region, Hlc hlc, Router router, CoordinatorLimits patience) {
     this(self, region, hlc, router, patience, ClockBound.NONE);
   }
 
   /// @param bound what the whole cluster goes by
   public Coordinator(
-      NodeId self, RegionId region, Hlc hlc, Router router, Patience patience, ClockBound bound) {
+      NodeId self,
+      RegionId region,
+      Hlc hlc,
+      Router router,
+      CoordinatorLimits patience,
+      ClockBound bound) {
     this(
         self,
         region,
@@ -79,7 +85,7 @@ public final class Coordinator implements Node {
       RegionId region,
       Hlc hlc,
       Router router,
-      Patience patience,
+      CoordinatorLimits patience,
       ClockRule rule,
       Predicate<Feature> isInUse,
       Gate gate,
@@ -204,7 +210,7 @@ public final class Coordinator implements Node {
       }
       case Input.Flushed flushed -> {}
       case Input.Mapped mapped -> {
-        // Even a server gives the directory no cession that only a MapReply has shown it.
+        // Even a server gives the directory no migration that only a MapReply has shown it.
         router.forgetIfRebuilt(mapped.configurations().getOrDefault(ShardId.DIRECTORY, 0));
         mapped.configurations().forEach(router::forgetLostLeader);
         router.learn(mapped.map(), mapped.directory());

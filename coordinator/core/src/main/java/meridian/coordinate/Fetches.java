@@ -75,7 +75,7 @@ final class Fetches {
   private final Hlc hlc;
   private final Router router;
   private final LoadCount load;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private ClockRule rule;
   private final Activity activity;
   private final CommitWait commitWait;
@@ -99,7 +99,7 @@ final class Fetches {
       Canvass canvass,
       VoteCollector collector,
       LoadCount load,
-      Patience patience,
+      CoordinatorLimits patience,
       ClockRule rule,
       CommitWait commitWait,
       Activity activity) {

@@ -27,14 +27,14 @@ final class HandingOn {
   private final NodeId self;
   private final Router router;
   private final SilentReplicas silent;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final Sequencers sequencers;
 
   /// The servers that have not answered since they were sent a program, and when each counts as
   /// silent. A program with a short timeout ends before that time.
   private final Map<NodeId, Long> answerDueMicros = new TreeMap<>();
 
-  HandingOn(NodeId self, Router router, SilentReplicas silent, Patience patience) {
+  HandingOn(NodeId self, Router router, SilentReplicas silent, CoordinatorLimits patience) {
     this.self = self;
     this.router = router;
     this.silent = silent;

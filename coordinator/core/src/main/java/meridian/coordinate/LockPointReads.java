@@ -69,7 +69,7 @@ final class LockPointReads implements TwoPhaseCommit.Owner {
   private final Router router;
   private final Canvass canvass;
   private final VoteCollector collector;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final CommitWait commitWait;
 
   /// In the order in which they began.
@@ -83,7 +83,7 @@ final class LockPointReads implements TwoPhaseCommit.Owner {
       Router router,
       Canvass canvass,
       VoteCollector collector,
-      Patience patience,
+      CoordinatorLimits patience,
       CommitWait commitWait) {
     this.self = self;
     this.hlc = hlc;

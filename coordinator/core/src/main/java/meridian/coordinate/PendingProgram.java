@@ -98,10 +98,10 @@ final class PendingProgram {
         || (participants(call, map).equals(code.participants()) && !hasMoved(map));
   }
 
-  /// A rebuilt shard may repeat a lost cession with a later cutoff, so the same shards do not show
-  /// that the heir may run the program (rules H6, N11).
+  /// A rebuilt shard may repeat a lost migration with a later cutoff, so the same shards do not
+  /// show that the target may run the program (rules H6, N11).
   private boolean hasMoved(ShardMap map) {
-    return !map.cessions().areBefore(txn().begin())
+    return !map.migrations().areBefore(txn().begin())
         && call.footprint().keys().stream()
             .anyMatch(key -> map.hasMovedSince(KeyRange.point(key), txn().begin()));
   }

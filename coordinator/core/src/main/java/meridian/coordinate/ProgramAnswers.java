@@ -29,12 +29,12 @@ final class ProgramAnswers {
 
   private final Hlc hlc;
   private final CommitWait commitWait;
-  private final Remembered<Ended> ended;
+  private final OutcomeCache<Ended> ended;
 
-  ProgramAnswers(Hlc hlc, Patience patience, CommitWait commitWait) {
+  ProgramAnswers(Hlc hlc, CoordinatorLimits patience, CommitWait commitWait) {
     this.hlc = hlc;
     this.commitWait = commitWait;
-    this.ended = new Remembered<>(patience);
+    this.ended = new OutcomeCache<>(patience);
   }
 
   /// Of the program that has ended under an id, if that is remembered.

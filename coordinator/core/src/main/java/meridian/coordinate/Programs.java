@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.commit.SequencerMessage;
-import meridian.ledger.ProgramEffects;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Hlc;
@@ -25,6 +24,7 @@ import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
 import meridian.sequence.Queued;
 import meridian.sequence.Sequencer;
+import meridian.state.ProgramEffects;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Executed;
@@ -48,7 +48,7 @@ final class Programs implements TwoPhaseCommit.Owner {
   private final Hlc hlc;
   private final Router router;
   private final VoteCollector collector;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final ProgramAnswers answers;
   private final HandingOn handingOn;
   private final Batches batches;
@@ -72,7 +72,7 @@ final class Programs implements TwoPhaseCommit.Owner {
       SilentReplicas silent,
       Canvass canvass,
       VoteCollector collector,
-      Patience patience,
+      CoordinatorLimits patience,
       CommitWait commitWait,
       Contention contention,
       Predicate<Feature> isInUse) {

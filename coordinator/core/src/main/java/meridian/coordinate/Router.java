@@ -92,8 +92,8 @@ public final class Router {
     byDistance.clear();
   }
 
-  /// Forgets all cessions if the directory was rebuilt since the last call, since they may be lost
-  /// (rule N9). The caller then supplies the directory's map.
+  /// Forgets all migrations if the directory was rebuilt since the last call, since they may be
+  /// lost (rule N9). The caller then supplies the directory's map.
   ///
   /// @param configuration the number of the directory's configuration
   void forgetIfRebuilt(int configuration) {
@@ -113,7 +113,7 @@ public final class Router {
     }
   }
 
-  /// A replica tells of cessions. A map from before a rebuild of the directory may have some that
+  /// A replica tells of migrations. A map from before a rebuild of the directory may have some that
   /// are lost, and no later map would correct them (rule N23).
   void learn(ShardMap told) {
     long step = Configuration.REBUILD_COUNTER_STEP;
@@ -123,9 +123,9 @@ public final class Router {
   }
 
   /// Whether every earlier map had the same owners. A rebuilt directory may have lost all its
-  /// cessions (rule N11).
+  /// migrations (rule N11).
   static boolean hasNeverCeded(ShardMap map) {
-    return map.cessions().count() == 0 && map.epoch() < Configuration.REBUILD_COUNTER_STEP;
+    return map.migrations().count() == 0 && map.epoch() < Configuration.REBUILD_COUNTER_STEP;
   }
 
   /// What a vote must say of its participants to count for these (rule H8).

@@ -98,8 +98,8 @@ final class TwoPhaseCommit {
   private final Map<ShardId, List<CoordinatorMessage.ReadAtVote>> read = new TreeMap<>();
   private Optional<Decision> decision = Optional.empty();
 
-  /// Whether its participants count while the map has no cessions. A client's token may name the
-  /// heir of a lost cession that no map here has ever shown (rule N11).
+  /// Whether its participants count while the map has no migrations. A client's token may name the
+  /// target of a lost migration that no map here has ever shown (rule N11).
   private boolean trustsParticipants = true;
 
   private TwoPhaseCommit(

@@ -30,12 +30,12 @@ final class VoteCollector {
   private final Router router;
   private final SilentReplicas silent;
   private final Canvass canvass;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final Lateness lateness;
   private final NavigableMap<TxnId, TwoPhaseCommit> running = new TreeMap<>();
   private long tickedMicros;
 
-  VoteCollector(Router router, SilentReplicas silent, Canvass canvass, Patience patience) {
+  VoteCollector(Router router, SilentReplicas silent, Canvass canvass, CoordinatorLimits patience) {
     this.router = router;
     this.silent = silent;
     this.canvass = canvass;
@@ -359,8 +359,8 @@ final class VoteCollector {
                     txn.id(),
                     asked,
                     Participant.COORDINATOR,
-                    router.map().cessions().count(),
-                    router.map().cessions().last())
+                    router.map().migrations().count(),
+                    router.map().migrations().last())
                 : new ParticipantMessage.PrepareTxn(part, isFast(txn, part, now));
         // What is large and has reached a leader is not sent to all others, too.
         boolean isWithLeader = txn.busy.remove(shard) && txn.sendMicros > 0;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.Key;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -86,12 +86,12 @@ public record ClusterMap(
             .map(Shard::shard)
             .filter(shard -> !shard.id().equals(ShardId.DIRECTORY))
             .toList();
-    return ShardMap.of(changes + 1, all, cuts.cessions().withFence(fence()));
+    return ShardMap.of(changes + 1, all, cuts.migrations().withFence(fence()));
   }
 
-  /// Shuts out the leaders that the ceding shard had before its last rebuild (rule N23).
+  /// Shuts out the leaders that the source shard had before its last rebuild (rule N23).
   private int fence() {
-    return cuts.cessions()
+    return cuts.migrations()
         .plan()
         .flatMap(plan -> shard(plan.from()))
         .map(from -> Configuration.rebuildFence(from.configuration()))
@@ -163,24 +163,28 @@ public record ClusterMap(
               .orElse(new Shard(shard, Configuration.founding(shard.replicas()).number())));
     }
     return new ClusterMap(
-        changes, nodes, all, wishes, new Cuts(other.cessions(), cuts.automatic(), cuts.merging()));
+        changes,
+        nodes,
+        all,
+        wishes,
+        new Cuts(other.migrations(), cuts.automatic(), cuts.merging()));
   }
 
-  /// The same once a shard has applied some cessions. Only the heir's word ends a plan (rule H1).
-  /// The ceding shard's word ends one that it has withdrawn (rule H10).
-  public ClusterMap inherited(ShardId heir, Cessions applied) {
-    if (applied.count() == cuts.cessions().count() + 1
+  /// The same once a shard has applied some migrations. Only the target's word ends a plan (rule
+  /// H1). The source shard's word ends one that it has withdrawn (rule H10).
+  public ClusterMap inherited(ShardId target, Migrations applied) {
+    if (applied.count() == cuts.migrations().count() + 1
         && applied.last().orElseThrow().isWithdrawal()
-        && cuts.cessions().plan().isPresent()) {
-      Key cut = cuts.cessions().plan().get().keys().start();
+        && cuts.migrations().plan().isPresent()) {
+      Key cut = cuts.migrations().plan().get().keys().start();
       ClusterMap without = with(shardMap().withdrawn());
       // A merge through a new shard begins at a cut that stays, with its mark.
       Cuts rest = cuts.merging().isPresent() ? without.cuts() : without.cuts().with(cut, false);
       return without.with(rest.merging(Optional.empty()));
     }
     boolean isNews =
-        applied.count() > cuts.cessions().count()
-            && cuts.cessions().plan().filter(plan -> plan.heir().equals(heir)).isPresent();
+        applied.count() > cuts.migrations().count()
+            && cuts.migrations().plan().filter(plan -> plan.target().equals(target)).isPresent();
     return isNews ? with(shardMap().ceded(applied.last().orElseThrow().cutoff())) : this;
   }
 

@@ -85,7 +85,7 @@ public final class MapJson {
       var automatic =
           new TreeSet<>(
               json.getJsonArray("automatic").stream().map(hex -> key((String) hex)).toList());
-      return map.with(shards).with(new Cuts(shards.cessions(), automatic, key(json, "merging")));
+      return map.with(shards).with(new Cuts(shards.migrations(), automatic, key(json, "merging")));
     } catch (BadMessage unreadable) {
       throw new IllegalArgumentException("the shards of the map cannot be read", unreadable);
     }

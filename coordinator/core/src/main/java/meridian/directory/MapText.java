@@ -2,8 +2,8 @@ package meridian.directory;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import meridian.model.Cessions;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 
 /// Parts of a map as text, for events and listings.
@@ -26,7 +26,7 @@ public final class MapText {
   }
 
   /// Which keys go where.
-  public static String cession(Cessions.Plan plan) {
-    return "%s gives %s its keys %s".formatted(plan.from(), plan.heir(), keys(plan.keys()));
+  public static String migration(Migrations.Plan plan) {
+    return "%s gives %s its keys %s".formatted(plan.from(), plan.target(), keys(plan.keys()));
   }
 }

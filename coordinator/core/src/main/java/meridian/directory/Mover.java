@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner.Order;
-import meridian.directory.Steward.Cause;
-import meridian.directory.Steward.Step;
+import meridian.directory.Rebalancer.Cause;
+import meridian.directory.Rebalancer.Step;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 
-/// Carries out the steps of a [Steward], one at a time (rule N10). It keeps to a step while that
+/// Carries out the steps of a [Rebalancer], one at a time (rule N10). It keeps to a step while that
 /// makes progress: loads change all the time, and a copy that restarts for each change never ends.
 /// It withdraws a step that stalls, and any other step when a dead server is to be replaced.
 public final class Mover {
@@ -41,7 +41,7 @@ public final class Mover {
 
   private record Failure(Cause cause, Order order, List<NodeId> targets, long atMillis) {}
 
-  private final Steward steward = new Steward();
+  private final Rebalancer rebalancer = new Rebalancer();
   private final List<Failure> failures = new ArrayList<>();
   private Optional<Attempt> attempt = Optional.empty();
 
@@ -77,16 +77,17 @@ public final class Mover {
   /// several targets it would otherwise always come first.
   private Optional<Step> plan(
       ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
-    Steward.Avoided resting = (cause, shard, target) -> isResting(cause, shard, target, nowMillis);
-    Optional<Step> first = steward.next(map, isUp, reports, nowMillis, resting);
+    Rebalancer.Avoided resting =
+        (cause, shard, target) -> isResting(cause, shard, target, nowMillis);
+    Optional<Step> first = rebalancer.next(map, isUp, reports, nowMillis, resting);
     long failed = first.map(step -> failuresOf(step.order().shard())).orElse(0L);
     if (failed < FAILURES_TO_YIELD) {
       return first;
     }
-    Steward.Avoided yielding =
+    Rebalancer.Avoided yielding =
         (cause, shard, target) ->
             failuresOf(shard) >= failed || resting.contains(cause, shard, target);
-    return steward
+    return rebalancer
         .next(map, isUp, reports, nowMillis, yielding)
         .filter(other -> other.cause() == first.orElseThrow().cause())
         .or(() -> first);
@@ -100,10 +101,10 @@ public final class Mover {
     if (failuresOf(id) == 0) {
       return step;
     }
-    Steward.Avoided tried =
+    Rebalancer.Avoided tried =
         (cause, shard, target) ->
             cause != step.cause() || !shard.equals(id) || hasStalled(shard, target);
-    return steward.next(map, isUp, reports, nowMillis, tried).orElse(step);
+    return rebalancer.next(map, isUp, reports, nowMillis, tried).orElse(step);
   }
 
   private boolean hasStalled(ShardId shard, NodeId target) {

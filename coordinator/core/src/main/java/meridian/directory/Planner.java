@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
-import meridian.ledger.StateMessage.Holding;
 import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -20,6 +19,7 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.state.StateMessage.Holding;
 
 /// Which members groups are to have, when an operator wants something of a cluster; or why that
 /// cannot be. It keeps nothing: asked again, it goes on from the map as it is then.
@@ -230,7 +230,7 @@ public final class Planner {
   /// Refuses a policy that the nodes which are up cannot meet.
   public void check(Policy policy) throws Refused {
     checkCount(policy.replicas());
-    Cutter.checkLength(policy.prefix());
+    SplitPlanner.checkLength(policy.prefix());
     List<RegionId> there =
         map.nodes().values().stream()
             .filter(node -> node.state() != State.RETIRED)
@@ -280,8 +280,8 @@ public final class Planner {
     return policy(shard).flatMap(policy -> complaint(policy, shard.members()));
   }
 
-  /// The members of a new heir: those of the shard before it, unless a policy wants others. Whoever
-  /// is the first of fewest shards comes first, and so leads.
+  /// The members of a new target: those of the shard before it, unless a policy wants others.
+  /// Whoever is the first of fewest shards comes first, and so leads.
   ///
   /// @param bytes of the copy: a policy prefers servers that have space for it
   List<NodeId> founders(Shard from, KeyRange keys, long bytes) throws Refused {
@@ -315,8 +315,8 @@ public final class Planner {
     List<NodeId> next = members;
     for (NodeId member : members) {
       if (map.node(member).orElseThrow().state() == State.DRAINING) {
-        Shard heir = new Shard(new ShardMap.Shard(from, keys, 0, next), 0);
-        next = relieve(heir, member).map(Order::members).orElse(next);
+        Shard target = new Shard(new ShardMap.Shard(from, keys, 0, next), 0);
+        next = relieve(target, member).map(Order::members).orElse(next);
       }
     }
     return next;

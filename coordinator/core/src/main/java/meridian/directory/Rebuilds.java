@@ -18,9 +18,9 @@ import meridian.directory.ClusterMap.Node;
 import meridian.directory.ClusterMap.Shard;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -144,10 +144,10 @@ public final class Rebuilds {
         .toList();
   }
 
-  /// The names of those servers, and of the shards whose logs may hold a lost cession.
+  /// The names of those servers, and of the shards whose logs may hold a lost migration.
   public static List<String> awaited(ClusterMap map) {
     SortedSet<String> names = names(map);
-    return Stream.of(awaitedServers(map), map.shards().keySet(), lostHeirs(map))
+    return Stream.of(awaitedServers(map), map.shards().keySet(), lostTargets(map))
         .flatMap(Collection::stream)
         .map(Object::toString)
         .filter(names::contains)
@@ -155,7 +155,7 @@ public final class Rebuilds {
   }
 
   /// The shards that servers have reported, and whose plans the directory has lost.
-  private static List<ShardId> lostHeirs(ClusterMap map) {
+  private static List<ShardId> lostTargets(ClusterMap map) {
     SortedSet<String> names = names(map);
     return unusedIds(map).takeWhile(id -> names.contains(id.toString())).toList();
   }
@@ -164,23 +164,23 @@ public final class Rebuilds {
     return Stream.iterate(map.shardMap().nextId(), id -> new ShardId(id.number() + 1));
   }
 
-  /// The map after a server has reported a replica or a participant, which may be a lost heir.
+  /// The map after a server has reported a replica or a participant, which may be a lost target.
   public static ClusterMap withReplicaOf(ClusterMap map, ShardId shard) {
     return awaiting(map, unusedIds(map).takeWhile(id -> id.compareTo(shard) <= 0));
   }
 
-  /// The map with the first lost heir dissolved, once no server or shard can bring its plan back.
-  public static ClusterMap withoutLostHeir(ClusterMap map) {
-    List<ShardId> lost = lostHeirs(map);
+  /// The map with the first lost target dissolved, once no server or shard can bring its plan back.
+  public static ClusterMap withoutLostTarget(ClusterMap map) {
+    List<ShardId> lost = lostTargets(map);
     ShardMap shards = map.shardMap();
     if (lost.isEmpty()
         || awaited(map).size() > lost.size()
-        || shards.cessions().plan().isPresent()) {
+        || shards.migrations().plan().isPresent()) {
       return map;
     }
     // A withdrawal records neither keys nor founders, so any valid plan will do.
     ShardMap.Shard any = shards.shards().getFirst();
-    var plan = new Cessions.Plan(any.id(), lost.getFirst(), any.range(), any.replicas());
+    var plan = new Migrations.Plan(any.id(), lost.getFirst(), any.range(), any.replicas());
     ClusterMap after = map.with(shards.planning(plan).withdrawn());
     return withNames(after, awaited(after).stream());
   }
@@ -228,13 +228,13 @@ public final class Rebuilds {
         map.shard(id)
             .filter(known -> generation(members.number()) > generation(known.configuration()))
             .isPresent();
-    return (isRebuilt ? Cutter.withoutCancellation(map, id) : map).with(id, members);
+    return (isRebuilt ? SplitPlanner.withoutCancellation(map, id) : map).with(id, members);
   }
 
-  /// The map after a leader has reported the cessions that it has applied. One from before a
+  /// The map after a leader has reported the migrations that it has applied. One from before a
   /// rebuild of its shard is ignored, since the survivors may end the plan otherwise (rule N23).
   public static ClusterMap withReport(
-      ClusterMap map, ShardId id, Configuration led, Cessions applied) {
+      ClusterMap map, ShardId id, Configuration led, Migrations applied) {
     boolean isLost =
         map.shard(id)
             .filter(now -> generation(now.configuration()) > generation(led.number()))
@@ -243,14 +243,14 @@ public final class Rebuilds {
   }
 
   /// A map with the facts from an earlier generation that must never go back: which servers exist
-  /// and which are retired, cessions, configurations, and the clock rule. Lost drains, policies and
-  /// settings stay lost, since an operator may have changed them again.
+  /// and which are retired, migrations, configurations, and the clock rule. Lost drains, policies
+  /// and settings stay lost, since an operator may have changed them again.
   public static ClusterMap merged(ClusterMap map, ClusterMap earlier) {
     return withClockRule(withShards(withNodes(map, earlier), earlier), earlier);
   }
 
-  /// The same from a standalone coordinator, without its cessions. No rebuild waits for it, so the
-  /// ceding shard may have taken writes to those keys since. Their heirs count as lost: its
+  /// The same from a standalone coordinator, without its migrations. No rebuild waits for it, so
+  /// the source shard may have taken writes to those keys since. Their targets count as lost: its
   /// transactions may name them, and end only when they are dissolved.
   public static ClusterMap mergedFromCoordinator(ClusterMap map, ClusterMap earlier) {
     ShardId lastUsed = new ShardId(earlier.shardMap().nextId().number() - 1);
@@ -309,15 +309,15 @@ public final class Rebuilds {
     return all;
   }
 
-  /// A map with the cessions that a shard has logged, if the directory has lost them. The end of a
-  /// cession that the map has planned is left to a leader to report: the heir's (rule H1), or after
-  /// a withdrawal the ceding shard's.
+  /// A map with the migrations that a shard has logged, if the directory has lost them. The end of
+  /// a migration that the map has planned is left to a leader to report: the target's (rule H1), or
+  /// after a withdrawal the source shard's.
   public static ClusterMap merged(ClusterMap map, ShardMap logged) {
-    long known = stage(map) + (map.cuts().cessions().plan().isPresent() ? 1 : 0);
-    return logged.cessions().stage() > known ? withLater(map, logged) : map;
+    long known = stage(map) + (map.cuts().migrations().plan().isPresent() ? 1 : 0);
+    return logged.migrations().stage() > known ? withLater(map, logged) : map;
   }
 
-  /// The map with later cessions. A shard that it has dissolved meanwhile stays dissolved: no
+  /// The map with later migrations. A shard that it has dissolved meanwhile stays dissolved: no
   /// replica is left to report.
   private static ClusterMap withLater(ClusterMap map, ShardMap later) {
     ClusterMap all = map.with(later);
@@ -328,6 +328,6 @@ public final class Rebuilds {
   }
 
   private static long stage(ClusterMap map) {
-    return map.cuts().cessions().stage();
+    return map.cuts().migrations().stage();
   }
 }

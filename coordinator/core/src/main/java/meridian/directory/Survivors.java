@@ -9,12 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import meridian.ledger.StateMessage.Condition;
-import meridian.ledger.StateMessage.Holding;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.state.StateMessage.Condition;
+import meridian.state.StateMessage.Holding;
 
 /// Decides whether a shard must be rebuilt, and from which replicas (rules N9, N15).
 ///

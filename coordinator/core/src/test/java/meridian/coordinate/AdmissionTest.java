@@ -170,7 +170,7 @@ class AdmissionTest {
   @Test
   void aCoordinatorWithTooMuchUnderWaySaysWhenToComeBackAndChangesNothing() {
     CoordinatorBench full =
-        new CoordinatorBench(new Patience(600_000, 600_000, 10_000_000, 1, 1, 1, 1_000));
+        new CoordinatorBench(new CoordinatorLimits(600_000, 600_000, 10_000_000, 1, 1, 1, 1_000));
     full.commit(put("a"));
     full.sent.clear();
     full.commit(put("b"));

@@ -251,7 +251,7 @@ class CommitTest {
     TxnPart middle = bench.part(MIDDLE);
     bench.chosen(LOW, yes(low, 4, 60));
     bench.sent.clear();
-    bench.pass(Patience.DEFAULT.resendMicros() + 100_000);
+    bench.pass(CoordinatorLimits.DEFAULT.resendMicros() + 100_000);
 
     var again = bench.take(ParticipantMessage.PrepareTxn.class);
     assertEquals(3, again.size());
@@ -261,7 +261,7 @@ class CommitTest {
   /// Shards that are slow because they have much to do are not given more.
   @Test
   void whereAllTakesLongNobodyIsAskedAgainSoSoon() {
-    long late = Patience.DEFAULT.resendMicros() + 200_000;
+    long late = CoordinatorLimits.DEFAULT.resendMicros() + 200_000;
     for (int slot = 1; slot <= 200; slot++) {
       bench.commit(put("a"));
       TxnPart part = bench.part(LOW);

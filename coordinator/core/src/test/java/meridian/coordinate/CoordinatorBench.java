@@ -83,35 +83,36 @@ final class CoordinatorBench {
   private long sequence;
 
   CoordinatorBench() {
-    this(Patience.DEFAULT);
+    this(CoordinatorLimits.DEFAULT);
   }
 
-  CoordinatorBench(Patience patience) {
+  CoordinatorBench(CoordinatorLimits patience) {
     this(patience, new TreeMap<>());
   }
 
   /// @param distances round trips in microseconds
-  CoordinatorBench(Patience patience, SortedMap<NodeId, Long> distances) {
+  CoordinatorBench(CoordinatorLimits patience, SortedMap<NodeId, Long> distances) {
     this(patience, distances, ClockBound.NONE);
   }
 
-  CoordinatorBench(Patience patience, SortedMap<NodeId, Long> distances, ClockBound bound) {
+  CoordinatorBench(
+      CoordinatorLimits patience, SortedMap<NodeId, Long> distances, ClockBound bound) {
     this(patience, distances, bound, User.ANYBODY);
   }
 
   /// @param user who all clients are
   CoordinatorBench(
-      Patience patience, SortedMap<NodeId, Long> distances, ClockBound bound, User user) {
+      CoordinatorLimits patience, SortedMap<NodeId, Long> distances, ClockBound bound, User user) {
     this(SELF, patience, distances, bound, user);
   }
 
   CoordinatorBench(NodeId self) {
-    this(self, Patience.DEFAULT, new TreeMap<>(), ClockBound.NONE, User.ANYBODY);
+    this(self, CoordinatorLimits.DEFAULT, new TreeMap<>(), ClockBound.NONE, User.ANYBODY);
   }
 
   private CoordinatorBench(
       NodeId self,
-      Patience patience,
+      CoordinatorLimits patience,
       SortedMap<NodeId, Long> distances,
       ClockBound bound,
       User user) {
@@ -186,8 +187,8 @@ final class CoordinatorBench {
     step(new Input.Deliver(node, new Stamp(clock(), clock(), rule), message));
   }
 
-  /// The directory was rebuilt, and has lost every cession.
-  void loseCessions() {
+  /// The directory was rebuilt, and has lost every migration.
+  void loseMigrations() {
     var map = new ShardMap(Configuration.REBUILD_COUNTER_STEP + 1, LAYOUT.map().shards());
     var rebuilt = Map.of(ShardId.DIRECTORY, Configuration.REBUILD_STEP);
     step(new Input.Mapped(map, LAYOUT.directory(), Optional.empty(), Optional.empty(), rebuilt));

@@ -100,7 +100,8 @@ class DirectoryKeysTest {
   @Test
   void whatAUserMayNotDoIsRefusedAtOnce() {
     User ada = new User("ada", "", false, new TreeSet<>(List.of(new Grant(Right.WRITE, key("a")))));
-    var guarded = new CoordinatorBench(Patience.DEFAULT, new TreeMap<>(), ClockBound.NONE, ada);
+    var guarded =
+        new CoordinatorBench(CoordinatorLimits.DEFAULT, new TreeMap<>(), ClockBound.NONE, ada);
     guarded.commit(put("a"), put("z"));
     assertEquals(
         ClientMessage.Code.INVALID_ARGUMENT, guarded.takeOne(ClientMessage.Refused.class).code());

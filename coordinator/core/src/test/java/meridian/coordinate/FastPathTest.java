@@ -210,7 +210,7 @@ class FastPathTest {
   /// it does not.
   @Test
   void whatIsProposedAdaptsToTimestampsThatWereRaised() {
-    Ahead ahead = new Ahead(0);
+    TimestampLead ahead = new TimestampLead(0);
     Timestamp proposed = Timestamp.ofMillis(1_000);
     assertEquals(40, ahead.millis(LOW, 40_000));
     ahead.prepared(LOW, proposed, proposed.plusMillis(20));

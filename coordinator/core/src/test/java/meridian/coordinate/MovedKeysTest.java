@@ -24,8 +24,8 @@ import meridian.commit.Participants;
 import meridian.commit.TxnStatus;
 import meridian.log.Decision;
 import meridian.model.AbortReason;
-import meridian.model.Cessions;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
@@ -41,19 +41,19 @@ import org.junit.jupiter.api.Test;
 
 /// What a coordinator does when the keys from `d` to `h` go to another shard (rules H6, H8).
 class MovedKeysTest {
-  private static final ShardId HEIR = new ShardId(4);
+  private static final ShardId TARGET = new ShardId(4);
 
   private final CoordinatorBench bench = new CoordinatorBench();
 
-  private void hearOfCession(Timestamp cutoff) {
-    hearOfCession(LAYOUT.map().epoch(), cutoff);
+  private void hearOfMigration(Timestamp cutoff) {
+    hearOfMigration(LAYOUT.map().epoch(), cutoff);
   }
 
-  private void hearOfCession(long epoch, Timestamp cutoff) {
+  private void hearOfMigration(long epoch, Timestamp cutoff) {
     ShardMap map =
         new ShardMap(epoch, LAYOUT.map().shards())
             .planning(
-                new Cessions.Plan(LOW, HEIR, KeyRange.of(key("d"), key("h")), List.of(B, C, A)))
+                new Migrations.Plan(LOW, TARGET, KeyRange.of(key("d"), key("h")), List.of(B, C, A)))
             .ceded(cutoff);
     bench.from(A, new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, map));
   }
@@ -63,20 +63,20 @@ class MovedKeysTest {
   }
 
   @Test
-  void anHeirGetsNoTransactionThatBeganBeforeTheCutoff() {
-    hearOfCession(bench.clock());
+  void aTargetGetsNoTransactionThatBeganBeforeTheCutoff() {
+    hearOfMigration(bench.clock());
     bench.commit(put("e"));
     assertEquals(ClientMessage.Code.CLOCK_SKEW, bench.takeOne(ClientMessage.Refused.class).code());
     bench.commit(put("a"));
     assertEquals(LOW, bench.takeOne(PrepareTxn.class).shard());
     bench.pass(1_000);
     bench.commit(put("e"));
-    assertEquals(HEIR, bench.takeOne(PrepareTxn.class).shard());
+    assertEquals(TARGET, bench.takeOne(PrepareTxn.class).shard());
   }
 
   @Test
   void whoOwnedAKeyAtTheBeginIsAskedHowATransactionEnded() {
-    hearOfCession(bench.clock());
+    hearOfMigration(bench.clock());
     bench.from(
         CLIENT,
         new ClientMessage.Resolve(
@@ -87,19 +87,19 @@ class MovedKeysTest {
         CLIENT,
         new ClientMessage.Resolve(
             2, new Outcome.Token(bench.txn(), List.of(LOW), key("e")), 1_000_000));
-    assertEquals(List.of(HEIR), asked(), "the token is of a coordinator with an old map");
+    assertEquals(List.of(TARGET), asked(), "the token is of a coordinator with an old map");
   }
 
   @Test
-  void whatWasDividedByAnOldMapEndsAsTheHeirSays() {
+  void whatWasDividedByAnOldMapEndsAsTheTargetSays() {
     TxnId txn = bench.commit(put("e"));
-    hearOfCession(bench.clock().minusMillis(1));
+    hearOfMigration(bench.clock().minusMillis(1));
     bench.pass(1_000_000);
-    assertEquals(List.of(HEIR), asked());
+    assertEquals(List.of(TARGET), asked());
     bench.from(
         B,
         new CoordinatorMessage.Status(
-            HEIR, txn, new TxnStatus.Settled(new Decision.Commit(bench.clock()))));
+            TARGET, txn, new TxnStatus.Settled(new Decision.Commit(bench.clock()))));
     assertEquals(List.of(new Outcome.Committed(bench.clock())), bench.outcomes());
   }
 
@@ -108,7 +108,7 @@ class MovedKeysTest {
     TxnId txn = bench.commit(put("a"), put("e"), put("z"));
     var ofNewerMap =
         new TxnStatus.Prepared(
-            bench.clock(), Inputs.NONE, new Participants(List.of(LOW, HIGH, HEIR), false));
+            bench.clock(), Inputs.NONE, new Participants(List.of(LOW, HIGH, TARGET), false));
     bench.status(LOW, txn, ofNewerMap);
     bench.status(HIGH, txn, ofNewerMap);
     assertEquals(List.of(), bench.outcomes());
@@ -119,7 +119,7 @@ class MovedKeysTest {
     ProgramCall call = ProgramCall.of(Program.parse("add \"e\" -1\nadd \"z\" 1"), Map.of());
     bench.from(CLIENT, new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, 3_000_000));
     TxnId batch = bench.take(PrepareTxn.class).getFirst().part().txn();
-    hearOfCession(bench.clock());
+    hearOfMigration(bench.clock());
     bench.status(
         LOW,
         batch,
@@ -138,9 +138,9 @@ class MovedKeysTest {
     var token = new Outcome.Token(txn, List.of(), key("e"));
     bench.from(CLIENT, new ClientMessage.Resolve(2, token, 3_000_000));
     bench.from(CLIENT, new ClientMessage.Execute(1, txn, call, Timestamp.ZERO, 3_000_000));
-    var merge = new Cessions.Plan(LOW, MIDDLE, KeyRange.of(key(""), key("h")), List.of());
+    var merge = new Migrations.Plan(LOW, MIDDLE, KeyRange.of(key(""), key("h")), List.of());
     ShardMap merged = LAYOUT.map().planning(merge).ceded(bench.clock());
-    ShardMap dissolved = ShardMap.of(2, merged.shards(), merged.cessions());
+    ShardMap dissolved = ShardMap.of(2, merged.shards(), merged.migrations());
     bench.from(A, new CoordinatorMessage.MapReply(ShardId.DIRECTORY, 0, dissolved));
     bench.pass(1_000_000);
     assertInstanceOf(Outcome.Unknown.class, bench.takeOne(ClientMessage.Ended.class).outcome());
@@ -149,18 +149,18 @@ class MovedKeysTest {
 
   /// N11: its record would name a shard that has not run it.
   @Test
-  void aProgramThatNamesALostHeirGoesInNoOtherBatch() {
-    assertProgramIsResolvedAfter(bench::loseCessions);
+  void aProgramThatNamesALostTargetGoesInNoOtherBatch() {
+    assertProgramIsResolvedAfter(bench::loseMigrations);
   }
 
-  /// N11: an heir of an earlier release would run it.
+  /// N11: a target of an earlier release would run it.
   @Test
-  void aProgramObeysALaterCutoffOfTheSameCession() {
-    assertProgramIsResolvedAfter(() -> hearOfCession(2, bench.clock()));
+  void aProgramObeysALaterCutoffOfTheSameMigration() {
+    assertProgramIsResolvedAfter(() -> hearOfMigration(2, bench.clock()));
   }
 
   private void assertProgramIsResolvedAfter(Runnable rebuild) {
-    hearOfCession(bench.clock().minusMillis(1));
+    hearOfMigration(bench.clock().minusMillis(1));
     ProgramCall call = ProgramCall.of(Program.parse("add \"e\" -1\nadd \"z\" 1"), Map.of());
     bench.from(CLIENT, new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, 3_000_000));
     TxnId batch = bench.take(PrepareTxn.class).getFirst().part().txn();
@@ -174,7 +174,7 @@ class MovedKeysTest {
     assertEquals(List.of(LOW), asked());
   }
 
-  /// N11: the heir of a lost merge would abort what the owner has committed.
+  /// N11: the target of a lost merge would abort what the owner has committed.
   @Test
   void aTokenIsNotBelievedEvenWithTheFirstMap() {
     var token = new Outcome.Token(bench.txn(), List.of(MIDDLE), key("e"));
@@ -194,26 +194,26 @@ class MovedKeysTest {
   @Test
   void aStrictReadThatTwoCoordinatorsGetAtOnceHasTwoIds() {
     var outdated = new CoordinatorBench(new NodeId(70_001));
-    hearOfCession(bench.clock().minusMillis(1_000));
+    hearOfMigration(bench.clock().minusMillis(1_000));
     var ranges = List.of(Reading.Range.point(key("e")), Reading.Range.point(key("z")));
     var read = new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 3_000_000);
     bench.from(CLIENT, read);
     outdated.from(CLIENT, read);
-    assertEquals(outdated.part(LOW).txn().begin(), bench.part(HEIR).txn().begin());
+    assertEquals(outdated.part(LOW).txn().begin(), bench.part(TARGET).txn().begin());
     assertNotEquals(outdated.part(HIGH).txn(), bench.part(HIGH).txn());
   }
 
   @Test
-  void aReadGoesOnAtTheHeir() {
+  void aReadGoesOnAtTheTarget() {
     bench.from(
         CLIENT,
         new ClientMessage.Read(
             1, List.of(Reading.Range.point(key("e"))), Reading.Mode.STRICT, 3_000_000));
     long id = bench.takeOne(ReadRequest.class).id();
-    hearOfCession(bench.clock());
+    hearOfMigration(bench.clock());
     bench.from(A, new CoordinatorMessage.ReadRefused(LOW, id, ""));
     bench.pass(100_000);
-    assertEquals(HEIR, bench.takeOne(ReadRequest.class).shard());
+    assertEquals(TARGET, bench.takeOne(ReadRequest.class).shard());
   }
 
   @Test

@@ -46,7 +46,7 @@ class PresentReadTest {
     distances.put(A, 80_000L);
     distances.put(B, 100_000L);
     distances.put(C, 0L);
-    return new CoordinatorBench(Patience.DEFAULT, distances, bound);
+    return new CoordinatorBench(CoordinatorLimits.DEFAULT, distances, bound);
   }
 
   private enum Reveals {

@@ -31,7 +31,7 @@ class WitnessTest {
   /// The leader of LOW is far, C farther, B near.
   private final CoordinatorBench bench =
       new CoordinatorBench(
-          Patience.DEFAULT, new TreeMap<>(Map.of(A, 100_000L, B, 20_000L, C, 200_000L)));
+          CoordinatorLimits.DEFAULT, new TreeMap<>(Map.of(A, 100_000L, B, 20_000L, C, 200_000L)));
 
   private ParticipantMessage.ReadRequest read() {
     Reading.Range range = Reading.Range.point(key("a"));
@@ -56,7 +56,7 @@ class WitnessTest {
   void withALeaderNearByOrAWeakerReadNobodyElseIsAsked() {
     CoordinatorBench near =
         new CoordinatorBench(
-            Patience.DEFAULT, new TreeMap<>(Map.of(A, 1_000L, B, 90_000L, C, 90_000L)));
+            CoordinatorLimits.DEFAULT, new TreeMap<>(Map.of(A, 1_000L, B, 90_000L, C, 90_000L)));
     Reading.Range range = Reading.Range.point(key("a"));
     near.from(CLIENT, new ClientMessage.Read(1, List.of(range), Reading.Mode.STRICT, 3_000_000));
     assertFalse(near.takeOne(ParticipantMessage.ReadRequest.class).witnessed());

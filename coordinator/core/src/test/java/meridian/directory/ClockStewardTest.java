@@ -14,27 +14,27 @@ class ClockStewardTest {
   private static final ClockBound TEN = new ClockBound(10, 50);
   private static final ClockBound FIVE = new ClockBound(5, 55);
 
-  private final ClockSteward steward = new ClockSteward();
+  private final ClockSteward rebalancer = new ClockSteward();
 
   @Test
   void readsBeginOnlyWhenAllHaveWaitedForAWhile() {
-    ClockRule waits = steward.next(ClockRule.ofFile(NONE), TEN, false, 0).orElseThrow();
+    ClockRule waits = rebalancer.next(ClockRule.ofFile(NONE), TEN, false, 0).orElseThrow();
     assertEquals(new ClockRule(1, TEN, false), waits);
-    assertEquals(Optional.empty(), steward.next(waits, TEN, false, 60_000));
-    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 61_000));
-    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 60_999 + AHEAD_MILLIS));
-    ClockRule reads = steward.next(waits, TEN, true, 61_000 + AHEAD_MILLIS).orElseThrow();
+    assertEquals(Optional.empty(), rebalancer.next(waits, TEN, false, 60_000));
+    assertEquals(Optional.empty(), rebalancer.next(waits, TEN, true, 61_000));
+    assertEquals(Optional.empty(), rebalancer.next(waits, TEN, true, 60_999 + AHEAD_MILLIS));
+    ClockRule reads = rebalancer.next(waits, TEN, true, 61_000 + AHEAD_MILLIS).orElseThrow();
     assertEquals(new ClockRule(2, TEN, true), reads);
-    assertEquals(Optional.empty(), steward.next(reads, TEN, true, 99_000));
+    assertEquals(Optional.empty(), rebalancer.next(reads, TEN, true, 99_000));
   }
 
   @Test
   void answersWaitUntilAllKnowThatReadsHaveEnded() {
-    ClockRule waits = steward.next(ClockRule.ofFile(TEN), NONE, false, 0).orElseThrow();
+    ClockRule waits = rebalancer.next(ClockRule.ofFile(TEN), NONE, false, 0).orElseThrow();
     assertEquals(new ClockRule(1, TEN, false), waits);
-    assertEquals(Optional.empty(), steward.next(waits, NONE, false, 60_000));
+    assertEquals(Optional.empty(), rebalancer.next(waits, NONE, false, 60_000));
     assertEquals(
-        Optional.of(new ClockRule(2, NONE, false)), steward.next(waits, NONE, true, 60_000));
+        Optional.of(new ClockRule(2, NONE, false)), rebalancer.next(waits, NONE, true, 60_000));
   }
 
   @Test
@@ -51,26 +51,26 @@ class ClockStewardTest {
   void oneBoundGivesWayToAnotherAtOnce() {
     assertEquals(
         Optional.of(new ClockRule(1, FIVE, true)),
-        steward.next(ClockRule.ofFile(TEN), FIVE, false, 0));
+        rebalancer.next(ClockRule.ofFile(TEN), FIVE, false, 0));
   }
 
   @Test
   void aLargerBoundStopsReadsUntilAllWaitForIt() {
-    ClockRule waits = steward.next(ClockRule.ofFile(FIVE), TEN, false, 0).orElseThrow();
+    ClockRule waits = rebalancer.next(ClockRule.ofFile(FIVE), TEN, false, 0).orElseThrow();
     assertEquals(new ClockRule(1, TEN, false), waits);
-    assertEquals(Optional.empty(), steward.next(waits, TEN, false, 60_000));
-    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 60_000));
+    assertEquals(Optional.empty(), rebalancer.next(waits, TEN, false, 60_000));
+    assertEquals(Optional.empty(), rebalancer.next(waits, TEN, true, 60_000));
     assertEquals(
         Optional.of(new ClockRule(2, TEN, true)),
-        steward.next(waits, TEN, true, 60_000 + AHEAD_MILLIS));
+        rebalancer.next(waits, TEN, true, 60_000 + AHEAD_MILLIS));
   }
 
   @Test
   void anOperatorWhoChangesHisMindHalfWayHasAllServersAskedAgain() {
     ClockRule waits = new ClockRule(1, TEN, false);
-    assertEquals(Optional.empty(), steward.next(waits, TEN, true, 0));
-    ClockRule other = steward.next(waits, FIVE, true, 60_000).orElseThrow();
+    assertEquals(Optional.empty(), rebalancer.next(waits, TEN, true, 0));
+    ClockRule other = rebalancer.next(waits, FIVE, true, 60_000).orElseThrow();
     assertEquals(new ClockRule(2, FIVE, false), other);
-    assertEquals(Optional.empty(), steward.next(other, FIVE, true, 60_500));
+    assertEquals(Optional.empty(), rebalancer.next(other, FIVE, true, 60_500));
   }
 }

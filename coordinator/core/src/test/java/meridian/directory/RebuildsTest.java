@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import meridian.directory.ClusterMap.State;
 import meridian.log.Configuration;
-import meridian.model.Cessions.Withdrawal;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations.Withdrawal;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -36,7 +36,7 @@ class RebuildsTest {
       Rebuilds.begun(Maps.ofServers(4), configuration(1_000, 3), n(3)::equals);
 
   private static ClusterMap planned(ClusterMap map) throws Refused {
-    return new Cutter(map, new Planner(map, node -> true)).split(S2, Key.utf8("t"));
+    return new SplitPlanner(map, new Planner(map, node -> true)).split(S2, Key.utf8("t"));
   }
 
   private static ClusterMap split(ClusterMap map) throws Refused {
@@ -57,10 +57,11 @@ class RebuildsTest {
     assertEquals(SETTLED, Rebuilds.heard(heard, n(4)).wishes().settings());
   }
 
-  /// The directory's survivor has the cancellation, and lacks the rebuild of the ceding shard.
+  /// The directory's survivor has the cancellation, and lacks the rebuild of the source shard.
   @Test
   void aVoidCancellationDoesNotComeBack() throws Refused {
-    ClusterMap cancelled = Cutter.cancelled(Cutter.withdrawable(planned(Maps.ofServers(4))));
+    ClusterMap cancelled =
+        SplitPlanner.cancelled(SplitPlanner.withdrawable(planned(Maps.ofServers(4))));
     ClusterMap survivor = Rebuilds.begun(cancelled, configuration(1_000, 3), n(3)::equals);
     assertEquals(
         Withdrawal.IF_STALLED,
@@ -74,23 +75,23 @@ class RebuildsTest {
   void aLostLeaderReportsNoEndOfAPlan() throws Refused {
     Configuration survivors = configuration(1_001, 3);
     ClusterMap map = planned(Maps.ofServers(4)).with(S3, survivors);
-    var made = map.shardMap().ceded(Timestamp.ZERO).cessions();
+    var made = map.shardMap().ceded(Timestamp.ZERO).migrations();
     assertEquals(map, Rebuilds.withReport(map, S3, configuration(1, 1, 2, 3), made));
-    assertEquals(made, Rebuilds.withReport(map, S3, survivors, made).cuts().cessions());
+    assertEquals(made, Rebuilds.withReport(map, S3, survivors, made).cuts().migrations());
   }
 
   /// N23.
   @Test
   void aPlansFenceFollowsTheCedingShardsConfiguration() throws Refused {
     ClusterMap before = planned(Maps.ofServers(4));
-    ShardId from = before.cuts().cessions().plan().orElseThrow().from();
+    ShardId from = before.cuts().migrations().plan().orElseThrow().from();
     ClusterMap map = before.with(from, configuration(2_001, 3));
-    assertEquals(2_000, map.shardMap().cessions().plan().orElseThrow().fence());
+    assertEquals(2_000, map.shardMap().migrations().plan().orElseThrow().fence());
     assertEquals(map, MapJson.withCuts(map, MapJson.cuts(map)));
   }
 
   private static Withdrawal terms(ClusterMap map) {
-    return map.cuts().cessions().plan().orElseThrow().withdrawal();
+    return map.cuts().migrations().plan().orElseThrow().withdrawal();
   }
 
   @Test
@@ -162,7 +163,7 @@ class RebuildsTest {
     ShardMap made = split(Maps.ofServers(4)).shardMap();
     ClusterMap underWay = Rebuilds.merged(rebuilt, planned);
     assertEquals(planned, underWay.shardMap());
-    assertEquals(underWay, Rebuilds.merged(underWay, made), "the heir may lack the keys");
+    assertEquals(underWay, Rebuilds.merged(underWay, made), "the target may lack the keys");
     ClusterMap merged = Rebuilds.merged(rebuilt, made);
     assertEquals(made, merged.shardMap());
     assertTrue(Rebuilds.awaited(merged).contains("s3"));
@@ -175,20 +176,20 @@ class RebuildsTest {
     ShardMap withdrawn = planned.withdrawn();
     assertEquals(withdrawn, Rebuilds.merged(rebuilt, withdrawn).shardMap());
     ClusterMap underWay = Rebuilds.merged(Rebuilds.merged(rebuilt, planned), withdrawn);
-    assertEquals(withdrawn, underWay.inherited(S2, withdrawn.cessions()).shardMap());
+    assertEquals(withdrawn, underWay.inherited(S2, withdrawn.migrations()).shardMap());
   }
 
   @Test
-  void aLostHeirIsDissolvedOnlyAfterAllHaveReported() throws Refused {
+  void aLostTargetIsDissolvedOnlyAfterAllHaveReported() throws Refused {
     ShardId s4 = new ShardId(4);
     ClusterMap map = Rebuilds.heard(Rebuilds.withReplicaOf(rebuilt, s4), n(3));
     for (ShardMap.Shard shard : rebuilt.shardMap().shards()) {
       map = Rebuilds.heard(map, shard.id(), shard.range());
     }
     assertEquals(List.of("n4", "s3", "s4"), Rebuilds.awaited(map));
-    assertEquals(map, Rebuilds.withoutLostHeir(map), "n4 may know the plans");
+    assertEquals(map, Rebuilds.withoutLostTarget(map), "n4 may know the plans");
 
-    map = Rebuilds.withoutLostHeir(Rebuilds.withoutLostHeir(Rebuilds.heard(map, n(4))));
+    map = Rebuilds.withoutLostTarget(Rebuilds.withoutLostTarget(Rebuilds.heard(map, n(4))));
     assertEquals(rebuilt.shardMap().all(), map.shardMap().all());
     assertTrue(map.shardMap().isDissolved(S3) && map.shardMap().isDissolved(s4));
     assertEquals(SETTLED, map.wishes().settings());
@@ -199,14 +200,15 @@ class RebuildsTest {
   @Test
   void aShardThatWasDissolvedSinceTheRebuildDoesNotComeBack() throws Refused {
     ClusterMap first = Maps.ofServers(4);
-    ShardMap merging = new Cutter(first, new Planner(first, node -> true)).merge(S1, S2).shardMap();
+    ShardMap merging =
+        new SplitPlanner(first, new Planner(first, node -> true)).merge(S1, S2).shardMap();
     ClusterMap spent = first.with(merging.ceded(Timestamp.ofMicros(1_000_000)));
     ClusterMap lost = planned(spent);
     ClusterMap dissolved =
         Rebuilds.begun(spent, configuration(1_000, 3), n(3)::equals).dissolved(S1);
     for (ClusterMap merged :
         List.of(Rebuilds.merged(dissolved, lost), Rebuilds.merged(dissolved, lost.shardMap()))) {
-      assertEquals(lost.cuts().cessions(), merged.cuts().cessions());
+      assertEquals(lost.cuts().migrations(), merged.cuts().migrations());
       assertEquals(List.of("n3", "n4", "s2", "s3"), Rebuilds.awaited(merged));
     }
   }

@@ -77,8 +77,8 @@ class SuccessionTest {
   @Test
   void theReplicasGoToTheReplacementEvenIfAnotherServerIsAsGood() throws Refused {
     ClusterMap map = replace(three().joined(REGION, address(4), 30), 3, 3, 40);
-    Steward.Step step =
-        new Steward().next(map, node -> !node.equals(n(3)), Reports.NONE, 0).orElseThrow();
+    Rebalancer.Step step =
+        new Rebalancer().next(map, node -> !node.equals(n(3)), Reports.NONE, 0).orElseThrow();
     assertEquals(List.of(n(1), n(2), n(5)), step.order().members());
   }
 

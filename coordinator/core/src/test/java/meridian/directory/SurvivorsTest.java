@@ -2,10 +2,10 @@ package meridian.directory;
 
 import static meridian.directory.Maps.n;
 import static meridian.directory.Maps.nodes;
-import static meridian.ledger.StateMessage.Condition.ABSENT;
-import static meridian.ledger.StateMessage.Condition.DAMAGED;
-import static meridian.ledger.StateMessage.Condition.IN_PIECES;
-import static meridian.ledger.StateMessage.Condition.WHOLE;
+import static meridian.state.StateMessage.Condition.ABSENT;
+import static meridian.state.StateMessage.Condition.DAMAGED;
+import static meridian.state.StateMessage.Condition.IN_PIECES;
+import static meridian.state.StateMessage.Condition.WHOLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import meridian.ledger.StateMessage.Condition;
-import meridian.ledger.StateMessage.Holding;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.state.StateMessage.Condition;
+import meridian.state.StateMessage.Holding;
 import org.junit.jupiter.api.Test;
 
 /// Which replicas a rebuild keeps, by the servers' answers (rule N15). The map has n1, n2 and n3.

@@ -24,7 +24,7 @@ final class Purity {
           "meridian.schedule",
           "meridian.log",
           "meridian.commit",
-          "meridian.ledger",
+          "meridian.state",
           "meridian.shard",
           "meridian.storage",
           "meridian.sim",

@@ -3,8 +3,8 @@ package meridian.config;
 import java.util.List;
 import java.util.Locale;
 import meridian.directory.MapText;
-import meridian.model.Cessions;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.storage.cells.StoredBytes;
 
 /// Says what lies in a shard: which keys, and how much.
@@ -20,8 +20,8 @@ public final class Contents {
   }
 
   /// Which keys go where.
-  public static String cession(Cessions.Plan plan) {
-    return MapText.cession(plan);
+  public static String migration(Migrations.Plan plan) {
+    return MapText.migration(plan);
   }
 
   /// About how much they and their values take.

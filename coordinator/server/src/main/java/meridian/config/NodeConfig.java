@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.coordinate.Patience;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
@@ -64,7 +64,7 @@ public record NodeConfig(
     Optional<RegionMatrix> delays,
     Optional<Path> clockFault,
     Tuning tuning,
-    Patience patience,
+    CoordinatorLimits patience,
     long headroomBytes,
     String effective) {
   private static final List<String> SHARED =
@@ -174,7 +174,7 @@ public record NodeConfig(
       RightsConfig rights = RightsConfig.read(top);
       Section pace = top.below("tuning");
       Tuning tuning = tuning(pace);
-      Patience patience = patience(pace, tuning);
+      CoordinatorLimits patience = patience(pace, tuning);
       long headroom = pace.bytes("disk-headroom", HEADROOM_BYTES);
       pace.end();
       if (cluster.isEmpty() || region.isEmpty()) {
@@ -390,9 +390,9 @@ public record NodeConfig(
       return usual.closing(lag, Math.max(every, CLOSE_MICROS_MIN), snapshots);
     }
 
-    private static Patience patience(Section pace, Tuning tuning) {
-      Patience usual = Patience.DEFAULT;
-      return new Patience(
+    private static CoordinatorLimits patience(Section pace, Tuning tuning) {
+      CoordinatorLimits usual = CoordinatorLimits.DEFAULT;
+      return new CoordinatorLimits(
           pace.micros("vote-resend", usual.resendMicros()),
           pace.micros("read-resend", usual.readMicros()),
           usual.finishMicros(),

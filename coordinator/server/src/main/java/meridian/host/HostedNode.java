@@ -70,9 +70,9 @@ public final class HostedNode {
   private final NodeConfig config;
   private final NodeServer server;
   private final Overseer overseer;
-  private final People people;
+  private final DirectoryServices directory;
   private final MapKeeper map;
-  private final Optional<Upkeep> upkeep;
+  private final Optional<ChoreThreads> choreThreads;
   private final List<AutoCloseable> stores;
   private final List<String> logDamages;
   private final Optional<StoredBytes> stored;
@@ -82,7 +82,7 @@ public final class HostedNode {
       NodeConfig config,
       NodeServer server,
       Overseer overseer,
-      People people,
+      DirectoryServices directory,
       MapKeeper map,
       List<AutoCloseable> stores,
       List<String> logDamages,
@@ -90,8 +90,8 @@ public final class HostedNode {
     this.config = config;
     this.server = server;
     this.overseer = overseer;
-    this.people = people;
-    people.begin(server, overseer);
+    this.directory = directory;
+    directory.begin(server, overseer);
     this.map = map;
     map.begin(server, () -> overseer.view().replicas(), this::tellAll, overseer.census());
     if (config.node().isPresent()) {
@@ -100,8 +100,9 @@ public final class HostedNode {
     this.stores = stores;
     this.logDamages = logDamages;
     this.stored = stored;
-    this.upkeep = stored.map(disk -> new Upkeep(map.stewardship(disk, overseer.traffic())));
-    upkeep.ifPresent(Upkeep::start);
+    this.choreThreads =
+        stored.map(disk -> new ChoreThreads(map.controller(disk, overseer.traffic())));
+    choreThreads.ifPresent(ChoreThreads::start);
   }
 
   /// Opens, listens and begins to step; other nodes are dialled once `join` says where they are.
@@ -175,10 +176,10 @@ public final class HostedNode {
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
     shards.useOnly(features::isInUse);
     shards.followRoster(features::hasReplacedDisk);
-    People people = new People(vertx, features, config.rights());
+    DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);
     shards.followListing(map::listsSelf);
-    Coordinator coordinator = coordinator(self, config, hlc, features, people, map);
+    Coordinator coordinator = coordinator(self, config, hlc, features, directory, map);
     ServerNode node = new ServerNode(shards, coordinator);
     Connections connections = new Connections(config.others());
     FirstSleep asleep =
@@ -189,7 +190,7 @@ public final class HostedNode {
     NodeServer server =
         listen(
             vertx,
-            setup(self, config, services, features, people, map),
+            setup(self, config, services, features, directory, map),
             overseer,
             Optional.of(disk),
             wan,
@@ -200,7 +201,7 @@ public final class HostedNode {
         config,
         server,
         overseer,
-        people,
+        directory,
         map,
         stores,
         log.damage(),
@@ -256,25 +257,30 @@ public final class HostedNode {
     Hlc hlc = new Hlc(Timestamp.ZERO, config.tuning().clockOffsetMillisMax());
     int servers = config.cluster().nodes().size();
     Features features = Identities.ofCoordinator(config, self);
-    People people = new People(vertx, features, config.rights());
+    DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);
     CoordinatorNode node =
-        new CoordinatorNode(coordinator(self, config, hlc, features, people, map), hlc, servers);
+        new CoordinatorNode(coordinator(self, config, hlc, features, directory, map), hlc, servers);
     Overseer overseer = Overseer.of(self, config.region(), node);
     NodeServer server =
         listen(
             vertx,
-            setup(self, config, services, features, people, map),
+            setup(self, config, services, features, directory, map),
             overseer,
             Optional.empty(),
             wan,
             fatal);
     return new HostedNode(
-        vertx, config, server, overseer, people, map, List.of(), List.of(), Optional.empty());
+        vertx, config, server, overseer, directory, map, List.of(), List.of(), Optional.empty());
   }
 
   private static Coordinator coordinator(
-      NodeId self, NodeConfig config, Hlc hlc, Features features, People people, MapKeeper map) {
+      NodeId self,
+      NodeConfig config,
+      Hlc hlc,
+      Features features,
+      DirectoryServices directory,
+      MapKeeper map) {
     return new Coordinator(
         self,
         config.region(),
@@ -283,8 +289,8 @@ public final class HostedNode {
         config.patience(),
         map.clocks().rule(),
         features::isInUse,
-        people.logins(),
-        people::answer);
+        directory.logins(),
+        directory::answer);
   }
 
   private static NodeServer listen(
@@ -330,7 +336,7 @@ public final class HostedNode {
       NodeConfig config,
       List<Service> services,
       Features features,
-      People people,
+      DirectoryServices directory,
       MapKeeper map) {
     return new NodeServer.Setup(
         self,
@@ -342,7 +348,7 @@ public final class HostedNode {
         features,
         NodeDriver.Settings.DEFAULT,
         config.tls().certificates(),
-        people.logins(),
+        directory.logins(),
         BoundNumbers.of(config, map));
   }
 
@@ -479,8 +485,8 @@ public final class HostedNode {
   }
 
   /// Who uses the cluster, and who of them is connected here.
-  public People people() {
-    return people;
+  public DirectoryServices directory() {
+    return directory;
   }
 
   /// Adds a user unless there is one of that name, and lets in nobody else from then on. Waits for
@@ -489,7 +495,7 @@ public final class HostedNode {
   /// @throws IOException if it cannot be done
   public void addUser(String name, String password, boolean isAdmin, Collection<Grant> grants)
       throws IOException {
-    people.add(name, password, isAdmin, grants);
+    directory.add(name, password, isAdmin, grants);
   }
 
   /// Which shards this node leads now.
@@ -506,8 +512,8 @@ public final class HostedNode {
 
   /// Stops at once, as a crash would, and lets go of the files.
   public void crash() {
-    upkeep.ifPresent(Upkeep::close);
-    people.close();
+    choreThreads.ifPresent(ChoreThreads::close);
+    directory.close();
     map.close();
     try {
       await(server.close());

@@ -8,18 +8,18 @@ import meridian.config.NodeConfig;
 import meridian.control.Admin;
 import meridian.control.Census;
 import meridian.control.Chore;
+import meridian.control.Controller;
 import meridian.control.Enrollment;
 import meridian.control.LocalMap;
 import meridian.control.MapSync;
-import meridian.control.Stewardship;
 import meridian.control.Traffic;
 import meridian.directory.ClusterMap;
-import meridian.directory.Cutter;
 import meridian.directory.Events;
 import meridian.directory.MapText;
 import meridian.directory.Planner;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
+import meridian.directory.SplitPlanner;
 import meridian.directory.Watched;
 import meridian.model.NodeId;
 import meridian.paxos.PaxosMessage;
@@ -35,14 +35,14 @@ public final class MapKeeper implements AutoCloseable {
   private final ProcessHost host;
   private final LocalMap local;
   private final Admin admin;
-  private final Upkeep sync;
+  private final ChoreThreads sync;
 
   MapKeeper(NodeConfig config, Features features) {
     this.config = config;
     this.host = new ProcessHost(config, features);
     this.local = new LocalMap(host, host.load());
     this.admin = new Admin(host, local);
-    this.sync = new Upkeep(List.of(new MapSync(host, local).chore()));
+    this.sync = new ChoreThreads(List.of(new MapSync(host, local).chore()));
   }
 
   /// The node listens.
@@ -60,8 +60,8 @@ public final class MapKeeper implements AutoCloseable {
   }
 
   /// The chores of a server's reports and stewards.
-  List<Chore> stewardship(StoredBytes stored, Traffic traffic) {
-    return new Stewardship(host, local, stored, traffic).chores();
+  List<Chore> controller(StoredBytes stored, Traffic traffic) {
+    return new Controller(host, local, stored, traffic).chores();
   }
 
   /// Operators' commands.
@@ -95,8 +95,8 @@ public final class MapKeeper implements AutoCloseable {
     return admin.planner();
   }
 
-  public Cutter cutter(ClusterMap present) {
-    return admin.cutter(present);
+  public SplitPlanner splitPlanner(ClusterMap present) {
+    return admin.splitPlanner(present);
   }
 
   public Reports reports() {

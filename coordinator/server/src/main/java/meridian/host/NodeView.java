@@ -126,8 +126,8 @@ public record NodeView(
           configuration,
           serves && paxos.ballot().configuration() == configuration.number(),
           new Changes(
-              replica.ledger().versions().writtenBytes(),
-              replica.ledger().versions().flushedBytes(),
+              replica.shardState().versions().writtenBytes(),
+              replica.shardState().versions().flushedBytes(),
               replica.copies(),
               serves ? replica.participant().reportedMap() : LoggedMaps.newest(replica),
               serves && replica.participant().isSpent(),
@@ -136,7 +136,7 @@ public record NodeView(
     }
 
     private static ShardId lastParticipant(ShardReplica replica) {
-      return replica.ledger().prepared().values().stream()
+      return replica.shardState().prepared().values().stream()
           .flatMap(undecided -> undecided.part().participants().stream())
           .max(Comparator.naturalOrder())
           .orElse(ShardId.DIRECTORY);

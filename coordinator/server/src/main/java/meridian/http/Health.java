@@ -143,7 +143,7 @@ public final class Health {
       answer(request, vertx, node, operations, () -> Future.succeededFuture(User.ANYBODY));
     } else if (request.path().equals("/healthz")) {
       answerFitness(request, JsonObject.of("fit", describe(node).getBoolean("fit")));
-    } else if (!node.people().store().areThereUsers()) {
+    } else if (!node.directory().store().areThereUsers()) {
       request
           .response()
           .setStatusCode(WHO)
@@ -170,10 +170,10 @@ public final class Health {
     Optional<String> authorization = Optional.ofNullable(request.getHeader("authorization"));
     boolean isAnonymous = authorization.isEmpty() && member.isEmpty();
     if ((request.isSSL() && member.isEmpty())
-        || (isAnonymous && node.people().store().areThereUsers())) {
+        || (isAnonymous && node.directory().store().areThereUsers())) {
       return Future.succeededFuture(User.NOBODY);
     }
-    return node.people()
+    return node.directory()
         .logins()
         .caller(authorization, member, request.remoteAddress().hostAddress())
         .map(Caller::user)
@@ -299,7 +299,7 @@ public final class Health {
     }
     Optional<String> trouble = trouble(node, isStill);
     fit &= trouble.isEmpty() || view.replicas().stream().anyMatch(NodeView.Replica::serves);
-    if (node.people().logins().isStale()) {
+    if (node.directory().logins().isStale()) {
       fit = false;
       trouble = trouble.or(() -> Optional.of("it has not heard lately who the users are"));
     }
@@ -315,7 +315,7 @@ public final class Health {
     JsonObject body = new JsonObject().put("fit", fit);
     trouble.ifPresent(why -> body.put("trouble", why));
     certificates.ifPresent(ours -> describe(ours, body));
-    node.people()
+    node.directory()
         .store()
         .sinceHeard()
         .ifPresent(age -> body.put("usersHeardMillisAgo", age.toMillis()));

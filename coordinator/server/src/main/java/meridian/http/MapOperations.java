@@ -26,8 +26,8 @@ import meridian.directory.Reports;
 import meridian.directory.Watched;
 import meridian.host.HostedNode;
 import meridian.host.MapKeeper;
-import meridian.model.Cessions;
 import meridian.model.Key;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -85,14 +85,14 @@ public final class MapOperations {
               asked,
               map ->
                   node.map()
-                      .cutter(map)
+                      .splitPlanner(map)
                       .split(MapFile.shard(text(asked, "shard")), MapJson.key(text(asked, "at"))));
       case MERGE ->
           cut(
               asked,
               map ->
                   node.map()
-                      .cutter(map)
+                      .splitPlanner(map)
                       .merge(
                           MapFile.shard(text(asked, "shard")),
                           MapFile.shard(text(asked, "other"))));
@@ -110,7 +110,7 @@ public final class MapOperations {
     Planner planner = new Planner(map, node.map()::isUp);
     JsonObject json =
         MapFile.write(map)
-            .put("cessions", map.cuts().cessions().count())
+            .put("cessions", map.cuts().migrations().count())
             .put("withdrawals", new JsonArray(map.cuts().withdrawals()))
             .put("isMerging", map.cuts().merging().isPresent());
     for (JsonObject one : MapFile.rows(json, "nodes")) {
@@ -127,10 +127,10 @@ public final class MapOperations {
               .isPresent());
       planner.unmet(shard).ifPresent(what -> one.put("unmet", "its policy " + what));
       map.cuts()
-          .cessions()
+          .migrations()
           .plan()
           .filter(plan -> plan.from().equals(shard.shard().id()))
-          .ifPresent(plan -> one.put("cession", Contents.cession(plan)));
+          .ifPresent(plan -> one.put("cession", Contents.migration(plan)));
     }
     return json.put(
             "unmetPolicies",
@@ -156,14 +156,14 @@ public final class MapOperations {
   /// even which releases can run the cluster.
   private ClusterMap change(MultiMap asked, Watched.Change<ClusterMap, Refused> change)
       throws Refused {
-    if (asked.contains(DRY) || !node.server().features().isInUse(Feature.CESSIONS)) {
+    if (asked.contains(DRY) || !node.server().features().isInUse(Feature.MIGRATIONS)) {
       ClusterMap known = node.map().map();
       ClusterMap tried = change.apply(known);
       if (asked.contains(DRY) || tried.equals(known)) {
         return tried;
       }
     }
-    node.map().use(Feature.CESSIONS);
+    node.map().use(Feature.MIGRATIONS);
     return node.map().cut("an operator wants it", change);
   }
 
@@ -171,14 +171,14 @@ public final class MapOperations {
     return announced(change(asked, change));
   }
 
-  /// Tells which cession is planned, and how many there will have been once it is made.
+  /// Tells which migration is planned, and how many there will have been once it is made.
   private static String announced(ClusterMap map) {
-    Cessions cessions = map.cuts().cessions();
+    Migrations migrations = map.cuts().migrations();
     return JsonObject.of(
             "planned",
-            cessions.plan().map(Contents::cession).orElse(NOTHING),
+            migrations.plan().map(Contents::migration).orElse(NOTHING),
             "cessions",
-            cessions.count() + (cessions.plan().isPresent() ? 1 : 0))
+            migrations.count() + (migrations.plan().isPresent() ? 1 : 0))
         .encode();
   }
 
@@ -284,7 +284,7 @@ public final class MapOperations {
         .filter(asked::contains)
         .forEach(name -> all.put(name, Long.parseUnsignedLong(text(asked, name))));
     Automation wanted = MapRows.automation(all);
-    node.map().use(wanted.cuts() ? Feature.CESSIONS : Feature.CONFIGURATIONS);
+    node.map().use(wanted.cuts() ? Feature.MIGRATIONS : Feature.CONFIGURATIONS);
     node.map().change(map -> map.with(wanted));
     return "told";
   }

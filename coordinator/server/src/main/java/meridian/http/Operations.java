@@ -61,7 +61,7 @@ public final class Operations {
     this.vertx = vertx;
     this.node = node;
     this.map = new MapOperations(node);
-    this.users = new UserOperations(node.people());
+    this.users = new UserOperations(node.directory());
   }
 
   /// Whether a request is for here.
@@ -98,7 +98,7 @@ public final class Operations {
 
   /// Goes on with whoever sent a request, or answers why they are not let in.
   void whenLoggedIn(HttpServerRequest request, Consumer<Caller> then) {
-    node.people()
+    node.directory()
         .logins()
         .caller(
             Optional.ofNullable(request.getHeader("authorization")),
@@ -129,13 +129,13 @@ public final class Operations {
     String address = request.remoteAddress().hostAddress();
     JsonObject more = JsonObject.of("request", request.uri());
     if (said.status() == FORBIDDEN) {
-      node.people().audit().note("refused", who.name(), address, more.put("why", said.text()));
+      node.directory().audit().note("refused", who.name(), address, more.put("why", said.text()));
     } else if (request.method().equals(HttpMethod.POST) && said.status() == OK) {
       // Only a change of users has read the content; anything may stand there otherwise.
       boolean isTold = UserOperations.isChange(request.path()) && content.length() > 0;
       JsonObject what = isTold ? content.toJsonObject() : new JsonObject();
       what.remove(UserOperations.PASSWORD);
-      node.people().audit().note("change", who.name(), address, more.put("with", what));
+      node.directory().audit().note("change", who.name(), address, more.put("with", what));
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.config.ClusterFile;
-import meridian.host.People;
+import meridian.host.DirectoryServices;
 import meridian.login.Caller;
 import meridian.login.Secrets;
 import meridian.login.UserChanges;
@@ -56,10 +56,10 @@ public final class UserOperations {
     }
   }
 
-  private final People people;
+  private final DirectoryServices directory;
 
-  UserOperations(People people) {
-    this.people = people;
+  UserOperations(DirectoryServices directory) {
+    this.directory = directory;
   }
 
   static boolean isList(String path) {
@@ -130,7 +130,7 @@ public final class UserOperations {
             || !roles(said).isEmpty()
             || !texts(said, Right.ADMIN.label()).isEmpty();
     Users after =
-        people.change(needsRoles ? Feature.ROLES : Feature.USERS, change(operation, name, said));
+        directory.change(needsRoles ? Feature.ROLES : Feature.USERS, change(operation, name, said));
     StringBuilder answer = new StringBuilder(name + ": done");
     if (operation.equals("users/forbid")) {
       for (Key prefix : prefixes(said)) {
@@ -171,7 +171,7 @@ public final class UserOperations {
 
   /// An open cluster has the administrator already if an operator who was locked out has opened it.
   private UserStore.Change init(String name, String password) {
-    if (people.store().areThereUsers()) {
+    if (directory.store().areThereUsers()) {
       throw new IllegalArgumentException(
           "this cluster has users already: add more with `meridian admin user add`");
     }
@@ -192,12 +192,12 @@ public final class UserOperations {
     long now = System.currentTimeMillis();
     String secret = Secrets.draw();
     Token token = new Token(Secrets.hash(secret), now + lifeMillis);
-    people.change(Feature.ROLES, users -> users.withToken(name, token, now));
+    directory.change(Feature.ROLES, users -> users.withToken(name, token, now));
     return describe(name, token).put("token", secret).encode();
   }
 
   private List<JsonObject> list(User asker, String kind) throws Forbidden {
-    Users users = people.store().users().orElse(Users.NONE);
+    Users users = directory.store().users().orElse(Users.NONE);
     if (kind.equals("tokens")) {
       return users.byName().values().stream()
           .filter(user -> asker.isAdmin() || user.name().equals(asker.name()))

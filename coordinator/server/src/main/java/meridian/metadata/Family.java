@@ -31,11 +31,13 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
               users("role", UserRows::decodeRole),
               settings(
                   "automation",
-                  Feature.CESSIONS,
+                  Feature.MIGRATIONS,
                   row -> MapRows.automation(new JsonObject(row.toUtf8()))),
               settings(
-                  "policy", Feature.CESSIONS, row -> MapJson.policy(new JsonObject(row.toUtf8()))),
-              settings("setting", Feature.CESSIONS, Value::toUtf8),
+                  "policy",
+                  Feature.MIGRATIONS,
+                  row -> MapJson.policy(new JsonObject(row.toUtf8()))),
+              settings("setting", Feature.MIGRATIONS, Value::toUtf8),
               procedures("procedure", ProcedureCodec::decode),
               procedures("procedure-signature", ProcedureCodec::decodeSignature),
               procedures("procedure-last", row -> row.asNumber().orElseThrow()))

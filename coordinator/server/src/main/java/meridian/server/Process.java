@@ -184,7 +184,7 @@ public final class Process {
       replica.members().stream()
           .filter(member -> peers.containsKey(member) && peers.get(member).connected())
           .findFirst()
-          .ifPresent(heir -> node.transferLeader(node.server().self(), replica.shard(), heir));
+          .ifPresent(target -> node.transferLeader(node.server().self(), replica.shard(), target));
     }
     boolean alone = peers.values().stream().noneMatch(PeerStatus::connected);
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(alone ? 0 : HAND_OVER_MILLIS);

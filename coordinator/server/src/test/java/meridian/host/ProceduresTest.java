@@ -132,10 +132,10 @@ class ProceduresTest {
   }
 
   private void addUsers() throws Exception {
-    People people = node.people();
-    people.store().change(UserChanges.add(ROOT.user(), ROOT.password(), true, List.of()));
+    DirectoryServices directory = node.directory();
+    directory.store().change(UserChanges.add(ROOT.user(), ROOT.password(), true, List.of()));
     List<Grant> grants = List.of(new Grant(Right.WRITE, Key.utf8("page/")));
-    people.store().change(UserChanges.add(ADA.user(), ADA.password(), false, grants));
-    people.change(Feature.USERS, users -> users);
+    directory.store().change(UserChanges.add(ADA.user(), ADA.password(), false, grants));
+    directory.change(Feature.USERS, users -> users);
   }
 }

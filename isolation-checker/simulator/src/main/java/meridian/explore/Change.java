@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -62,7 +62,7 @@ record Change(Input order, ShardMap goal, int calmTicks) {
     return scenario(
         "split",
         first,
-        cession(first, new Cessions.Plan(S1, S2, KeyRange.from(H), nodes(2, 3, 1))),
+        migration(first, new Migrations.Plan(S1, S2, KeyRange.from(H), nodes(2, 3, 1))),
         new ClientMessage.Execute(
             1,
             commit.txn(),
@@ -81,7 +81,7 @@ record Change(Input order, ShardMap goal, int calmTicks) {
             new ShardMap.Shard(S1, low, 1, nodes(1, 2, 3)),
             new ShardMap.Shard(S2, KeyRange.of(H, P), 1, nodes(2, 3, 1)),
             new ShardMap.Shard(S3, KeyRange.from(P), 1, nodes(3, 1, 2)));
-    Change change = cession(first, new Cessions.Plan(S1, S2, low, List.of()));
+    Change change = migration(first, new Migrations.Plan(S1, S2, low, List.of()));
     return scenario("merge", first, change, commit(), preemptions);
   }
 
@@ -99,7 +99,7 @@ record Change(Input order, ShardMap goal, int calmTicks) {
     return scenario("members", map(moving, other), change, commit(), preemptions);
   }
 
-  private static Change cession(ShardMap first, Cessions.Plan plan) {
+  private static Change migration(ShardMap first, Migrations.Plan plan) {
     ShardMap planned = first.planning(plan);
     return new Change(mapped(planned), planned.ceded(Timestamp.ZERO), 0);
   }

@@ -75,8 +75,8 @@ final class ChangeMoves {
     ShardMap goal = scenario.change().orElseThrow().goal();
     for (NodeState local : state.locals()) {
       for (ReplicaView held : local.held()) {
-        map = held.ledger().map().map(map::and).orElse(map);
-        if (held.ledger().configuration() > 0 && goal.cessions().count() == 0) {
+        map = held.shardState().map().map(map::and).orElse(map);
+        if (held.shardState().configuration() > 0 && goal.migrations().count() == 0) {
           return new ShardMap(goal.epoch() + 1, goal.shards());
         }
       }

@@ -31,7 +31,7 @@ final class ChangeOracle {
     for (NodeState local : state.locals()) {
       for (ReplicaView held : local.held()) {
         for (Key key : Change.KEYS) {
-          long sum = held.ledger().sum(key);
+          long sum = held.shardState().sum(key);
           if (sum > 1) {
             return Optional.of("%s has added to %s %d times".formatted(held.shard(), key, sum));
           }
@@ -61,12 +61,12 @@ final class ChangeOracle {
     for (Key key : Change.KEYS) {
       ShardMap.Shard owner = goal.owner(key);
       for (var member : owner.replicas()) {
-        Optional<ReplicaView.Applied> ledger = ledger(state, owner, member);
-        if (ledger.filter(any -> hasReached(goal, owner, any)).isEmpty()) {
+        Optional<ReplicaView.Applied> shardState = shardState(state, owner, member);
+        if (shardState.filter(any -> hasReached(goal, owner, any)).isEmpty()) {
           return Optional.of(
               "the change of %s is not complete at %s".formatted(owner.id(), member));
         }
-        if (ledger.get().undecided() > 0) {
+        if (shardState.get().undecided() > 0) {
           return Optional.of("T1 is still undecided in %s at %s".formatted(owner.id(), member));
         }
       }
@@ -75,13 +75,13 @@ final class ChangeOracle {
   }
 
   /// A server's place is its number less one.
-  private static Optional<ReplicaView.Applied> ledger(
+  private static Optional<ReplicaView.Applied> shardState(
       State state, ShardMap.Shard shard, NodeId member) {
     return state
         .locals()[(int) member.number() - 1]
         .holdings()
         .of(shard.id())
-        .map(ReplicaView::ledger);
+        .map(ReplicaView::shardState);
   }
 
   private static Optional<String> atEnd(ShardMap goal, State state, boolean isCommitted) {
@@ -94,7 +94,7 @@ final class ChangeOracle {
       ShardMap.Shard owner = goal.owner(key);
       owner
           .replicas()
-          .forEach(member -> sums.add(ledger(state, owner, member).orElseThrow().sum(key)));
+          .forEach(member -> sums.add(shardState(state, owner, member).orElseThrow().sum(key)));
     }
     if (sums.stream().distinct().count() > 1) {
       return Optional.of(
@@ -106,10 +106,10 @@ final class ChangeOracle {
   }
 
   private static boolean hasReached(
-      ShardMap goal, ShardMap.Shard shard, ReplicaView.Applied ledger) {
-    boolean isHeir =
-        goal.cessions().last().filter(made -> shard.range().covers(made.keys())).isPresent();
-    return ledger.members().equals(shard.replicas())
-        && (!isHeir || ledger.map().filter(map -> map.cessions().count() > 0).isPresent());
+      ShardMap goal, ShardMap.Shard shard, ReplicaView.Applied shardState) {
+    boolean isTarget =
+        goal.migrations().last().filter(made -> shard.range().covers(made.keys())).isPresent();
+    return shardState.members().equals(shard.replicas())
+        && (!isTarget || shardState.map().filter(map -> map.migrations().count() > 0).isPresent());
   }
 }

@@ -45,8 +45,8 @@ record Fingerprint(long high, long low) {
       Set.of(
           // Found out anew from the log, the members or the map whenever it is asked for.
           "meridian.shard.Damage.others",
-          "meridian.shard.Transfer.nearest",
-          "meridian.ledger.Forgetting.isDissolved",
+          "meridian.shard.SnapshotReceiver.nearest",
+          "meridian.state.Forgetting.isDissolved",
           "meridian.participant.Records.votes",
           "meridian.participant.Records.changed",
           "meridian.participant.Electorates",

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import meridian.coordinate.Coordinator;
-import meridian.coordinate.Patience;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.Router;
-import meridian.ledger.Ledger;
 import meridian.log.Configuration;
 import meridian.log.LogEntry;
 import meridian.model.Hlc;
@@ -22,6 +21,7 @@ import meridian.paxos.Acceptor;
 import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;
 import meridian.sim.DurableLogs;
+import meridian.state.ShardState;
 import meridian.storage.StateFlush;
 import meridian.storage.Version;
 import meridian.txn.ClientMessage;
@@ -49,7 +49,7 @@ abstract sealed class NodeProcess {
     }
   }
 
-  /// Draws 0, 1, 2 and so on: a leader tells the answers of an heir apart by what it has drawn.
+  /// Draws 0, 1, 2 and so on: a leader tells the answers of a target apart by what it has drawn.
   static final class Counting implements RandomGenerator {
     private long next;
 
@@ -184,16 +184,19 @@ abstract sealed class NodeProcess {
           entries,
           replica.replica().applied(),
           replica.tentatives(),
-          applied(replica.ledger(), replica.replica().membership().newest()));
+          applied(replica.shardState(), replica.replica().membership().newest()));
     }
 
-    private static ReplicaView.Applied applied(Ledger ledger, Configuration configuration) {
+    private static ReplicaView.Applied applied(ShardState shardState, Configuration configuration) {
       return new ReplicaView.Applied(
           Change.KEYS.stream()
-              .map(key -> Ledger.sum(ledger.latest(key).flatMap(Version::value), 0).orElseThrow())
+              .map(
+                  key ->
+                      ShardState.sum(shardState.latest(key).flatMap(Version::value), 0)
+                          .orElseThrow())
               .toList(),
-          ledger.prepared().size(),
-          ledger.map(),
+          shardState.prepared().size(),
+          shardState.map(),
           configuration.number(),
           configuration.members());
     }
@@ -224,7 +227,7 @@ abstract sealed class NodeProcess {
               new RegionId("afar"),
               new Hlc(floor, scenario.tuning().clockOffsetMillisMax()),
               new Router(scenario.layout(), distances),
-              Patience.DEFAULT);
+              CoordinatorLimits.DEFAULT);
     }
 
     @Override

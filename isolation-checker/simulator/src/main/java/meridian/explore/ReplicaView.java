@@ -29,7 +29,7 @@ record ReplicaView(
     List<LogEntry> entries,
     long applied,
     List<Tentative> tentatives,
-    Applied ledger) {
+    Applied shardState) {
   /// What follows from the entries that it has applied.
   ///
   /// @param sums the values of [Change#KEYS], in their order; 0 for a key without one

@@ -107,10 +107,10 @@ final class Story {
       case Command.OnePhase o -> "OnePhase(" + name(o.part().txn()) + ")";
       case Command.Fence f -> "Fence(" + name(f.txn()) + ")";
       case Command.Decide d -> "Decide(" + name(d.txn()) + ", " + word(d.decision()) + ")";
-      case Command.TsLimit t -> "TsLimit";
+      case Command.ClosedTimestamp t -> "TsLimit";
       case Command.Collect c -> "Collect";
       case Command.Remap r ->
-          r.map().cessions().plan().isPresent() ? "Remap(planned)" : "Remap(ceded)";
+          r.map().migrations().plan().isPresent() ? "Remap(planned)" : "Remap(ceded)";
       case Command.Import i -> "Import(" + i.rows().size() + ")";
       case Command.Configure c -> "Configure(" + c.next().members() + ")";
     };

@@ -2,7 +2,7 @@ package meridian.simulate;
 
 import java.util.Optional;
 import meridian.directory.Automation;
-import meridian.model.Cessions;
+import meridian.model.Migrations;
 
 /// The splits, merges and member changes that operators ask for in a full run or a swarm run.
 final class Changes {
@@ -53,11 +53,11 @@ final class Changes {
 
   /// Whether a split is planned, and no replica has applied its end.
   boolean isSplitOpen() {
-    Cessions known = cluster.map().cuts().cessions();
-    return known.plan().filter(cession -> !cession.founders().isEmpty()).isPresent()
+    Migrations known = cluster.map().cuts().migrations();
+    return known.plan().filter(migration -> !migration.founders().isEmpty()).isPresent()
         && cluster
             .replicas()
-            .allMatch(one -> one.ledger().ownership().cessions().count() <= known.count());
+            .allMatch(one -> one.shardState().ownership().migrations().count() <= known.count());
   }
 
   long memberChanges() {

@@ -35,6 +35,7 @@ final class Claims implements Observer {
   public void stepped(NodeId machine, Node node) {
     Replicas.shards(node)
         .forEach(
-            replica -> log.verifyChosen(replica.shard().id(), machine, replica.ledger().slot()));
+            replica ->
+                log.verifyChosen(replica.shard().id(), machine, replica.shardState().slot()));
   }
 }

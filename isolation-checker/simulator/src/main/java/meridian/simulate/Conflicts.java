@@ -7,14 +7,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import meridian.ledger.ProgramEffects;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.LogEntry;
-import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -22,6 +21,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.state.ProgramEffects;
 
 /// Holds each shard's chosen log to the promise that the order of timestamps is the order of
 /// conflicts (rule K1): who votes YES on a write does so above everyone who has read or written the
@@ -33,7 +33,7 @@ final class Conflicts {
   private static final class Shard {
     Timestamp limit = Timestamp.ZERO;
 
-    /// The keys that each cession took, by its number.
+    /// The keys that each migration took, by its number.
     final NavigableMap<Integer, KeyRange> ceded = new TreeMap<>();
 
     final NavigableMap<Key, Timestamp> written = new TreeMap<>();
@@ -43,12 +43,12 @@ final class Conflicts {
 
   private final SortedMap<ShardId, Shard> shards = new TreeMap<>();
 
-  /// The numbers of the cessions that were logged. A rebuilt shard may log one again (rule N11).
-  private final Set<Integer> cessions = new TreeSet<>();
+  /// The numbers of the migrations that were logged. A rebuilt shard may log one again (rule N11).
+  private final Set<Integer> migrations = new TreeSet<>();
 
   private final Set<ShardId> rebuilt = new TreeSet<>();
 
-  /// From now on the directory may overrule a cession in the log of this shard (rule N11).
+  /// From now on the directory may overrule a migration in the log of this shard (rule N11).
   void rebuilt(ShardId id) {
     rebuilt.add(id);
   }
@@ -82,24 +82,24 @@ final class Conflicts {
       case Command.Configure configure -> {}
       case Command.Import piece -> {}
       case Command.Remap(ShardMap map) -> remapped(id, shard, map);
-      case Command.TsLimit limit -> shard.limit = Timestamp.max(shard.limit, limit.limit());
+      case Command.ClosedTimestamp limit -> shard.limit = Timestamp.max(shard.limit, limit.limit());
     }
   }
 
-  /// An heir is held to all that was read, written and closed where its keys were (rules H4, H5).
+  /// A target is held to all that was read, written and closed where its keys were (rules H4, H5).
   private void remapped(ShardId id, Shard shard, ShardMap map) {
-    if (map.cessions().plan().isPresent()) {
+    if (map.migrations().plan().isPresent()) {
       return;
     }
-    Cessions.Made made = map.cessions().last().orElseThrow();
+    Migrations.Made made = map.migrations().last().orElseThrow();
     if (made.isWithdrawal() && rebuilt.contains(id)) {
-      shard.ceded.remove(map.cessions().count());
+      shard.ceded.remove(map.migrations().count());
     }
     if (!made.from().equals(id) || made.isWithdrawal()) {
       return;
     }
-    shard.ceded.put(map.cessions().count(), KeyRange.from(made.keys().start()));
-    if (cessions.add(map.cessions().count())) {
+    shard.ceded.put(map.migrations().count(), KeyRange.from(made.keys().start()));
+    if (migrations.add(map.migrations().count())) {
       shard
           .prepared
           .values()
@@ -110,16 +110,16 @@ final class Conflicts {
                       "%s is undecided at %s",
                       part,
                       made));
-      Shard heir = shards.computeIfAbsent(map.owner(made.keys().start()).id(), s -> new Shard());
+      Shard target = shards.computeIfAbsent(map.owner(made.keys().start()).id(), s -> new Shard());
       shard.written.forEach(
           (key, ts) -> {
             if (made.keys().contains(key)) {
-              heir.written.put(key, ts);
+              target.written.put(key, ts);
             }
           });
       shard.read.forEach(
-          (range, ts) -> heir.read.merge(range.intersect(made.keys()), ts, Timestamp::max));
-      heir.read.merge(made.keys(), shard.limit, Timestamp::max);
+          (range, ts) -> target.read.merge(range.intersect(made.keys()), ts, Timestamp::max));
+      target.read.merge(made.keys(), shard.limit, Timestamp::max);
     }
   }
 

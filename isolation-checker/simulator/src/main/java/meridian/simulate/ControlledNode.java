@@ -18,16 +18,16 @@ import meridian.client.Options;
 import meridian.control.Admin;
 import meridian.control.Census;
 import meridian.control.Chore;
+import meridian.control.Controller;
 import meridian.control.Enrollment;
 import meridian.control.Host;
 import meridian.control.LocalMap;
 import meridian.control.LocalReplica;
 import meridian.control.MapSync;
-import meridian.control.Stewardship;
 import meridian.control.Traffic;
 import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Patience;
 import meridian.coordinate.Router;
 import meridian.directory.ClusterMap;
 import meridian.directory.Refused;
@@ -139,7 +139,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     Chore sync = new MapSync(this, local).chore();
     spawn(() -> repeat(sync, () -> cluster.interference().withholdsMapsFrom(site.id())));
     if (site.id().isServer()) {
-      new Stewardship(this, local, site.volume().stores().storedBytes(), traffic)
+      new Controller(this, local, site.volume().stores().storedBytes(), traffic)
           .chores()
           .forEach(chore -> spawn(() -> repeat(chore, () -> false)));
     }
@@ -154,7 +154,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
             site.region(),
             hlc,
             router,
-            Patience.DEFAULT,
+            CoordinatorLimits.DEFAULT,
             cluster.plan().clockRule(site.load(firstMap())),
             this::isInUse,
             Gate.OPEN,

@@ -76,7 +76,7 @@ final class Disaster {
         .noneMatch(shard -> lost.containsAll(shard.members()) || holdAll(lost, shard.shard().id()));
   }
 
-  /// A member that was cut off during a split has no replica of the heir. If that has its keys
+  /// A member that was cut off during a split has no replica of the target. If that has its keys
   /// already, only a backup brings them back.
   private boolean holdAll(List<NodeId> lost, ShardId id) {
     List<ShardReplica> replicas =
@@ -85,7 +85,7 @@ final class Disaster {
         && replicas.stream().anyMatch(replica -> !replica.shard().range().isEmpty());
   }
 
-  /// Survivors fall behind in one shard or in all, while a cession may begin.
+  /// Survivors fall behind in one shard or in all, while a migration may begin.
   private void lastSeconds(ShardId struck, List<NodeId> survivors) {
     if (chance.flip()) {
       survivors.forEach(id -> cluster.site(id).setWithheld(Optional.of(struck)));
@@ -116,7 +116,7 @@ final class Disaster {
                     cluster.site(id).setWithheld(Optional.of(struck));
                   }
                 });
-    // A cession takes a few round trips.
+    // A migration takes a few round trips.
     long stepMicros = chance.between(0, SECONDS / 2 + 20 * cluster.plan().farMicros());
     boolean isCutOffFirst = chance.percent(30);
     if (isCutOffFirst) {
@@ -129,12 +129,12 @@ final class Disaster {
     }
     maybeCancel();
     operator.pause(chance.between(0, micros));
-    cluster.world().tally().count("fault: cession without the survivors");
+    cluster.world().tally().count("fault: migration without the survivors");
   }
 
   private void maybeCancel() {
     if (chance.percent(25)) {
-      episodes.cancelCession();
+      episodes.cancelMigration();
     }
   }
 
@@ -150,7 +150,7 @@ final class Disaster {
     operator.pause(3 * SECONDS);
     for (long left = chance.between(1, 3); left > 0; left--) {
       episodes.play(isStored ? chance.pick(FORGETTABLE) : Kind.SPLIT);
-      operator.await("the end of a cession", () -> !operator.map().cuts().isChanging());
+      operator.await("the end of a migration", () -> !operator.map().cuts().isChanging());
     }
     operator.pause(3 * SECONDS);
     cluster.world().tally().count("fault: directory that lags");

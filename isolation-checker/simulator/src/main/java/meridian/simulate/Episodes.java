@@ -13,9 +13,9 @@ import meridian.directory.Automation;
 import meridian.directory.ClusterMap;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Refused;
-import meridian.model.Cessions;
 import meridian.model.Invariant;
 import meridian.model.Key;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -296,10 +296,10 @@ final class Episodes {
             .filter(i -> shards.get(i - 1).id().equals(id) || shards.get(i).id().equals(id))
             .<Runnable>mapToObj(i -> () -> merge(shards.get(i - 1).id(), shards.get(i).id()))
             .toList();
-    List<Runnable> cessions =
+    List<Runnable> migrations =
         splits.isEmpty() || (!merges.isEmpty() && chance.flip()) ? merges : splits;
-    if (!cessions.isEmpty()) {
-      chance.pick(cessions).run();
+    if (!migrations.isEmpty()) {
+      chance.pick(migrations).run();
     }
   }
 
@@ -310,16 +310,16 @@ final class Episodes {
   private void split(Key at) {
     cut(
         "split",
-        (map, server) -> server.admin().cutter(map).split(map.shardMap().owner(at).id(), at));
+        (map, server) -> server.admin().splitPlanner(map).split(map.shardMap().owner(at).id(), at));
   }
 
   private void cancelSplit() {
     split();
     operator.pause(chance.skewed(2 * SECONDS));
-    cancelCession();
+    cancelMigration();
   }
 
-  void cancelCession() {
+  void cancelMigration() {
     operator
         .ask(server -> server.admin().cancelSplit(false))
         .ifPresent(map -> cluster.count("cancelled split"));
@@ -327,11 +327,11 @@ final class Episodes {
 
   /// The disks stay full until the shard has ended its split, one way or the other.
   private void splitWithFullDisks() {
-    operator.await("the end of a cession", () -> !operator.map().cuts().isChanging());
+    operator.await("the end of a migration", () -> !operator.map().cuts().isChanging());
     split();
-    Cessions planned = operator.map().cuts().cessions();
+    Migrations planned = operator.map().cuts().migrations();
     // A split from before the end of an upgrade cannot be withdrawn, and waits for space.
-    boolean isWithdrawable = !planned.equals(planned.with(Cessions.Withdrawal.NEVER));
+    boolean isWithdrawable = !planned.equals(planned.with(Migrations.Withdrawal.NEVER));
     if (isWithdrawable && planned.plan().filter(plan -> !plan.founders().isEmpty()).isPresent()) {
       List<NodeId> full = cluster.servers();
       full.forEach(server -> cluster.setFull(server, true));
@@ -341,10 +341,10 @@ final class Episodes {
     }
   }
 
-  private boolean hasLogged(int cessions) {
+  private boolean hasLogged(int migrations) {
     return replicas()
         .flatMap(replica -> replica.logged().stream())
-        .anyMatch(map -> map.cessions().count() >= cessions);
+        .anyMatch(map -> map.migrations().count() >= migrations);
   }
 
   private Stream<LocalReplica> replicas() {
@@ -362,7 +362,7 @@ final class Episodes {
   }
 
   private void merge(ShardId left, ShardId right) {
-    cut("merge", (map, server) -> server.admin().cutter(map).merge(left, right));
+    cut("merge", (map, server) -> server.admin().splitPlanner(map).merge(left, right));
   }
 
   private interface Cut {

@@ -34,7 +34,7 @@ final class Failovers implements Observer {
   /// The client of each program that has not failed over yet.
   private final SortedMap<TxnId, NodeId> clients = new TreeMap<>();
 
-  private int cessionsSeen;
+  private int migrationsSeen;
 
   Failovers(Cluster cluster) {
     this.cluster = cluster;
@@ -51,16 +51,16 @@ final class Failovers implements Observer {
     }
     switch (message) {
       case ClientMessage.Execute m -> clients.put(m.txn(), from);
-      case ParticipantMessage.CopyKeys m -> hideCession(m.cessions());
+      case ParticipantMessage.CopyKeys m -> hideMigration(m.migrations());
       case ParticipantMessage.PrepareTxn m -> m.part().programs().forEach(p -> aimAt(p, from));
       default -> {}
     }
   }
 
   /// Has a coordinator miss the end of a split or merge that has just begun.
-  private void hideCession(int cessionsBefore) {
-    if (cessionsBefore >= cessionsSeen) {
-      cessionsSeen = cessionsBefore + 1;
+  private void hideMigration(int migrationsBefore) {
+    if (migrationsBefore >= migrationsSeen) {
+      migrationsSeen = migrationsBefore + 1;
       interference.withholdMapsAtLeast(
           chance.pick(plan.coordinators()), chance.between(0, 8 * SECONDS));
     }

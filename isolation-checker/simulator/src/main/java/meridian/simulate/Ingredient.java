@@ -6,6 +6,8 @@ import meridian.sim.Chance;
 
 /// A kind of operation or fault that a run may have. Each run has a random subset, because kinds
 /// that are always mixed hide each other's bugs ("Swarm Testing", Groce et al., ISSTA 2012).
+///
+/// Each name seeds a random stream, so renaming a constant changes the run of every seed.
 enum Ingredient {
   SPLITS(50),
   MERGES(50),

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Patience;
 import meridian.coordinate.Router;
 import meridian.latency.LatencyKind;
 import meridian.latency.LatencyPlan;
@@ -110,7 +110,11 @@ final class Latency {
     Router router = new Router(plan.layout, plan.distances(boot.id()));
     Coordinator coordinator =
         new Coordinator(
-            boot.id(), plan.regions.get(plan.region(boot.id())), hlc, router, Patience.DEFAULT);
+            boot.id(),
+            plan.regions.get(plan.region(boot.id())),
+            hlc,
+            router,
+            CoordinatorLimits.DEFAULT);
     return new CoordinatorNode(coordinator, hlc, plan.regions.size());
   }
 

@@ -19,14 +19,14 @@ import meridian.model.TxnPart;
 /// any run, and later reads of torn keys must show what the remaining logs say.
 ///
 /// A rebuild also chooses entries that only a deposed leader had (rule N21). Such a transaction is
-/// affected if the lost members had ceded some of its keys, since the heir may have aborted it.
+/// affected if the lost members had ceded some of its keys, since the target may have aborted it.
 final class Losses {
   /// Keys that a lost entry has ceded.
   ///
   /// @param last the ballot that created the last chosen entry before the rebuild
-  private record Cession(ShardId from, KeyRange keys, Ballot last) {}
+  private record Migration(ShardId from, KeyRange keys, Ballot last) {}
 
-  private final Set<Cession> cessions = new LinkedHashSet<>();
+  private final Set<Migration> migrations = new LinkedHashSet<>();
   private final Set<TxnId> affected = new TreeSet<>();
   private final Set<KeyRange> torn = new LinkedHashSet<>();
   private final Set<KeyRange> unknown = new LinkedHashSet<>();
@@ -51,13 +51,13 @@ final class Losses {
     unknown.add(keys);
   }
 
-  void loseCession(ShardId from, KeyRange keys, Ballot last) {
-    cessions.add(new Cession(from, keys, last));
+  void loseMigration(ShardId from, KeyRange keys, Ballot last) {
+    migrations.add(new Migration(from, keys, last));
   }
 
-  /// The keys of a part that a lost cession has taken, if its entry is a deposed leader's.
+  /// The keys of a part that a lost migration has taken, if its entry is a deposed leader's.
   List<KeyRange> movedKeys(TxnPart part, Ballot origin) {
-    return cessions.stream()
+    return migrations.stream()
         .filter(lost -> lost.from().equals(part.shard()) && lost.last().isAbove(origin))
         .flatMap(lost -> part.keys().filter(lost.keys()::overlaps).map(lost.keys()::intersect))
         .toList();

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import meridian.directory.ClusterMap;
 import meridian.directory.Rebuilds;
-import meridian.model.Cessions;
 import meridian.model.Invariant;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.node.ClockRule;
 import meridian.paxos.PaxosMessage;
@@ -24,7 +24,7 @@ final class MapHistory {
   private final Set<PaxosMessage.ChangeMembers> orders = new LinkedHashSet<>();
   private final Set<NodeId> retired = new TreeSet<>();
 
-  /// The highest stage of cessions that each node has followed.
+  /// The highest stage of migrations that each node has followed.
   private final SortedMap<NodeId, Long> stages = new TreeMap<>();
 
   private int generation;
@@ -39,12 +39,12 @@ final class MapHistory {
     orders.add(order);
   }
 
-  /// A server's next map keeps the servers, cessions and clock rule of its last (rule N9).
+  /// A server's next map keeps the servers, migrations and clock rule of its last (rule N9).
   static void checkKept(NodeId by, ClusterMap last, ClusterMap next) {
     boolean isKept =
         next.nodes().keySet().containsAll(last.nodes().keySet())
             && retired(next).containsAll(retired(last))
-            && next.cuts().cessions().stage() >= last.cuts().cessions().stage()
+            && next.cuts().migrations().stage() >= last.cuts().migrations().stage()
             && ControlPlan.rule(next).version() >= ControlPlan.rule(last).version();
     Invariant.check(isKept, "%s goes back from %s to %s", by, last, next);
   }
@@ -76,7 +76,7 @@ final class MapHistory {
       orders.clear(); // The rebuilt directory may have lost their records.
       forgetLostPlans();
     }
-    stages.merge(by, map.cuts().cessions().stage(), Math::max);
+    stages.merge(by, map.cuts().migrations().stage(), Math::max);
     for (NodeId server : retired(map)) {
       if (retired.add(server)) {
         checkNotOrdered(server, map);
@@ -87,11 +87,11 @@ final class MapHistory {
         .forEach(
             (id, shard) ->
                 means(by, "configuration " + shard.configuration() + " of " + id, shard.members()));
-    var cessions = map.cuts().cessions();
-    cessions
-        .with(Cessions.Withdrawal.NEVER)
+    var migrations = map.cuts().migrations();
+    migrations
+        .with(Migrations.Withdrawal.NEVER)
         .plan()
-        .ifPresent(plan -> means(by, planOf(cessions.stage()), plan));
+        .ifPresent(plan -> means(by, planOf(migrations.stage()), plan));
     ClockRule rule = ControlPlan.rule(map);
     means(by, "clock rule " + rule.version(), rule);
     if (rule.version() > newest.version()) {
@@ -114,7 +114,9 @@ final class MapHistory {
     long known =
         LongStream.concat(
                 cluster.servers().stream().mapToLong(server -> stages.getOrDefault(server, 0L)),
-                cluster.replicas().mapToLong(one -> one.ledger().ownership().cessions().stage()))
+                cluster
+                    .replicas()
+                    .mapToLong(one -> one.shardState().ownership().migrations().stage()))
             .max()
             .orElse(0);
     long reached = stages.values().stream().reduce(0L, Math::max);

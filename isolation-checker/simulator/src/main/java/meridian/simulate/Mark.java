@@ -5,6 +5,8 @@ import java.util.Locale;
 /// A step of the protocol that runs must reach sometimes. Faults are aimed at marks, and a campaign
 /// reports those that it never reached. [Marks] recognizes them from outside, so that production
 /// code has no hooks.
+///
+/// Each name seeds a random stream, so renaming a constant changes the run of every seed.
 enum Mark {
   VOTE_REQUESTED,
   BATCH_SENT,

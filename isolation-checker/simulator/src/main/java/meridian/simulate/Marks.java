@@ -9,7 +9,6 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
 import meridian.commit.TxnStatus;
-import meridian.ledger.StateMessage;
 import meridian.log.Command;
 import meridian.log.Configuration;
 import meridian.log.LogEntry;
@@ -25,6 +24,7 @@ import meridian.participant.Participant;
 import meridian.paxos.PaxosMessage;
 import meridian.sim.Observer;
 import meridian.sim.World;
+import meridian.state.StateMessage;
 import meridian.storage.LogWrite;
 import meridian.storage.StateFlush;
 import meridian.txn.ClientMessage;
@@ -104,12 +104,12 @@ final class Marks implements Observer {
       case Command.Barrier b when b.ballot().configuration() > 0 && entry.slot() > 1 ->
           Optional.of(Mark.CONFIGURATION_BEGUN);
       case Command.Remap(ShardMap map)
-          when map.cessions().plan().isEmpty()
-              && map.cessions().last().orElseThrow().isWithdrawal() ->
+          when map.migrations().plan().isEmpty()
+              && map.migrations().last().orElseThrow().isWithdrawal() ->
           Optional.of(Mark.CESSION_WITHDRAWN);
       case Command.Remap(ShardMap map) ->
           Optional.of(
-              map.cessions().plan().isPresent() ? Mark.CESSION_PLANNED : Mark.CESSION_PROPOSED);
+              map.migrations().plan().isPresent() ? Mark.CESSION_PLANNED : Mark.CESSION_PROPOSED);
       default -> Optional.empty();
     };
   }
@@ -129,7 +129,7 @@ final class Marks implements Observer {
       case PaxosMessage.LogSuffix _ -> Optional.of(Mark.LOG_FETCHED);
       case PaxosMessage.TakeOver _ -> Optional.of(Mark.LEADERSHIP_HANDED_OVER);
       case ParticipantMessage.CopyKeys _ -> Optional.of(Mark.KEYS_COPIED);
-      case ParticipantMessage.KeysCeded _ -> Optional.of(Mark.HEIR_TOLD);
+      case ParticipantMessage.KeysMigrated _ -> Optional.of(Mark.HEIR_TOLD);
       case CoordinatorMessage.MapReply _ -> Optional.of(Mark.OLD_MAP_CORRECTED);
       case StateMessage.SnapshotOffer _ -> Optional.of(Mark.SNAPSHOT_OFFERED);
       case StateMessage.SnapshotChunk _ -> Optional.of(Mark.SNAPSHOT_PIECE_SENT);

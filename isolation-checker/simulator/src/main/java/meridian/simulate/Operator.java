@@ -207,7 +207,7 @@ final class Operator {
   static ClusterMap changed(
       ControlledNode server, String what, Watched.Change<ClusterMap, Refused> change)
       throws Refused {
-    server.local().use(Feature.CESSIONS);
+    server.local().use(Feature.MIGRATIONS);
     return server.local().cut(what, change);
   }
 
@@ -337,8 +337,8 @@ final class Operator {
   }
 
   private static boolean isIntact(ShardReplica replica) {
-    return replica.ledger().slot() > 0
-        && replica.ledger().isWhole()
+    return replica.shardState().slot() > 0
+        && replica.shardState().isWhole()
         && !replica.replica().isDamaged()
         && !NodeView.Replica.of(replica).isNewcomer();
   }

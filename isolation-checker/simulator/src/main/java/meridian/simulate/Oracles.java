@@ -99,7 +99,7 @@ final class Oracles {
 
   private static boolean wasCeding(List<Command> kept, List<Command> lost) {
     return maps(lost).findAny().isPresent()
-        || maps(kept.reversed()).findFirst().flatMap(map -> map.cessions().plan()).isPresent();
+        || maps(kept.reversed()).findFirst().flatMap(map -> map.migrations().plan()).isPresent();
   }
 
   private static Stream<ShardMap> maps(List<Command> commands) {
@@ -111,10 +111,11 @@ final class Oracles {
   /// A node is about to follow a map, which may have new groups and rebuilt ones.
   void mapped(ClusterMap map) {
     map.cuts()
-        .cessions()
+        .migrations()
         .plan()
-        .filter(plan -> !plan.founders().isEmpty() && !chosenLog.has(plan.heir()))
-        .ifPresent(plan -> chosenLog.founded(plan.heir(), Configuration.founding(plan.founders())));
+        .filter(plan -> !plan.founders().isEmpty() && !chosenLog.has(plan.target()))
+        .ifPresent(
+            plan -> chosenLog.founded(plan.target(), Configuration.founding(plan.founders())));
     map.shards()
         .forEach(
             (id, shard) ->

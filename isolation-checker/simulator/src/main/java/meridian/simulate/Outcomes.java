@@ -154,7 +154,7 @@ public final class Outcomes implements Observer {
 
   private final List<Set<TxnId>> requests = new ArrayList<>();
   private final FastQuorums fastVotes;
-  private boolean hasCessions;
+  private boolean hasMigrations;
   private final Losses losses;
 
   /// How far each shard has forgotten (rule G3).
@@ -180,13 +180,13 @@ public final class Outcomes implements Observer {
     }
     Ballot last = origins.getOrDefault(shard, Ballot.ZERO);
     for (Command command : lost) {
-      if (command instanceof Command.Remap remap && remap.map().cessions().plan().isEmpty()) {
+      if (command instanceof Command.Remap remap && remap.map().migrations().plan().isEmpty()) {
         remap
             .map()
-            .cessions()
+            .migrations()
             .last()
             .filter(made -> made.from().equals(shard))
-            .ifPresent(made -> losses.loseCession(shard, made.keys(), last));
+            .ifPresent(made -> losses.loseMigration(shard, made.keys(), last));
       }
     }
     Set<Txn> affected = new LinkedHashSet<>();
@@ -203,7 +203,7 @@ public final class Outcomes implements Observer {
         .toList();
   }
 
-  /// A deposed leader's vote on keys that have moved is chosen, and their heir lacks its writes.
+  /// A deposed leader's vote on keys that have moved is chosen, and their target lacks its writes.
   private void exemptIfMoved(TxnPart part, Ballot origin) {
     List<KeyRange> moved = losses.movedKeys(part, origin);
     if (!moved.isEmpty()) {
@@ -226,7 +226,7 @@ public final class Outcomes implements Observer {
       case Command.OnePhase onePhase -> Optional.of(onePhase.part().txn());
       case Command.Fence fence -> Optional.of(fence.txn());
       case Command.Decide decide -> Optional.of(decide.txn());
-      case Command.OfGroup upkeep -> Optional.empty();
+      case Command.OfGroup choreThreads -> Optional.empty();
     };
   }
 
@@ -300,8 +300,8 @@ public final class Outcomes implements Observer {
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
       case Command.Import piece -> {}
-      case Command.Remap remap -> hasCessions = true;
-      case Command.TsLimit limit -> {}
+      case Command.Remap remap -> hasMigrations = true;
+      case Command.ClosedTimestamp limit -> {}
     }
   }
 
@@ -481,7 +481,7 @@ public final class Outcomes implements Observer {
 
   private void name(Txn txn, long hash, List<ShardId> participants) {
     Invariant.check(
-        hasCessions || txn.divisions.values().stream().allMatch(participants::equals),
+        hasMigrations || txn.divisions.values().stream().allMatch(participants::equals),
         "%s is over %s, too",
         txn,
         participants);

@@ -11,7 +11,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.coordinate.ServerNode;
-import meridian.ledger.Ledger;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -23,6 +22,7 @@ import meridian.shard.ShardReplica;
 import meridian.sim.Machine;
 import meridian.sim.Observer;
 import meridian.sim.World;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 
 /// Checks that replicas which have applied the same slot are in the same state, and that each shows
@@ -52,8 +52,8 @@ final class Replicas implements Observer {
   private final Versions versions;
 
   /// What a replica had come to when it was last held to the logs. A restart or a transfer gives it
-  /// another ledger.
-  private record Audit(Ledger ledger, long wholeFromSlot, long repairs, long stretch) {}
+  /// another shard state.
+  private record Audit(ShardState shardState, long wholeFromSlot, long repairs, long stretch) {}
 
   private final SortedMap<NodeId, SortedMap<ShardId, Audit>> audits = new TreeMap<>();
 
@@ -67,7 +67,7 @@ final class Replicas implements Observer {
     shards(node)
         .forEach(
             replica -> {
-              long slot = replica.ledger().slot();
+              long slot = replica.shardState().slot();
               if (slot % SLOTS_BETWEEN == 0 && isNews(machine, replica.shard().id(), slot)) {
                 compare(machine, replica);
               }
@@ -78,20 +78,20 @@ final class Replicas implements Observer {
   /// Holds a replica to the logs every so many slots, and as soon as it can be read after anything
   /// but its log has changed its state: what that spoils is behind the horizon soon.
   private void audit(NodeId machine, ShardReplica replica) {
-    Ledger ledger = replica.ledger();
+    ShardState shardState = replica.shardState();
     // The directory's keys are not those of clients, although they may have the same bytes.
-    if (!ledger.isWhole() || ledger.shard().equals(ShardId.DIRECTORY)) {
+    if (!shardState.isWhole() || shardState.shard().equals(ShardId.DIRECTORY)) {
       return;
     }
     Audit audit =
         new Audit(
-            ledger,
-            ledger.wholeFromSlot(),
+            shardState,
+            shardState.wholeFromSlot(),
             replica.damage().repairsStored(),
-            ledger.slot() / SLOTS_BETWEEN);
+            shardState.slot() / SLOTS_BETWEEN);
     if (!audit.equals(
-        audits.computeIfAbsent(machine, m -> new TreeMap<>()).put(ledger.shard(), audit))) {
-      versions.checkShownBy(machine, ledger, replica.shard().range());
+        audits.computeIfAbsent(machine, m -> new TreeMap<>()).put(shardState.shard(), audit))) {
+      versions.checkShownBy(machine, shardState, replica.shard().range());
     }
   }
 
@@ -107,17 +107,17 @@ final class Replicas implements Observer {
 
   /// @return whether there was a state to compare
   private boolean compare(NodeId machine, ShardReplica replica) {
-    Ledger ledger = replica.ledger();
+    ShardState shardState = replica.shardState();
     SortedMap<Timestamp, Long> known =
         digests
             .computeIfAbsent(replica.shard().id(), s -> new TreeMap<>())
-            .computeIfAbsent(ledger.slot(), s -> new TreeMap<>());
-    SortedSet<Timestamp> from = new TreeSet<>(known.tailMap(ledger.horizon()).keySet());
-    from.add(ledger.horizon());
+            .computeIfAbsent(shardState.slot(), s -> new TreeMap<>());
+    SortedSet<Timestamp> from = new TreeSet<>(known.tailMap(shardState.horizon()).keySet());
+    from.add(shardState.horizon());
     from.add(Timestamp.MAX);
     OptionalLong digest = OptionalLong.empty();
     for (Timestamp ts : from) { // The last is the largest, which asks for the newest values alone.
-      digest = digest(ledger, ts);
+      digest = digest(shardState, ts);
       if (digest.isPresent()) {
         Long first = known.putIfAbsent(ts, digest.getAsLong());
         Invariant.check(
@@ -125,7 +125,7 @@ final class Replicas implements Observer {
             "%s has another state of %s at slot %s than others, from %s on",
             machine,
             replica.shard().id(),
-            ledger.slot(),
+            shardState.slot(),
             ts);
       }
     }
@@ -133,12 +133,12 @@ final class Replicas implements Observer {
   }
 
   /// Nothing where the state is not whole, or a stored version is damaged.
-  private static OptionalLong digest(Ledger ledger, Timestamp from) {
-    if (!ledger.isWhole()) {
+  private static OptionalLong digest(ShardState shardState, Timestamp from) {
+    if (!shardState.isWhole()) {
       return OptionalLong.empty();
     }
     try {
-      return OptionalLong.of(ledger.digest(from));
+      return OptionalLong.of(shardState.digest(from));
     } catch (CorruptRecord damaged) {
       return OptionalLong.empty();
     }
@@ -160,7 +160,7 @@ final class Replicas implements Observer {
   private void look(NodeId machine, ShardReplica replica) {
     SortedSet<NodeId> there =
         seen.computeIfAbsent(replica.shard().id(), s -> new TreeMap<>())
-            .computeIfAbsent(replica.ledger().slot(), s -> new TreeSet<>());
+            .computeIfAbsent(replica.shardState().slot(), s -> new TreeSet<>());
     if (!there.contains(machine) && compare(machine, replica)) {
       there.add(machine);
     }
@@ -168,7 +168,7 @@ final class Replicas implements Observer {
 
   /// Whether no replica is in the middle of a state transfer.
   boolean areWhole() {
-    return all().stream().allMatch(replica -> replica.ledger().isWhole());
+    return all().stream().allMatch(replica -> replica.shardState().isWhole());
   }
 
   /// Replicas whose shard was not seen level, for people.
@@ -182,8 +182,8 @@ final class Replicas implements Observer {
                         replica.shard().id(),
                         replica.group().self(),
                         replica.replica().membership().newest().members(),
-                        replica.ledger().slot(),
-                        replica.ledger().isWhole() ? "" : ", not whole",
+                        replica.shardState().slot(),
+                        replica.shardState().isWhole() ? "" : ", not whole",
                         replica.replica().isDamaged() ? ", damaged" : ""))
         .collect(Collectors.joining("; "));
   }
@@ -214,18 +214,19 @@ final class Replicas implements Observer {
   /// Names a shard with keys whose horizon has not moved since this call, while there is one.
   Supplier<Optional<String>> stuckHorizon() {
     SortedMap<ShardId, Long> before = new TreeMap<>();
-    all().forEach(one -> before.merge(one.shard().id(), one.ledger().horizonSlot(), Math::max));
+    all().forEach(one -> before.merge(one.shard().id(), one.shardState().horizonSlot(), Math::max));
     return () ->
         all().stream()
             .filter(one -> one.replica().leader().isPresent() && !one.shard().range().isEmpty())
-            .filter(one -> one.ledger().horizonSlot() <= before.getOrDefault(one.shard().id(), -1L))
+            .filter(
+                one -> one.shardState().horizonSlot() <= before.getOrDefault(one.shard().id(), -1L))
             .findFirst()
             .map(one -> one.shard().id() + " collects no versions");
   }
 
   /// Whether a replica has a damaged version or outcome.
   boolean areDamaged() {
-    return all().stream().anyMatch(one -> digest(one.ledger(), Timestamp.ZERO).isEmpty());
+    return all().stream().anyMatch(one -> digest(one.shardState(), Timestamp.ZERO).isEmpty());
   }
 
   /// What is prepared, or waits for a lock, somewhere.

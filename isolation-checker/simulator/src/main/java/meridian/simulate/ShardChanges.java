@@ -21,7 +21,7 @@ final class ShardChanges {
   private boolean isPlanning;
   private ClusterMap counted;
 
-  /// How many looks out of a hundred plan a cession, if none is under way.
+  /// How many looks out of a hundred plan a migration, if none is under way.
   private final int eagerness;
 
   /// How many looks out of a hundred ask to withdraw the plan that is under way.
@@ -66,10 +66,10 @@ final class ShardChanges {
   }
 
   private void count(ShardMap before, ShardMap after) {
-    if (after.cessions().count() > before.cessions().count()) {
-      String end = after.cessions().last().orElseThrow().isWithdrawal() ? "withdrawn " : "";
+    if (after.migrations().count() > before.migrations().count()) {
+      String end = after.migrations().last().orElseThrow().isWithdrawal() ? "withdrawn " : "";
       before
-          .cessions()
+          .migrations()
           .plan()
           .ifPresent(plan -> cluster.count(end + (plan.founders().isEmpty() ? "merge" : "split")));
     } else if (after.all().size() < before.all().size()) {
@@ -88,12 +88,14 @@ final class ShardChanges {
               Operator.changed(
                   server,
                   "a merge",
-                  read -> server.admin().cutter(read).merge(from.id(), next.get())));
+                  read -> server.admin().splitPlanner(read).merge(from.id(), next.get())));
     } else if (maySplit) {
       terminal.offer(
           server ->
               Operator.changed(
-                  server, "a split", read -> server.admin().cutter(read).split(from.id(), at)));
+                  server,
+                  "a split",
+                  read -> server.admin().splitPlanner(read).split(from.id(), at)));
     }
   }
 }

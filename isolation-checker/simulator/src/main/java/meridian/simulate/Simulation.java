@@ -288,7 +288,7 @@ public final class Simulation {
         && changes.isPrepared()
         && plan.servers().stream()
             .flatMap(server -> Replicas.shards(world.machine(server).node().orElseThrow()).stream())
-            .allMatch(replica -> replica.ledger().slot() > 0);
+            .allMatch(replica -> replica.shardState().slot() > 0);
   }
 
   private void workAmidFaults() {

@@ -5,8 +5,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import meridian.ledger.Ledger;
-import meridian.ledger.StateMessage.SnapshotChunk;
 import meridian.model.Invariant;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -15,14 +13,16 @@ import meridian.model.Timestamp;
 import meridian.node.Node;
 import meridian.shard.ShardReplica;
 import meridian.sim.Observer;
+import meridian.state.ShardState;
+import meridian.state.StateMessage.SnapshotChunk;
 
 /// Checks that a state transfer brings the horizon of its source (rule M5). A replica that lacks it
 /// shows wrong values only if a repair had raised that horizon, which few runs would reach.
 final class Transfers implements Observer {
   private record Place(NodeId machine, ShardId shard) {}
 
-  /// A replica, and its ledger. A transfer ends by replacing that.
-  private record Seen(ShardReplica replica, Ledger ledger) {}
+  /// A replica, and its shard state. A transfer ends by replacing that.
+  private record Seen(ShardReplica replica, ShardState shardState) {}
 
   private final Map<Place, List<SnapshotChunk>> lastPieces = new LinkedHashMap<>();
   private final Map<Place, Seen> seen = new LinkedHashMap<>();
@@ -49,19 +49,21 @@ final class Transfers implements Observer {
     if (pieces == null) {
       return;
     }
-    Ledger ledger = replica.ledger();
-    Seen before = seen.put(place, new Seen(replica, ledger));
-    if (before != null && before.replica().equals(replica) && !before.ledger().equals(ledger)) {
+    ShardState shardState = replica.shardState();
+    Seen before = seen.put(place, new Seen(replica, shardState));
+    if (before != null
+        && before.replica().equals(replica)
+        && !before.shardState().equals(shardState)) {
       List<Timestamp> horizons =
           pieces.stream()
-              .filter(piece -> piece.slot() > before.ledger().slot())
+              .filter(piece -> piece.slot() > before.shardState().slot())
               .map(SnapshotChunk::horizon)
               .toList();
       Invariant.check(
-          horizons.isEmpty() || !ledger.horizon().isBefore(Collections.min(horizons)),
+          horizons.isEmpty() || !shardState.horizon().isBefore(Collections.min(horizons)),
           "%s ends a transfer with the horizon %s, its sources had %s",
           place,
-          ledger.horizon(),
+          shardState.horizon(),
           horizons);
     }
   }

@@ -48,7 +48,7 @@ final class Troubles {
       world.observe(new Failovers(cluster));
     }
     if (plan.has(Ingredient.HEIR_RESTARTS)) {
-      world.observe(new HeirRestarts(world, plan, nemesis, interference));
+      world.observe(new TargetRestarts(world, plan, nemesis, interference));
     }
     if (!plan.isSwarm()) {
       nemesis.unleash(faults.ofTime(world.chance("time of all servers")));

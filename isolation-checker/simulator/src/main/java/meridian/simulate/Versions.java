@@ -7,8 +7,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import meridian.ledger.Ledger;
-import meridian.ledger.ProgramEffects;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.LogEntry;
@@ -22,6 +20,8 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.state.ProgramEffects;
+import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.txn.Reading.Row;
 
@@ -79,7 +79,7 @@ final class Versions {
         }
       }
       case Command.Fence fence -> {}
-      case Command.OfGroup upkeep -> {}
+      case Command.OfGroup choreThreads -> {}
     }
   }
 
@@ -92,7 +92,7 @@ final class Versions {
       NavigableMap<Timestamp, Optional<Value>> all =
           versions.computeIfAbsent(write.key(), k -> new TreeMap<>());
       Optional<Value> before = all.isEmpty() ? Optional.empty() : all.lastEntry().getValue();
-      all.put(ts, Ledger.result(write, before));
+      all.put(ts, ShardState.result(write, before));
       newest = Timestamp.max(newest, ts);
       if (ts.isAfter(newestAtRebuild)
           && !(write instanceof Write.Add)
@@ -103,7 +103,7 @@ final class Versions {
   }
 
   /// Programs are run on what their keys hold where they stand in the log (rule Q2). A rebuilt
-  /// shard may repeat a lost decision long after an heir has overwritten the key.
+  /// shard may repeat a lost decision long after a target has overwritten the key.
   private void checkInput(TxnPart part, Key key, Decision.Commit commit) {
     Optional<Value> held =
         Optional.ofNullable(versions.get(key)).flatMap(all -> all.lastEntry().getValue());
@@ -126,9 +126,9 @@ final class Versions {
 
   /// Checks that a replica shows these versions for its keys at every timestamp at which it would
   /// answer a snapshot. A key that is stored damaged is passed over: the replica refuses it.
-  void checkShownBy(NodeId machine, Ledger ledger, KeyRange keys) {
-    Timestamp first = ledger.horizon();
-    Timestamp last = ledger.closedThrough();
+  void checkShownBy(NodeId machine, ShardState shardState, KeyRange keys) {
+    Timestamp first = shardState.horizon();
+    Timestamp last = shardState.closedThrough();
     if (first.isAfter(last) || keys.isEmpty()) {
       return;
     }
@@ -140,16 +140,16 @@ final class Versions {
         times.add(new Timestamp(ts.packed() - 1));
       }
       try {
-        times.forEach(at -> checkShownBy(machine, ledger, entry.getKey(), at));
+        times.forEach(at -> checkShownBy(machine, shardState, entry.getKey(), at));
       } catch (CorruptRecord refused) {
         // It is checked again after its repair.
       }
     }
   }
 
-  private void checkShownBy(NodeId machine, Ledger ledger, Key key, Timestamp at) {
+  private void checkShownBy(NodeId machine, ShardState shardState, Key key, Timestamp at) {
     Optional<Row> shown =
-        ledger
+        shardState
             .versions()
             .asOf(key, at)
             .flatMap(version -> version.value().map(value -> new Row(key, value, version.ts())));
@@ -160,7 +160,7 @@ final class Versions {
         machine,
         shown,
         key,
-        ledger.shard(),
+        shardState.shard(),
         at,
         written);
   }

@@ -69,7 +69,14 @@ class AdoptionAcrossMembersTest {
       add(() -> {});
       cluster.run(SECONDS);
       NodeId elector =
-          servers.replicas(SHARD).findFirst().orElseThrow().ledger().electorate().members().get(1);
+          servers
+              .replicas(SHARD)
+              .findFirst()
+              .orElseThrow()
+              .shardState()
+              .electorate()
+              .members()
+              .get(1);
       cluster.world.network().tamper(this::delays);
       onConfigure =
           Optional.of(() -> cluster.world.after(delayMicros, () -> commitAndFail(elector)));

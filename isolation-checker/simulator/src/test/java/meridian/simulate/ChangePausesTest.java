@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.ClockBound;
@@ -91,12 +91,13 @@ class ChangePausesTest {
   @Test
   void keysThatASplitMovesWaitASecondAtMostAndOthersDoNot() {
     KeyRange moving = KeyRange.of(Key.utf8(MOVING), Key.utf8("m"));
-    ShardId heir = LAYOUT.map().nextId();
+    ShardId target = LAYOUT.map().nextId();
     Map<String, Long> pauses =
         pausesAfter(
             new Input.Mapped(
-                LAYOUT.map().planning(new Cessions.Plan(SHARD, heir, moving, SERVERS)), SERVERS));
-    assertEquals(moving, replica(heir).shard().range());
+                LAYOUT.map().planning(new Migrations.Plan(SHARD, target, moving, SERVERS)),
+                SERVERS));
+    assertEquals(moving, replica(target).shard().range());
     assertTrue(pauses.get(MOVING) <= SECONDS, pauses::toString);
     assertTrue(pauses.get(STAYING) <= 80_000, () -> "more than the shortest round trip: " + pauses);
   }

@@ -115,7 +115,7 @@ class ControlPlaneTest {
   private static Operator.Command<ClusterMap> splitting(ShardId id, String at) {
     return server ->
         Operator.changed(
-            server, "a test", map -> server.admin().cutter(map).split(id, Key.utf8(at)));
+            server, "a test", map -> server.admin().splitPlanner(map).split(id, Key.utf8(at)));
   }
 
   private static void split(Operator operator, ShardId id, String at) {
@@ -274,19 +274,19 @@ class ControlPlaneTest {
         });
   }
 
-  /// n3 opens its replica of the heir, and crashes before it has stored the map or any log entry.
+  /// n3 opens its replica of the target, and crashes before it has stored the map or any log entry.
   @Test
-  void theNumberOfAnHeirThatNoMapOrLogHasIsNotUsedAgain() {
+  void theNumberOfATargetThatNoMapOrLogHasIsNotUsedAgain() {
     play(
         3,
         3,
         (cluster, operator) -> {
           split(operator, S1, "c");
-          ShardId heir = operator.map().shardMap().nextId();
+          ShardId target = operator.map().shardMap().nextId();
           ClusterMap planned =
               operator.insist(
                   "a plan",
-                  server -> server.admin().cutter(operator.map()).split(S2, Key.utf8("t")));
+                  server -> server.admin().splitPlanner(operator.map()).split(S2, Key.utf8("t")));
           lose(cluster, operator, nodes(1, 2));
           operator.pause(3 * SECONDS); // No leader is left to log the plan.
           cluster.process(n(3)).orElseThrow().follow(planned);
@@ -294,8 +294,8 @@ class ControlPlaneTest {
           operator.restart(cluster.nodes());
           recover(operator, nodes(1, 2));
           split(operator, S2, "u");
-          assertTrue(operator.map().shardMap().isDissolved(heir));
-          assertTrue(cluster.replicas().noneMatch(replica -> replica.shard().id().equals(heir)));
+          assertTrue(operator.map().shardMap().isDissolved(target));
+          assertTrue(cluster.replicas().noneMatch(replica -> replica.shard().id().equals(target)));
         });
   }
 
@@ -326,9 +326,9 @@ class ControlPlaneTest {
         });
   }
 
-  /// N11: of the servers that are left, only n4 knows that s2 has ceded keys. It holds the heir.
+  /// N11: of the servers that are left, only n4 knows that s2 has ceded keys. It holds the target.
   @Test
-  void noShardIsRebuiltWhileAServerThatIsDownMayKnowOfItsLostCession() {
+  void noShardIsRebuiltWhileAServerThatIsDownMayKnowOfItsLostMigration() {
     play(
         3,
         3,
@@ -339,7 +339,7 @@ class ControlPlaneTest {
           cluster.world().machine(n(3)).crash();
           split(operator, S2, "t");
           operator.repeat(
-              "the heir on n4",
+              "the target on n4",
               Operator.ordering(planner -> List.of(new Planner.Order(S3, 1, nodes(4)))),
               map -> map.shard(S3).orElseThrow().members().equals(nodes(4)));
           operator.pause(2 * SECONDS);
@@ -358,7 +358,7 @@ class ControlPlaneTest {
         });
   }
 
-  /// N11: n4 has joined without the survivor's knowledge, and holds the heir of s2. It needs some
+  /// N11: n4 has joined without the survivor's knowledge, and holds the target of s2. It needs some
   /// seconds after its start to find the directory.
   @Test
   void noShardIsRebuiltBeforeAServerThatHasJustStartedHasReported() {
@@ -372,7 +372,7 @@ class ControlPlaneTest {
           operator.join(region(1));
           split(operator, S2, "n");
           operator.repeat(
-              "the heir on n4",
+              "the target on n4",
               Operator.ordering(planner -> List.of(new Planner.Order(S3, 1, nodes(4)))),
               map -> map.shard(S3).orElseThrow().members().equals(nodes(4)));
           lose(cluster, operator, nodes(1, 2));
@@ -390,16 +390,16 @@ class ControlPlaneTest {
         });
   }
 
-  /// Of the nodes that are left, only the standalone coordinator knows of a cession. It is cut off
-  /// until the rebuilt shards have taken writes.
-  private static void loseCession(Operator.Command<ClusterMap> cession) {
+  /// Of the nodes that are left, only the standalone coordinator knows of a migration. It is cut
+  /// off until the rebuilt shards have taken writes.
+  private static void loseMigration(Operator.Command<ClusterMap> migration) {
     play(
         3,
         3,
         (cluster, operator) -> {
           operator.stopClients();
           cluster.world().machine(n(3)).crash();
-          operator.insist("a cession", cession);
+          operator.insist("a migration", migration);
           operator.await("its end", () -> !operator.map().cuts().isChanging());
           ShardId unused = operator.map().shardMap().nextId();
           lose(cluster, operator, nodes(1, 2));
@@ -412,26 +412,27 @@ class ControlPlaneTest {
           operator.await("its return", () -> Rebuilds.generation(coordinator.followed()) > 0);
           assertEquals(rebuilt, operator.map().shardMap().shards());
           operator.await(
-              "the end of new heirs", () -> operator.map().shardMap().nextId().equals(unused));
+              "the end of new targets", () -> operator.map().shardMap().nextId().equals(unused));
         });
   }
 
   /// N11.
   @Test
   void aCoordinatorBringsNoLostSplitBack() {
-    loseCession(splitting(S2, "n"));
+    loseMigration(splitting(S2, "n"));
   }
 
   @Test
   void aCoordinatorBringsNoLostMergeBack() {
-    loseCession(
+    loseMigration(
         server ->
-            Operator.changed(server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+            Operator.changed(
+                server, "a test", map -> server.admin().splitPlanner(map).merge(S1, S2)));
   }
 
-  /// Only a reply of the lost servers has told n4 of a cession, so it has none to report. Its
+  /// Only a reply of the lost servers has told n4 of a migration, so it has none to report. Its
   /// client begins a transaction on both sides of the cut just before the directory is rebuilt.
-  private static void loseCessionOfAReply(Operator.Command<ClusterMap> cession) {
+  private static void loseMigrationOfAReply(Operator.Command<ClusterMap> migration) {
     play(
         3,
         3,
@@ -451,8 +452,8 @@ class ControlPlaneTest {
               .world()
               .network()
               .tamper((from, to, m) -> cluster.admits(from, to) ? List.of(0L) : List.of());
-          operator.ask(n(1), cession);
-          operator.await("its end", () -> operator.map().cuts().cessions().count() == 1);
+          operator.ask(n(1), migration);
+          operator.await("its end", () -> operator.map().cuts().migrations().count() == 1);
           keys.forEach(key -> client.call(operator, db -> db.get(key)));
           nodes(1, 2).forEach(cluster::remove);
           cluster.interference().end();
@@ -472,18 +473,19 @@ class ControlPlaneTest {
   /// N11.
   @Test
   void aServerStopsRoutingByALostMerge() {
-    loseCessionOfAReply(
+    loseMigrationOfAReply(
         server ->
-            Operator.changed(server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+            Operator.changed(
+                server, "a test", map -> server.admin().splitPlanner(map).merge(S1, S2)));
   }
 
   @Test
-  void aTransactionThatNamesALostHeirEnds() {
-    loseCessionOfAReply(splitting(S2, "n"));
+  void aTransactionThatNamesALostTargetEnds() {
+    loseMigrationOfAReply(splitting(S2, "n"));
   }
 
   /// N11: n2 has left the directory, which its survivor has missed. The command does not name n2 as
-  /// lost, so it may return with a cession.
+  /// lost, so it may return with a migration.
   @Test
   void noShardIsRebuiltWhileAFormerMemberOfTheDirectoryIsDown() {
     play(

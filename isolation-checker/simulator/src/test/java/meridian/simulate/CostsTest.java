@@ -83,7 +83,7 @@ class CostsTest {
     }
 
     private boolean counts(LogEntry entry) {
-      return !(entry.command() instanceof Command.TsLimit
+      return !(entry.command() instanceof Command.ClosedTimestamp
           || entry.command() instanceof Command.Collect
           || entry.command() instanceof Command.Barrier);
     }

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import meridian.coordinate.Patience;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -108,7 +108,7 @@ class FaultsTest {
       if (world.machine(server).node().orElse(null) instanceof ShardNode node) {
         for (var replica : node.replicas()) {
           long held =
-              replica.ledger().prepared().values().stream()
+              replica.shardState().prepared().values().stream()
                   .filter(p -> p.part().coordinator().equals(COORDINATORS.getFirst()))
                   .count();
           most = Math.max(most, (int) held);
@@ -218,7 +218,7 @@ class FaultsTest {
     double most =
         (Timing.WIDE_AREA.suspectMicros() * 1.5
                 + 4 * ROUND_TRIP_MICROS * 1.25
-                + Patience.DEFAULT.resendMicros())
+                + CoordinatorLimits.DEFAULT.resendMicros())
             / 1e3;
     assertTrue(pauseMillis <= most, pauseMillis + " ms, may be " + most);
     assertTrue(commitsOf(0, dead + 3 * SECONDS, dead + 6 * SECONDS) > 5);

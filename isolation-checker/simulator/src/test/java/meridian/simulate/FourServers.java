@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import meridian.log.Ballot;
-import meridian.model.Cessions;
 import meridian.model.KeyRange;
 import meridian.model.Message;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -64,7 +64,7 @@ final class FourServers {
   /// The newest ballot whose barrier a replica has applied.
   Ballot ballot(ShardId shard) {
     return replicas(shard)
-        .map(replica -> replica.ledger().barrier())
+        .map(replica -> replica.shardState().barrier())
         .max(Comparator.naturalOrder())
         .orElse(Ballot.ZERO);
   }
@@ -77,15 +77,17 @@ final class FourServers {
     order(new PaxosMessage.TransferLeader(shard, to));
   }
 
-  /// @param meanwhile runs once the cession is planned
-  void cede(int from, int heir, KeyRange keys, List<NodeId> founders, Runnable meanwhile) {
-    ShardId to = new ShardId(heir);
-    ShardMap planned = map.planning(new Cessions.Plan(new ShardId(from), to, keys, founders));
-    publish(planned.all(), planned.cessions());
+  /// @param meanwhile runs once the migration is planned
+  void cede(int from, int target, KeyRange keys, List<NodeId> founders, Runnable meanwhile) {
+    ShardId to = new ShardId(target);
+    ShardMap planned = map.planning(new Migrations.Plan(new ShardId(from), to, keys, founders));
+    publish(planned.all(), planned.migrations());
     meanwhile.run();
-    await("the cession to " + to, () -> loggedBy(to).cessions().stage() > map.cessions().stage());
+    await(
+        "the migration to " + to,
+        () -> loggedBy(to).migrations().stage() > map.migrations().stage());
     ShardMap ceded = loggedBy(to);
-    publish(map.and(ceded).all(), ceded.cessions());
+    publish(map.and(ceded).all(), ceded.migrations());
   }
 
   /// Replaces a member by the server that is none.
@@ -105,7 +107,7 @@ final class FourServers {
         });
     publish(
         map.all().stream().map(one -> one.id().equals(shard) ? one.with(members) : one).toList(),
-        map.cessions());
+        map.migrations());
   }
 
   Stream<ShardReplica> replicas(ShardId shard) {
@@ -116,13 +118,13 @@ final class FourServers {
 
   private ShardMap loggedBy(ShardId shard) {
     return replicas(shard)
-        .flatMap(replica -> replica.ledger().map().stream())
-        .max(Comparator.comparingLong(logged -> logged.cessions().stage()))
+        .flatMap(replica -> replica.shardState().map().stream())
+        .max(Comparator.comparingLong(logged -> logged.migrations().stage()))
         .orElse(map);
   }
 
-  private void publish(List<ShardMap.Shard> shards, Cessions cessions) {
-    map = ShardMap.of(map.epoch() + 1, shards, cessions);
+  private void publish(List<ShardMap.Shard> shards, Migrations migrations) {
+    map = ShardMap.of(map.epoch() + 1, shards, migrations);
     tell(new Input.Mapped(map, SERVERS));
   }
 

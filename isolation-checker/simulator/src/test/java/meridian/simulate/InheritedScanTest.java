@@ -23,11 +23,11 @@ import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Test;
 
-/// A transaction scans an outdated snapshot at an heir, whose leader then dies (rules B2, H2, S1).
+/// A transaction scans an outdated snapshot at a target, whose leader then dies (rules B2, H2, S1).
 class InheritedScanTest {
   private static final TxnOptions ONCE = TxnOptions.within(20 * SECONDS).atMost(1);
   private static final KeyRange KEYS = KeyRange.of(A, Key.utf8("m"));
-  private static final ShardId HEIR = new ShardId(3);
+  private static final ShardId TARGET = new ShardId(3);
   private static final NodeId ELECTOR = SERVERS.get(0);
   private static final NodeId LEADER = SERVERS.get(1);
 
@@ -55,7 +55,7 @@ class InheritedScanTest {
     write(A, 2);
     servers.cede(1, 3, KEYS, List.of(LEADER, SERVERS.getLast(), ELECTOR), () -> {});
     servers.tellCoordinator();
-    // The coordinator learns the heir's electorate.
+    // The coordinator learns the target's electorate.
     write(Key.utf8("c"), 1);
 
     List<Attempt> scanned = new ArrayList<>();
@@ -78,7 +78,7 @@ class InheritedScanTest {
     cluster.run(SECONDS / 10);
     servers.restart(ELECTOR);
     servers.await("the commit", () -> !ends.isEmpty());
-    assertEquals(ELECTOR, servers.ballot(HEIR).leader());
+    assertEquals(ELECTOR, servers.ballot(TARGET).leader());
     assertInstanceOf(TxnEnd.Aborted.class, ends.getFirst());
   }
 }

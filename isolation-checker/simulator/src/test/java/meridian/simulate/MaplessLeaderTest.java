@@ -107,7 +107,7 @@ class MaplessLeaderTest {
         () -> {
           cluster.servers().forEach(id -> cluster.world().machine(id).arrive(order));
           return StalledChangeTest.replicas(cluster, S2)
-              .anyMatch(replica -> replica.ledger().barrier().leader().equals(to));
+              .anyMatch(replica -> replica.shardState().barrier().leader().equals(to));
         });
   }
 }

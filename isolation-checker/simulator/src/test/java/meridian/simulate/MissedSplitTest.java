@@ -13,10 +13,10 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import org.junit.jupiter.api.Test;
 
-/// A server that was down during a split is a member of the heir without a replica (rule N6).
+/// A server that was down during a split is a member of the target without a replica (rule N6).
 class MissedSplitTest {
-  private static final ShardId CEDING = new ShardId(2);
-  private static final ShardId HEIR = new ShardId(3);
+  private static final ShardId SOURCE = new ShardId(2);
+  private static final ShardId TARGET = new ShardId(3);
   private static final NodeId N1 = new NodeId(1);
   private static final NodeId N2 = new NodeId(2);
   private static final NodeId N3 = new NodeId(3);
@@ -34,14 +34,14 @@ class MissedSplitTest {
                   Operator.changed(
                       server,
                       "a test",
-                      map -> server.admin().cutter(map).split(CEDING, Key.utf8("t"))));
+                      map -> server.admin().splitPlanner(map).split(SOURCE, Key.utf8("t"))));
           operator.await("the end of the split", () -> !operator.map().cuts().isChanging());
-          choose(cluster, operator, HEIR, next);
+          choose(cluster, operator, TARGET, next);
           awaitClosely(
               cluster,
               operator,
               () ->
-                  replicas(cluster, HEIR)
+                  replicas(cluster, TARGET)
                       .allMatch(one -> one.group().configuration().number() == 2));
           cluster.remove(N1);
           operator.pause(2 * SECONDS);
@@ -49,7 +49,7 @@ class MissedSplitTest {
 
           operator.await(
               "the next members",
-              () -> operator.map().shard(HEIR).orElseThrow().members().equals(next));
+              () -> operator.map().shard(TARGET).orElseThrow().members().equals(next));
           operator.join(new RegionId("r1"));
           operator.replace(N1);
         });

@@ -130,7 +130,7 @@ class OldVersionsTest {
               .network()
               .tamper(
                   (from, to, message) ->
-                      message instanceof ParticipantMessage.HeirReply
+                      message instanceof ParticipantMessage.TargetReply
                               && cluster.world.nowMicros() < copiedMicros
                           ? List.of()
                           : List.of(0L));
@@ -252,7 +252,7 @@ class OldVersionsTest {
     cluster.run(6 * SECONDS);
 
     var node = (ShardNode) cluster.world.machine(SERVERS.get(1)).node().orElseThrow();
-    Timestamp horizon = node.replica(new ShardId(1)).orElseThrow().ledger().horizon();
+    Timestamp horizon = node.replica(new ShardId(1)).orElseThrow().shardState().horizon();
     assertEquals(cluster.session(1).seen(), horizon);
   }
 
@@ -267,7 +267,7 @@ class OldVersionsTest {
     cluster.run(6 * SECONDS);
 
     var node = (ShardNode) cluster.world.machine(SERVERS.get(1)).node().orElseThrow();
-    Timestamp horizon = node.replica(new ShardId(1)).orElseThrow().ledger().horizon();
+    Timestamp horizon = node.replica(new ShardId(1)).orElseThrow().shardState().horizon();
     assertEquals(cluster.session(1).seen(), horizon);
   }
 

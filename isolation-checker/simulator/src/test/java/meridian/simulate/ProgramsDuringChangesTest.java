@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import meridian.model.Cessions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Migrations;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.ClockBound;
@@ -79,11 +79,11 @@ class ProgramsDuringChangesTest {
   @Test
   void eachHappensOnceWhileItsKeyMoves() {
     KeyRange moving = KeyRange.of(Key.utf8("h"), Key.utf8("m"));
-    ShardId heir = LAYOUT.map().nextId();
+    ShardId target = LAYOUT.map().nextId();
     countDuring(
         new Input.Mapped(
-            LAYOUT.map().planning(new Cessions.Plan(SHARD, heir, moving, SERVERS)), SERVERS),
-        node -> node.replica(heir).orElseThrow().shard().range().equals(moving));
+            LAYOUT.map().planning(new Migrations.Plan(SHARD, target, moving, SERVERS)), SERVERS),
+        node -> node.replica(target).orElseThrow().shard().range().equals(moving));
   }
 
   @Test

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import meridian.directory.ClusterMap.State;
-import meridian.ledger.Ledger;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.state.ShardState;
 import org.junit.jupiter.api.Test;
 
 /// A shard is rebuilt from a server that has just started. Its clock stands at the time of its
@@ -33,7 +33,7 @@ class RestartedSurvivorTest {
           operator.pause(2 * SECONDS);
           cluster.world().machine(SURVIVOR).crash();
           operator.pause(8 * SECONDS);
-          Timestamp snapshot = ledger(cluster, LOST.getFirst()).tsLimit();
+          Timestamp snapshot = shardState(cluster, LOST.getFirst()).closedTimestamp();
           LOST.forEach(cluster::remove);
           operator.pause(2 * SECONDS);
           cluster.world().machine(SURVIVOR).boot();
@@ -41,20 +41,20 @@ class RestartedSurvivorTest {
           assertTrue(rebuild(operator, other.getFirst(), S1).isPresent());
           operator.await(
               "the survivor has closed the snapshot's timestamp",
-              () -> ledger(cluster, SURVIVOR).tsLimit().isAfter(snapshot));
-          Timestamp horizon = ledger(cluster, SURVIVOR).horizon();
+              () -> shardState(cluster, SURVIVOR).closedTimestamp().isAfter(snapshot));
+          Timestamp horizon = shardState(cluster, SURVIVOR).horizon();
           assertTrue(snapshot.isBefore(horizon), () -> snapshot + " is readable from " + horizon);
           LOST.forEach(id -> operator.set(id, State.RETIRED));
         });
   }
 
-  private static Ledger ledger(ControlCluster cluster, NodeId server) {
+  private static ShardState shardState(ControlCluster cluster, NodeId server) {
     return cluster
         .replicas()
         .filter(one -> one.shard().id().equals(S1))
         .filter(one -> one.replica().membership().self().equals(server))
         .findFirst()
         .orElseThrow()
-        .ledger();
+        .shardState();
   }
 }

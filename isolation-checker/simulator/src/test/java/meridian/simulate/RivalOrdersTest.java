@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.Planner;
-import meridian.ledger.StateMessage;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.shard.ShardReplica;
 import meridian.shard.Tuning;
 import meridian.sim.Trace;
+import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// The steward and an operator's command repeat different orders for one shard (rule N10).

@@ -28,7 +28,8 @@ class StaleMapRebuildTest {
   private static final List<NodeId> LOST = List.of(new NodeId(1), new NodeId(2));
   private static final Key COUNTER = Key.utf8("c-counter");
 
-  /// The heir of a merge has a copy of a commit that the survivor lacks, and the client retries it.
+  /// The target of a merge has a copy of a commit that the survivor lacks, and the client retries
+  /// it.
   @Test
   void aCopyOfALostCommitIsNotCeded() {
     play(
@@ -49,7 +50,7 @@ class StaleMapRebuildTest {
                             || m instanceof CoordinatorMessage.Status;
                     boolean isDropped =
                         (isOutcome && LOST.contains(from) && to.equals(via))
-                            || (m instanceof ParticipantMessage.HeirReply && LOST.contains(to));
+                            || (m instanceof ParticipantMessage.TargetReply && LOST.contains(to));
                     return cluster.admits(from, to) && !isDropped ? List.of(0L) : List.of();
                   });
           var result = client.start(db -> db.transaction(tx -> tx.add(COUNTER, 1)));
@@ -58,12 +59,12 @@ class StaleMapRebuildTest {
               "a merge",
               server ->
                   Operator.changed(
-                      server, "a test", map -> server.admin().cutter(map).merge(S1, S2)));
+                      server, "a test", map -> server.admin().splitPlanner(map).merge(S1, S2)));
           operator.await(
               "the copy",
               () ->
                   StalledChangeTest.replicas(cluster, S2)
-                      .anyMatch(heir -> heir.ledger().latest(COUNTER).isPresent()));
+                      .anyMatch(target -> target.shardState().latest(COUNTER).isPresent()));
           operator.pause(SECONDS);
           LOST.forEach(cluster::remove);
           operator.pause(SECONDS);
@@ -73,7 +74,7 @@ class StaleMapRebuildTest {
           assertTrue(rebuild(operator, via, S1).isPresent());
           operator.await("the end of the transaction", result::isDone);
           cluster.interference().end();
-          assertFalse(result.isCompletedExceptionally(), "a cession would hide the outcome");
+          assertFalse(result.isCompletedExceptionally(), "a migration would hide the outcome");
           assertEquals(Optional.of(Value.number(1)), client.call(operator, db -> db.get(COUNTER)));
           LOST.forEach(id -> operator.set(id, State.RETIRED));
         });

@@ -28,9 +28,9 @@ class SwarmTest {
       Map<String, Long> counts = run(seed).counts();
       coverage.add(counts);
       failovers += counts.getOrDefault("fault: failover to a stale map", 0L);
-      earlyDecisions += counts.getOrDefault("fault: early decision for a restarted heir", 0L);
+      earlyDecisions += counts.getOrDefault("fault: early decision for a restarted target", 0L);
     }
-    assertTrue(earlyDecisions > 0, "no restarted heir has got a decision before its barrier");
+    assertTrue(earlyDecisions > 0, "no restarted target has got a decision before its barrier");
     assertTrue(failovers > 0, "no client has resent a program through a stale coordinator");
     assertTrue(coverage.missedMarks().size() <= 4, coverage::report);
   }

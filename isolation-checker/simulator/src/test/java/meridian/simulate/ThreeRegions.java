@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorLimits;
 import meridian.coordinate.CoordinatorNode;
-import meridian.coordinate.Patience;
 import meridian.coordinate.Router;
 import meridian.coordinate.ServerNode;
 import meridian.model.Hlc;
@@ -172,7 +172,7 @@ final class ThreeRegions {
         new RegionId("region-" + region(boot.id())),
         hlc,
         new Router(LAYOUT, distances),
-        Patience.DEFAULT,
+        CoordinatorLimits.DEFAULT,
         clocks);
   }
 

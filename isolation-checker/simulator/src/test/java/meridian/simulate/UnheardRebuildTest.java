@@ -164,7 +164,8 @@ class UnheardRebuildTest {
       StalledChangeTest.awaitClosely(
           cluster,
           operator,
-          () -> StalledChangeTest.replicas(cluster, S1).anyMatch(one -> !one.ledger().isWhole()));
+          () ->
+              StalledChangeTest.replicas(cluster, S1).anyMatch(one -> !one.shardState().isWhole()));
       List<NodeId> lost = List.of(N1, N2, N3);
       lost.forEach(cluster::remove);
       operator.pause(SECONDS);

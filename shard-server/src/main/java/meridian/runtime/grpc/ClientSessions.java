@@ -44,13 +44,13 @@ final class ClientSessions {
   /// @param bytesMax how much may wait for all clients together
   /// @param looks after so many a client loses its stream if others need the room
   /// @param looksMax after so many it loses its stream
-  record Patience(long bytesMax, long lookMillis, int looks, int looksMax) {
+  record CoordinatorLimits(long bytesMax, long lookMillis, int looks, int looksMax) {
     private static final long BYTES_LEAST = 64L * 1024 * 1024;
     private static final long LOOK_MILLIS = 500;
 
     /// A quarter of the heap, and 2 and 60 seconds: no transaction runs longer than that.
-    static final Patience DEFAULT =
-        new Patience(
+    static final CoordinatorLimits DEFAULT =
+        new CoordinatorLimits(
             Math.max(BYTES_LEAST, Runtime.getRuntime().maxMemory() / 4),
             LOOK_MILLIS,
             4,
@@ -66,7 +66,7 @@ final class ClientSessions {
   private final Vertx vertx;
   private final ContextInternal loop;
   private final Authenticator authenticator;
-  private final Patience patience;
+  private final CoordinatorLimits patience;
   private final Backlog backlog;
   private final Meters meters;
   private final Delivery delivery;
@@ -84,7 +84,7 @@ final class ClientSessions {
   ClientSessions(
       NodeId self,
       ContextInternal loop,
-      Patience patience,
+      CoordinatorLimits patience,
       Meters meters,
       Delivery delivery,
       Optional<Certificates> certificates,

@@ -142,7 +142,7 @@ public final class NodeServer {
   /// @return fails with a message for people if the port cannot be had
   public static Future<NodeServer> start(
       Vertx vertx, Setup setup, Node node, Optional<Disk> disk, Wan wan, NodeDriver.Fatal fatal) {
-    return start(vertx, setup, node, disk, wan, fatal, ClientSessions.Patience.DEFAULT);
+    return start(vertx, setup, node, disk, wan, fatal, ClientSessions.CoordinatorLimits.DEFAULT);
   }
 
   static Future<NodeServer> start(
@@ -152,7 +152,7 @@ public final class NodeServer {
       Optional<Disk> disk,
       Wan wan,
       NodeDriver.Fatal fatal,
-      ClientSessions.Patience patience) {
+      ClientSessions.CoordinatorLimits patience) {
     ContextInternal loop = ((VertxInternal) vertx).createEventLoopContext();
     return onLoop(
         loop, () -> new NodeServer(loop, setup, node, disk, wan, fatal, patience).listen());
@@ -165,7 +165,7 @@ public final class NodeServer {
       Optional<Disk> disk,
       Wan wan,
       NodeDriver.Fatal fatal,
-      ClientSessions.Patience patience) {
+      ClientSessions.CoordinatorLimits patience) {
     this.loop = loop;
     this.setup = setup;
     var hello =

@@ -23,7 +23,6 @@ import meridian.identity.Gatekeeper;
 import meridian.identity.Greeting;
 import meridian.identity.Memory;
 import meridian.identity.NodeIdentity;
-import meridian.ledger.StateMessage.RepairRow;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Message;
@@ -36,6 +35,7 @@ import meridian.node.ClockRule;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeDriver;
+import meridian.state.StateMessage.RepairRow;
 import meridian.storage.Feature;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StoreUnusable;
@@ -113,13 +113,13 @@ class NodeServerTest {
     NodeServer b = nodes.start(B, probeB);
     NodeServer late = nodes.start(new NodeId(3), new Probe());
     nodes.connect(a, b);
-    var begun = a.begin(Feature.CESSIONS);
+    var begun = a.begin(Feature.MIGRATIONS);
     // The event loop has refused the first attempt when it answers a later call.
     assertEquals(List.of(late.self()), a.ask(Gatekeeper::absent).await(10, TimeUnit.SECONDS));
     late.join(new Cluster(List.of(Nodes.member(a), Nodes.member(late))))
         .await(10, TimeUnit.SECONDS);
     assertEquals(Optional.empty(), begun.await(10, TimeUnit.SECONDS));
-    assertTrue(a.features().isInUse(Feature.CESSIONS));
+    assertTrue(a.features().isInUse(Feature.MIGRATIONS));
   }
 
   @Test

@@ -95,7 +95,8 @@ final class Nodes implements AutoCloseable {
     return started(NodeServer.start(vertx, setup, new Probe(), Optional.empty(), wan, fatal::add));
   }
 
-  NodeServer start(NodeId id, Probe probe, ClientSessions.Patience patience) throws Exception {
+  NodeServer start(NodeId id, Probe probe, ClientSessions.CoordinatorLimits patience)
+      throws Exception {
     var setup =
         new NodeServer.Setup(
             id,

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import meridian.commit.ParticipantMessage.MapRequest;
-import meridian.ledger.StateMessage.RepairRow;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -22,6 +21,7 @@ import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meter;
+import meridian.state.StateMessage.RepairRow;
 import meridian.storage.SnapshotRow;
 import meridian.storage.Version;
 import meridian.txn.ClientMessage;
@@ -62,7 +62,8 @@ class StandingStillTest {
 
   @Test
   void aClientThatTakesNothingLosesItsStreamAndWhatWaitedForIt() throws Exception {
-    var server = nodes.start(A, probeA, new ClientSessions.Patience(1L << 40, 50, 1_000, 4));
+    var server =
+        nodes.start(A, probeA, new ClientSessions.CoordinatorLimits(1L << 40, 50, 1_000, 4));
     try (var relay = new Relay(server.port())) {
       var still = session(relay.port(), new NodeId(1L << 33));
       relay.freeze();
@@ -79,7 +80,8 @@ class StandingStillTest {
   @Test
   void whoeverStandsStillGivesWayToWhoeverDoesNot() throws Exception {
     long bytesMax = 8L * MEBIBYTE;
-    var server = nodes.start(A, probeA, new ClientSessions.Patience(bytesMax, 50, 2, 100_000));
+    var server =
+        nodes.start(A, probeA, new ClientSessions.CoordinatorLimits(bytesMax, 50, 2, 100_000));
     try (var relay = new Relay(server.port())) {
       List<NodeId> still = new ArrayList<>();
       for (int i = 1; i <= 5; i++) {
@@ -100,7 +102,8 @@ class StandingStillTest {
   @Test
   void whoeverSendsAndTakesNothingLeavesRoomToOthers() throws Exception {
     var server =
-        nodes.start(A, probeA, new ClientSessions.Patience(8L * MEBIBYTE, 50, 1_000, 1_000));
+        nodes.start(
+            A, probeA, new ClientSessions.CoordinatorLimits(8L * MEBIBYTE, 50, 1_000, 1_000));
     var greedy = RawStream.session(nodes.vertx, server.port(), GREEDY);
     greedy.stopReading();
     greedy.send(new Hello(1));

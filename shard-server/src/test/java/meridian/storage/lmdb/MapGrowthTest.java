@@ -28,7 +28,7 @@ class MapGrowthTest {
   private static final MapLimits FIXED = new MapLimits(SMALL, SMALL);
 
   @Test
-  void theMapGrowsByItselfAndOnlyToItsLimit() throws IOException {
+  void theMapGrowsByItselfAndOnlyToIclosedTimestamp() throws IOException {
     Path folder = Files.createTempDirectory("meridian-map");
     try (DataDirectory directory = DataDirectory.open(folder, LmdbStoresTest.NODE)) {
       LogWrite small = new LogWrite.Append(SHARD, Samples.entryOf(1, 4, 10));

@@ -1,6 +1,5 @@
 package meridian.client;
 
-
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// every key without a gap or an overlap; each epoch of the map replaces the one before.
 ///
 /// @param keyless shards that are about to get their first keys, or have ceded their last
-public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cessions cessions) {
+public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migrations migrations) {
   /// One range of keys and its group.
   ///
   /// @param generation reads name it; it never changes, since ceded keys go to another shard
@@ -21,7 +21,7 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
     }
 
     /// One that the cluster did not begin with, before it has keys.
-    public static Shard heir(ShardId id, List<NodeId> replicas) {
+    public static Shard target(ShardId id, List<NodeId> replicas) {
       return new Shard(id, KeyRange.NONE, 1, replicas);
     }
 
@@ -66,11 +66,11 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
 
   /// Of a cluster whose shards are those that it began with.
   public ShardMap(long epoch, List<Shard> shards) {
-    this(epoch, shards, List.of(), Cessions.NONE);
+    this(epoch, shards, List.of(), Migrations.NONE);
   }
 
   /// Of shards in any order, with keys or without.
-  public static ShardMap of(long epoch, List<Shard> all, Cessions cessions) {
+  public static ShardMap of(long epoch, List<Shard> all, Migrations migrations) {
     return new ShardMap(
         epoch,
         all.stream()
@@ -81,7 +81,7 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
             .filter(shard -> shard.range().isEmpty())
             .sorted(Comparator.comparing(Shard::id))
             .toList(),
-        cessions);
+        migrations);
   }
 
   /// The shards with keys, then those without.
@@ -125,19 +125,19 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
   /// The shard that owned a key when a transaction began; nothing if that is too long ago to tell.
   public Optional<ShardId> ownerAt(Key key, Timestamp begin) {
     ShardId owner = owner(key).id();
-    for (Cessions.Made made : cessions.recent().reversed()) {
+    for (Migrations.Made made : migrations.recent().reversed()) {
       if (made.cutoff().isBefore(begin)) {
         break;
       }
       owner = made.keys().contains(key) ? made.from() : owner;
     }
-    return cessions.reachBackTo(begin) ? Optional.of(owner) : Optional.empty();
+    return migrations.reachBackTo(begin) ? Optional.of(owner) : Optional.empty();
   }
 
   /// Whether some of these keys have gone to another shard since a transaction began.
   public boolean hasMovedSince(KeyRange keys, Timestamp begin) {
-    return !cessions.reachBackTo(begin)
-        || cessions.recent().reversed().stream()
+    return !migrations.reachBackTo(begin)
+        || migrations.recent().reversed().stream()
             .takeWhile(made -> !made.cutoff().isBefore(begin))
             .anyMatch(made -> made.keys().overlaps(keys));
   }
@@ -146,89 +146,92 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
   /// map, unless its plan was withdrawn.
   public ShardId nextId() {
     int highest = all().stream().mapToInt(shard -> shard.id().number()).max().orElse(0);
-    return new ShardId(Math.max(highest, cessions.withdrawnHeir()) + 1);
+    return new ShardId(Math.max(highest, migrations.withdrawnTarget()) + 1);
   }
 
   /// Whether a shard has ceded all its keys, and has gone since (rule H9).
   public boolean isDissolved(ShardId id) {
-    return cessions.count() > 0
+    return migrations.count() > 0
         && id.number() > 0
         && find(id).isEmpty()
         && id.compareTo(nextId()) < 0;
   }
 
-  /// The same with the next cession planned (rule H1): of a shard's last keys to a new shard, or of
-  /// all its keys to the shard after it, if that has a higher number.
-  public ShardMap planning(Cessions.Plan plan) {
+  /// The same with the next migration planned (rule H1): of a shard's last keys to a new shard, or
+  /// of all its keys to the shard after it, if that has a higher number.
+  public ShardMap planning(Migrations.Plan plan) {
     KeyRange had = find(plan.from()).orElseThrow().range();
     boolean isNew = !plan.founders().isEmpty();
     boolean mayInherit =
         isNew
-            ? plan.heir().equals(nextId())
-            : plan.heir().compareTo(plan.from()) > 0
+            ? plan.target().equals(nextId())
+            : plan.target().compareTo(plan.from()) > 0
                 && plan.keys().equals(had)
-                && had.end().map(end -> owner(end).id()).equals(Optional.of(plan.heir()));
+                && had.end().map(end -> owner(end).id()).equals(Optional.of(plan.target()));
     boolean areLast =
         !plan.keys().isEmpty() && had.covers(plan.keys()) && had.end().equals(plan.keys().end());
     Invariant.check(
-        cessions.plan().isEmpty() && mayInherit && areLast, "%s does not fit %s", plan, this);
+        migrations.plan().isEmpty() && mayInherit && areLast, "%s does not fit %s", plan, this);
     List<Shard> all = new ArrayList<>(all());
     if (isNew) {
-      all.add(Shard.heir(plan.heir(), plan.founders()));
+      all.add(Shard.target(plan.target(), plan.founders()));
     }
-    return of(epoch, all, cessions.planning(plan));
+    return of(epoch, all, migrations.planning(plan));
   }
 
-  /// The same once the planned cession is made.
+  /// The same once the planned migration is made.
   public ShardMap ceded(Timestamp cutoff) {
-    Cessions.Plan plan = cessions.plan().orElseThrow();
+    Migrations.Plan plan = migrations.plan().orElseThrow();
     return of(
         epoch,
         all().stream().map(shard -> shard.with(keysAfter(plan, shard))).toList(),
-        cessions.made(cutoff));
+        migrations.made(cutoff));
   }
 
-  /// The same once the planned cession is withdrawn. A new heir is dissolved.
+  /// The same once the planned migration is withdrawn. A new target is dissolved.
   public ShardMap withdrawn() {
-    return of(epoch, withoutPlan().all(), cessions.withdrawn(nextId()));
+    return of(epoch, withoutPlan().all(), migrations.withdrawn(nextId()));
   }
 
   /// Whether a shard may hold copies from a withdrawn merge, which a later merge would take for
   /// current (rule H11). The map does not say which shard that was, only that it existed then.
   public boolean mayHoldStaleCopies(ShardId id) {
-    return id.number() <= cessions.withdrawnHeir();
+    return id.number() <= migrations.withdrawnTarget();
   }
 
-  /// The same as it was before the next cession was planned.
+  /// The same as it was before the next migration was planned.
   public ShardMap withoutPlan() {
-    Optional<ShardId> newHeir =
-        cessions.plan().filter(plan -> !plan.founders().isEmpty()).map(Cessions.Plan::heir);
+    Optional<ShardId> newTarget =
+        migrations.plan().filter(plan -> !plan.founders().isEmpty()).map(Migrations.Plan::target);
     return of(
         epoch,
-        all().stream().filter(shard -> !newHeir.equals(Optional.of(shard.id()))).toList(),
-        new Cessions(
-            cessions.count(), cessions.recent(), Optional.empty(), cessions.withdrawnHeir()));
+        all().stream().filter(shard -> !newTarget.equals(Optional.of(shard.id()))).toList(),
+        new Migrations(
+            migrations.count(),
+            migrations.recent(),
+            Optional.empty(),
+            migrations.withdrawnTarget()));
   }
 
-  private static KeyRange keysAfter(Cessions.Plan plan, Shard shard) {
+  private static KeyRange keysAfter(Migrations.Plan plan, Shard shard) {
     KeyRange had = shard.range();
     if (shard.id().equals(plan.from())) {
       return had.equals(plan.keys())
           ? KeyRange.NONE
           : KeyRange.of(had.start(), plan.keys().start());
     }
-    if (shard.id().equals(plan.heir())) {
+    if (shard.id().equals(plan.target())) {
       return had.isEmpty() ? plan.keys() : new KeyRange(plan.keys().start(), had.end());
     }
     return had;
   }
 
-  /// What two maps know together. Shards tell of cessions before the directory does, and the
+  /// What two maps know together. Shards tell of migrations before the directory does, and the
   /// directory alone tells of members.
   public ShardMap and(ShardMap other) {
-    ShardMap ofKeys = other.cessions.stage() > cessions.stage() ? other : this;
+    ShardMap ofKeys = other.migrations.stage() > migrations.stage() ? other : this;
     ShardMap ofMembers = other.epoch > epoch ? other : this;
-    if (ofMembers.cessions.stage() == ofKeys.cessions.stage()) {
+    if (ofMembers.migrations.stage() == ofKeys.migrations.stage()) {
       return ofMembers;
     }
     List<Shard> all =
@@ -236,6 +239,6 @@ public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Cess
             .filter(shard -> !ofMembers.isDissolved(shard.id()))
             .map(shard -> shard.with(ofMembers.find(shard.id()).orElse(shard).replicas()))
             .toList();
-    return of(ofMembers.epoch, all, ofKeys.cessions);
+    return of(ofMembers.epoch, all, ofKeys.migrations);
   }
 }

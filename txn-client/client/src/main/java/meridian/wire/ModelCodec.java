@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
-import meridian.model.Cessions;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.Outcome;
@@ -277,51 +277,51 @@ public final class ModelCodec {
     out.number(1, map.epoch());
     out.list(2, map.shards(), ModelCodec::mapShard);
     out.list(3, map.keyless(), ModelCodec::mapShard);
-    out.number(4, map.cessions().count());
-    out.list(5, map.cessions().recent(), ModelCodec::cession);
-    out.optional(6, map.cessions().plan(), ModelCodec::plan);
-    out.number(7, map.cessions().withdrawnHeir());
+    out.number(4, map.migrations().count());
+    out.list(5, map.migrations().recent(), ModelCodec::migration);
+    out.optional(6, map.migrations().plan(), ModelCodec::plan);
+    out.number(7, map.migrations().withdrawnTarget());
   }
 
   public static ShardMap shardMap(WireReader in) throws BadMessage {
     long epoch = in.natural(1);
     List<ShardMap.Shard> shards = in.list(2, ModelCodec::mapShard);
     List<ShardMap.Shard> keyless = in.list(3, ModelCodec::mapShard);
-    var cessions =
-        new Cessions(
+    var migrations =
+        new Migrations(
             in.smallNatural(4),
-            in.list(5, ModelCodec::cession),
+            in.list(5, ModelCodec::migration),
             in.optional(6, ModelCodec::plan),
             in.smallNatural(7));
     try {
-      return new ShardMap(epoch, shards, keyless, cessions);
+      return new ShardMap(epoch, shards, keyless, migrations);
     } catch (IllegalArgumentException incomplete) {
       throw new BadMessage(String.valueOf(incomplete.getMessage()));
     }
   }
 
-  public static void cession(WireWriter out, Cessions.Made made) {
+  public static void migration(WireWriter out, Migrations.Made made) {
     shard(out, 1, made.from());
     out.message(2, made.keys(), ModelCodec::range);
     ts(out, 3, made.cutoff());
   }
 
-  public static Cessions.Made cession(WireReader in) throws BadMessage {
-    return new Cessions.Made(shard(in, 1), in.message(2, ModelCodec::range), ts(in, 3));
+  public static Migrations.Made migration(WireReader in) throws BadMessage {
+    return new Migrations.Made(shard(in, 1), in.message(2, ModelCodec::range), ts(in, 3));
   }
 
-  private static void plan(WireWriter out, Cessions.Plan plan) {
+  private static void plan(WireWriter out, Migrations.Plan plan) {
     shard(out, 1, plan.from());
-    shard(out, 2, plan.heir());
+    shard(out, 2, plan.target());
     out.message(3, plan.keys(), ModelCodec::range);
     nodes(out, 4, plan.founders());
-    out.flag(5, plan.withdrawal() != Cessions.Withdrawal.NEVER);
-    out.flag(6, plan.withdrawal() == Cessions.Withdrawal.REQUESTED);
+    out.flag(5, plan.withdrawal() != Migrations.Withdrawal.NEVER);
+    out.flag(6, plan.withdrawal() == Migrations.Withdrawal.REQUESTED);
     out.number(7, plan.fence());
   }
 
-  private static Cessions.Plan plan(WireReader in) throws BadMessage {
-    return new Cessions.Plan(
+  private static Migrations.Plan plan(WireReader in) throws BadMessage {
+    return new Migrations.Plan(
         shard(in, 1),
         shard(in, 2),
         in.message(3, ModelCodec::range),
@@ -330,11 +330,11 @@ public final class ModelCodec {
         in.smallNatural(7));
   }
 
-  private static Cessions.Withdrawal withdrawal(WireReader in) throws BadMessage {
+  private static Migrations.Withdrawal withdrawal(WireReader in) throws BadMessage {
     if (!in.flag(5)) {
-      return Cessions.Withdrawal.NEVER;
+      return Migrations.Withdrawal.NEVER;
     }
-    return in.flag(6) ? Cessions.Withdrawal.REQUESTED : Cessions.Withdrawal.IF_STALLED;
+    return in.flag(6) ? Migrations.Withdrawal.REQUESTED : Migrations.Withdrawal.IF_STALLED;
   }
 
   private static void mapShard(WireWriter out, ShardMap.Shard shard) {

@@ -78,7 +78,7 @@ final class ShardCommands {
     int cut(String pathAndQuery) throws IOException, InterruptedException {
       JsonObject said = new JsonObject(send(pathAndQuery));
       String planned = said.getString("planned");
-      boolean isDone = awaitCession(said);
+      boolean isDone = awaitMigration(said);
       if (isDone && isWithdrawn(said) && !planned.equals(MapOperations.NOTHING)) {
         throw new IOException(
             planned
@@ -89,8 +89,8 @@ final class ShardCommands {
       return ExitCode.OK;
     }
 
-    /// Waits for the end of the cession that a server has announced.
-    boolean awaitCession(JsonObject said) throws IOException, InterruptedException {
+    /// Waits for the end of the migration that a server has announced.
+    boolean awaitMigration(JsonObject said) throws IOException, InterruptedException {
       return await(
           said.getString("planned"),
           map ->
@@ -149,7 +149,7 @@ final class ShardCommands {
     int run() throws IOException, InterruptedException {
       JsonObject said = new JsonObject(send(MapOperations.CANCEL_SPLIT + "?"));
       String planned = said.getString("planned");
-      boolean hasEnded = awaitCession(said);
+      boolean hasEnded = awaitMigration(said);
       if (hasEnded && !isWithdrawn(said)) {
         throw new IOException(planned + ": done before it could be cancelled");
       }

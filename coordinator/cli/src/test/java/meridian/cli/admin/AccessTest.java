@@ -302,14 +302,14 @@ class AccessTest {
 
   @Test
   void whatCannotBeIsNamedAndChangesNothing() {
-    Optional<Users> before = node.people().store().users();
+    Optional<Users> before = node.directory().store().users();
     run(new CommandLine(new InitUsersCommand()), "root", "").refused("has users already");
     admin("root", "user add fay --no-password --role typo").refused("there is no role typo");
     admin("root", "role add r --read 0xabc").refused("two hexadecimal digits");
     admin("root", "role add r --read " + "k".repeat(4097)).refused("4097 bytes");
     admin("root", "role add a/b").refused("'a/b' cannot be a name");
     admin("root", "token add root --for 367d").refused("366d");
-    assertEquals(before, node.people().store().users());
+    assertEquals(before, node.directory().store().users());
   }
 
   @Test
@@ -436,7 +436,7 @@ class AccessTest {
           Connection clerk = DriverManager.getConnection(url, "clerk", "correct staple");
           Connection inTransaction = DriverManager.getConnection(url, "clerk", "correct staple")) {
         sql(owner, "insert into log(d) select x from system_range(1, 50)");
-        owner.unwrap(SqlSession.class).upkeep().steps().setRows(2);
+        owner.unwrap(SqlSession.class).choreThreads().steps().setRows(2);
         for (String change :
             List.of(
                 "truncate log",

@@ -25,7 +25,7 @@ class CancelSplitCommandTest {
     "cancel-split, 3, 0, its keys: cancelled",
     "cancel-split, 2, 69, done before it could be cancelled",
   })
-  void theThirdCessionHasEnded(String command, int withdrawn, int code, String says)
+  void theThirdMigrationHasEnded(String command, int withdrawn, int code, String says)
       throws IOException {
     String plan = "{\"planned\": \"s1 gives s4 its keys\", \"cessions\": 3}";
     String map = "{\"cessions\": 3, \"isMerging\": false, \"withdrawals\": [" + withdrawn + "]}";

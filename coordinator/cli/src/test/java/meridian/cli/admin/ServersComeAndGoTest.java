@@ -187,9 +187,9 @@ class ServersComeAndGoTest {
   void anEmptyDiskNeverVotesInASplitShardAndTheMachineReturnsWithReplaces() throws Exception {
     found(3);
     MapKeeper keeper = node("n1").map();
-    keeper.use(Feature.CESSIONS);
-    keeper.cut("a test", map -> keeper.cutter(map).split(new ShardId(1), Key.utf8("g")));
-    await(() -> node("n2").map().map().cuts().cessions().count() == 1);
+    keeper.use(Feature.MIGRATIONS);
+    keeper.cut("a test", map -> keeper.splitPlanner(map).split(new ShardId(1), Key.utf8("g")));
+    await(() -> node("n2").map().map().cuts().migrations().count() == 1);
     stop("n2");
     put("new");
     loseDisk("n3");
@@ -375,7 +375,7 @@ class ServersComeAndGoTest {
     String rebuilt = run(new AdminCommand(), "rebuild s0 --force-data-loss --no-wait");
     assertTrue(rebuilt.contains("on n1 alone"), rebuilt);
     String closed = run(new InitUsersCommand(), "");
-    assertTrue(open.people().store().areThereUsers(), closed);
+    assertTrue(open.directory().store().areThereUsers(), closed);
   }
 
   /// The output of a command at the first server.

@@ -308,13 +308,13 @@ class UsersTest {
   void whoeverDoesNotHearWhoTheUsersAreLetsNobodyInUntilItDoes() throws Exception {
     addUsers();
     node.server().driver().pause();
-    await(() -> node.people().logins().isStale());
+    await(() -> node.directory().logins().isStale());
     HttpResponse<String> answer = ask(Optional.of(ROOT), "GET", "/users", new JsonObject());
     assertEquals(503, answer.statusCode());
     assertTrue(answer.body().contains("not heard lately"), answer::body);
     assertTrue(!Health.describe(node).getBoolean("fit"));
     node.server().driver().resume();
-    await(() -> !node.people().logins().isStale());
+    await(() -> !node.directory().logins().isStale());
     try (Database ada = connect(ADA)) {
       assertTrue(mayPut(ada, "cart/1"));
     }

@@ -43,10 +43,10 @@ final class ShardChanges implements AutoCloseable {
   private final Operator operator;
   private final String endpoints;
 
-  /// The shards with keys, in the order of these, and how many cessions have led to them.
+  /// The shards with keys, in the order of these, and how many migrations have led to them.
   private List<Shard> shards = new ArrayList<>();
 
-  private int cessions;
+  private int migrations;
 
   /// How many shards have lost all their keys, and are not dissolved yet.
   private int keyless;
@@ -108,10 +108,10 @@ final class ShardChanges implements AutoCloseable {
   private void learn(Consumer<String> step, int count) throws IOException, InterruptedException {
     step.accept("waiting for a map with %d shards".formatted(count));
     Predicate<JsonNode> isNewer =
-        map -> map.path("cessions").asInt() > cessions && !map.path("isMerging").asBoolean();
+        map -> map.path("cessions").asInt() > migrations && !map.path("isMerging").asBoolean();
     do {
       JsonNode map = operator.awaitMap(isNewer);
-      cessions = map.path("cessions").asInt();
+      migrations = map.path("cessions").asInt();
       try {
         byte[] encoded = Base64.getUrlDecoder().decode(map.at("/cuts/shards").asText());
         ShardMap all = WireReader.readAll(encoded, ModelCodec::shardMap);

@@ -1,0 +1,147 @@
+package meridian.control;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import meridian.directory.AutoSplitter;
+import meridian.directory.Automation;
+import meridian.directory.ClockRows;
+import meridian.directory.ClockSteward;
+import meridian.directory.ClusterMap;
+import meridian.directory.Mover;
+import meridian.directory.Planner;
+import meridian.directory.Rebuilds;
+import meridian.directory.Refused;
+import meridian.directory.ReportRows;
+import meridian.directory.Reports;
+import meridian.directory.Succession;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.ClockBound;
+import meridian.node.ClockRule;
+import meridian.storage.Feature;
+import meridian.storage.cells.StoredBytes;
+
+/// A server's part in a cluster that manages itself: it reports on the shards that it leads, and
+/// while it leads the directory it does what the stewards say.
+public final class Controller {
+  private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
+  private static final Duration PLAN_EVERY = Duration.ofMillis(500);
+
+  /// Differs from every report, since each has its server's distances.
+  private static final Written<Reports> UNKNOWN = new Written<>(Reports.NONE, 0);
+
+  /// A row that this server has written. A rebuild of the directory may lose it.
+  private record Written<T>(T row, int generation) {}
+
+  private final Host host;
+  private final NodeId self;
+  private final LocalMap local;
+  private final Survey survey;
+  private final ClockSteward clockSteward = new ClockSteward();
+  private Mover mover = new Mover();
+  private AutoSplitter autoSplitter = new AutoSplitter();
+  private Written<Reports> reported = UNKNOWN;
+  private Written<ClockRule> confirmed = new Written<>(ClockRule.UNCHANGED, 0);
+
+  public Controller(Host host, LocalMap local, StoredBytes stored, Traffic traffic) {
+    this.host = host;
+    this.self = host.self().orElseThrow();
+    this.local = local;
+    this.survey = new Survey(host, local, stored, traffic);
+  }
+
+  /// Two, since it may take a minute to measure a large shard.
+  public List<Chore> chores() {
+    return List.of(
+        new Chore("survey", REPORT_EVERY, this::report),
+        new Chore("steward", PLAN_EVERY, this::plan));
+  }
+
+  private void report() throws Refused {
+    Reports own = survey.take();
+    local.measured(own);
+    Automation automation = local.map().automation();
+    if (own.shards().values().stream()
+        .anyMatch(shard -> automation.isTooLarge(shard.bytes().total()))) {
+      local.use(Feature.MIGRATIONS);
+    }
+    Written<Reports> next = new Written<>(own, Rebuilds.generation(local.map()));
+    if (local.sharesReports() && !next.equals(reported)) {
+      // A write that times out may still replace the row (rule N10).
+      reported = UNKNOWN;
+      ReportRows.write(host.directory(), self, own);
+      reported = next;
+    }
+  }
+
+  private void plan() throws Refused {
+    confirmClocks();
+    if (host.replicas().stream()
+        .noneMatch(replica -> replica.shard().equals(ShardId.DIRECTORY) && replica.isSettled())) {
+      // Nodes may come back, and loads change, while another node watches.
+      mover = new Mover();
+      autoSplitter = new AutoSplitter();
+      return;
+    }
+    ClusterMap map = local.map();
+    Reports reports = local.reports();
+    long nowMillis = Duration.ofNanos(host.monotonicNanos()).toMillis();
+    changeClocks(map, nowMillis);
+    Optional<Mover.Action> move = mover.next(map, host::isUp, reports, nowMillis);
+    if (move.isPresent()) {
+      new Admin(host, local).order(move.get().order(), false);
+      move.get().news().ifPresent(local::note);
+    }
+    retireReplaced(map, reports);
+    Optional<AutoSplitter.Step> cut = autoSplitter.next(map, host::isUp, reports, nowMillis);
+    if (cut.isPresent()) {
+      local.use(Feature.MIGRATIONS);
+      local.cut(
+          cut.get().why(), before -> before.changes() == map.changes() ? cut.get().map() : before);
+    }
+  }
+
+  private void retireReplaced(ClusterMap map, Reports reports) throws Refused {
+    for (NodeId replaced : Succession.finished(map)) {
+      if (new Planner(map, host::isUp, reports).complaintAboutRetiring(replaced).isEmpty()) {
+        NodeId holder = Succession.holder(map, replaced);
+        new Admin(host, local).retireReplaced(replaced);
+        local.note(holder + " has replaced " + replaced);
+      }
+    }
+  }
+
+  private ClockRule rule(ClusterMap map) {
+    return ClockRows.rule(map, host.wantedClocks(host.firstMap()));
+  }
+
+  /// Only a rule that is on disk is confirmed (rule K8).
+  private void confirmClocks() {
+    ClusterMap stored = local.stored();
+    ClockRule rule = rule(stored);
+    Written<ClockRule> next = new Written<>(rule, Rebuilds.generation(stored));
+    if (rule.isChanged() && !next.equals(confirmed)) {
+      ClockRows.confirm(host.directory(), self, rule);
+      confirmed = next;
+    }
+  }
+
+  /// After a rebuild, a server that was not heard yet may know a later rule.
+  private void changeClocks(ClusterMap map, long nowMillis) throws Refused {
+    ClockRule rule = rule(map);
+    ClockBound wanted = host.wantedClocks(map);
+    if (ClockSteward.isReached(rule, wanted) || !Rebuilds.awaitedServers(map).isEmpty()) {
+      return;
+    }
+    boolean isKnownToAll = ClockRows.isKnownToAll(host.directory(), map, rule);
+    Optional<ClockRule> next =
+        ClockSteward.afterRebuild(rule, Rebuilds.generation(map))
+            .or(() -> clockSteward.next(rule, wanted, isKnownToAll, nowMillis));
+    if (next.isPresent()) {
+      local.change(
+          before ->
+              before.changes() == map.changes() ? ClockRows.with(before, next.get()) : before);
+    }
+  }
+}

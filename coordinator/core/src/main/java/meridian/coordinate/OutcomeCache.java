@@ -1,0 +1,45 @@
+package meridian.coordinate;
+
+import java.util.ArrayDeque;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.model.TxnId;
+import meridian.node.Now;
+
+/// How transactions ended, kept for a while for a client that asks again and for a participant that
+/// did not hear.
+final class OutcomeCache<T> {
+  private record Entry<T>(T end, long untilMicros) {}
+
+  private final CoordinatorLimits patience;
+  private final NavigableMap<TxnId, Entry<T>> entries = new TreeMap<>();
+  private final ArrayDeque<TxnId> inOrder = new ArrayDeque<>();
+
+  OutcomeCache(CoordinatorLimits patience) {
+    this.patience = patience;
+  }
+
+  Optional<T> find(TxnId txn) {
+    return Optional.ofNullable(entries.get(txn)).map(Entry::end);
+  }
+
+  void put(TxnId txn, T end, Now now) {
+    entries.put(txn, new Entry<>(end, now.monotonicMicros() + patience.rememberMicros()));
+    inOrder.add(txn);
+    while (inOrder.size() > patience.inFlightMax()) {
+      entries.remove(inOrder.poll());
+    }
+  }
+
+  /// Forgets what is old.
+  void tick(Now now) {
+    while (!inOrder.isEmpty()) {
+      Entry<T> oldest = entries.get(inOrder.peek());
+      if (oldest != null && oldest.untilMicros >= now.monotonicMicros()) {
+        return;
+      }
+      entries.remove(inOrder.poll());
+    }
+  }
+}

@@ -1,0 +1,210 @@
+package meridian.directory;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+
+/// Says which shards are to split or merge next in a cluster that looks after itself. Like
+/// [Rebalancer] it remembers only since when something is so, and any node can go on where another
+/// one stopped.
+public final class AutoSplitter {
+  /// Each replica costs heartbeats.
+  private static final int REPLICAS_PER_NODE_MAX = 200;
+
+  /// A burst splits nothing.
+  private static final long BUSY_MILLIS = 10_000;
+
+  /// Two shards merge when so many of them together would not be split.
+  private static final int MERGE_MARGIN = 4;
+
+  /// After a withdrawal, deleted keys need time to be collected, and an operator time to act.
+  static final long REST_MILLIS = 300_000;
+
+  /// @param why for people
+  public record Step(ClusterMap map, String why) {}
+
+  private interface Attempt {
+    ClusterMap make() throws Refused;
+  }
+
+  private final SortedMap<Key, Long> busySince = new TreeMap<>();
+  private final SortedMap<Key, Long> idleSince = new TreeMap<>();
+
+  /// The number of the last migration that was seen withdrawn, and until when nothing is planned.
+  private int withdrawn;
+
+  private long restUntilMillis = Long.MIN_VALUE;
+
+  /// What the map is to become now, if anything.
+  ///
+  /// @param nowMillis of a clock that never goes back
+  public Optional<Step> next(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
+    List<ShardMap.Shard> shards = map.shardMap().shards();
+    observe(map, shards, reports, nowMillis);
+    Migrations migrations = map.cuts().migrations();
+    if (migrations.last().filter(Migrations.Made::isWithdrawal).isPresent()
+        && withdrawn != migrations.count()) {
+      withdrawn = migrations.count();
+      restUntilMillis = nowMillis + REST_MILLIS;
+    }
+    if (migrations.plan().isPresent()) {
+      return Optional.empty();
+    }
+    SplitPlanner splitPlanner = new SplitPlanner(map, new Planner(map, isUp, reports));
+    if (map.cuts().merging().isPresent()) {
+      return tried(() -> splitPlanner.mergeAt(map.cuts().merging().get()), "a merge goes on");
+    }
+    if (nowMillis < restUntilMillis) {
+      return Optional.empty();
+    }
+    return forPolicies(map, splitPlanner)
+        .or(() -> split(map, shards, splitPlanner, reports, nowMillis))
+        .or(() -> merged(map, shards, splitPlanner, nowMillis));
+  }
+
+  private void observe(
+      ClusterMap map, List<ShardMap.Shard> shards, Reports reports, long nowMillis) {
+    Automation limits = map.automation();
+    SortedSet<Key> busy = new TreeSet<>();
+    SortedSet<Key> idle = new TreeSet<>();
+    Optional<Reports.Shard> left = Optional.empty();
+    for (ShardMap.Shard shard : shards) {
+      Optional<Reports.Shard> report = reports.of(shard);
+      Key cut = shard.range().start();
+      if (report.filter(one -> limits.isTooBusy(one.load().total())).isPresent()) {
+        busy.add(cut);
+      }
+      if (left.isPresent()
+          && report.isPresent()
+          && map.cuts().automatic().contains(cut)
+          && areIdle(List.of(left.get(), report.get()), limits)) {
+        idle.add(cut);
+      }
+      left = report;
+    }
+    note(busySince, busy, nowMillis);
+    note(idleSince, idle, nowMillis);
+  }
+
+  private static void note(SortedMap<Key, Long> since, SortedSet<Key> now, long nowMillis) {
+    since.keySet().retainAll(now);
+    now.forEach(cut -> since.putIfAbsent(cut, nowMillis));
+  }
+
+  private static boolean areIdle(List<Reports.Shard> both, Automation limits) {
+    long bytes = both.stream().mapToLong(one -> one.bytes().total() + one.uncountedBytes()).sum();
+    long load = both.stream().mapToLong(one -> one.load().total()).sum();
+    Automation ofSize = limits.splitBytes() > 0 ? limits : Automation.USUAL;
+    return !ofSize.isTooLarge(MERGE_MARGIN * bytes) && !limits.isTooBusy(MERGE_MARGIN * load);
+  }
+
+  /// From the last cut to the first, so that each key is copied once, and to where its policy wants
+  /// it.
+  private static Optional<Step> forPolicies(ClusterMap map, SplitPlanner splitPlanner) {
+    ShardMap shards = map.shardMap();
+    return map.wishes().policies().values().stream()
+        .flatMap(Policy::cuts)
+        .sorted(Comparator.reverseOrder())
+        .filter(cut -> !shards.owner(cut).range().start().equals(cut))
+        .flatMap(
+            cut ->
+                splitAt(
+                    splitPlanner,
+                    shards.owner(cut),
+                    cut,
+                    "a policy needs a shard to begin at " + cut)
+                    .stream())
+        .findFirst();
+  }
+
+  /// The largest first.
+  private Optional<Step> split(
+      ClusterMap map,
+      List<ShardMap.Shard> shards,
+      SplitPlanner splitPlanner,
+      Reports reports,
+      long nowMillis) {
+    List<ShardMap.Shard> reported =
+        shards.stream()
+            .filter(shard -> reports.of(shard).isPresent())
+            .sorted(
+                Comparator.comparingLong(shard -> -reports.of(shard).orElseThrow().bytes().total()))
+            .toList();
+    for (ShardMap.Shard shard : reported) {
+      Reports.Shard report = reports.of(shard).orElseThrow();
+      boolean isLarge = map.automation().isTooLarge(report.bytes().total());
+      boolean isBusy =
+          nowMillis - busySince.getOrDefault(shard.range().start(), nowMillis) >= BUSY_MILLIS;
+      if ((isLarge || isBusy)
+          && shard.replicas().stream()
+              .allMatch(node -> map.replicasOf(node) < REPLICAS_PER_NODE_MAX)) {
+        Reports.Amount amount = isLarge ? report.bytes() : report.load();
+        String why =
+            "%s has %d %s"
+                .formatted(shard.id(), amount.total(), isLarge ? "bytes" : "requests a second");
+        Optional<Step> step =
+            amount
+                .middle()
+                .filter(shard.range()::contains)
+                .flatMap(cut -> splitAt(splitPlanner, shard, cut, why));
+        if (step.isPresent()) {
+          return step;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Step> splitAt(
+      SplitPlanner splitPlanner, ShardMap.Shard shard, Key cut, String why) {
+    return tried(
+        () -> {
+          ClusterMap planned = splitPlanner.split(shard.id(), cut);
+          return planned.with(planned.cuts().with(cut, true));
+        },
+        why);
+  }
+
+  private Optional<Step> merged(
+      ClusterMap map, List<ShardMap.Shard> shards, SplitPlanner splitPlanner, long nowMillis) {
+    long afterMillis = map.automation().mergeAfter().toMillis();
+    return IntStream.range(1, shards.size())
+        .filter(
+            i ->
+                afterMillis > 0
+                    && nowMillis - idleSince.getOrDefault(shards.get(i).range().start(), nowMillis)
+                        >= afterMillis)
+        .boxed()
+        .flatMap(
+            i -> {
+              ShardId left = shards.get(i - 1).id();
+              ShardId right = shards.get(i).id();
+              return tried(
+                  () -> splitPlanner.merge(left, right),
+                  left + " and " + right + " are small and idle")
+                  .stream();
+            })
+        .findFirst();
+  }
+
+  /// Nothing that an operator would be refused.
+  private static Optional<Step> tried(Attempt attempt, String why) {
+    try {
+      return Optional.of(new Step(attempt.make(), why));
+    } catch (Refused cannotBe) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package meridian.directory;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.directory.ClusterMap.Node;
+import meridian.directory.ClusterMap.Shard;
+import meridian.directory.ClusterMap.State;
+import meridian.directory.Planner.Order;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Says what is to be done next in a cluster that looks after itself: one replica at a time, and
+/// nothing that an operator would be refused. It knows nothing but the map and since when nodes are
+/// silent, so that any node can go on where another one stopped.
+public final class Rebalancer {
+  /// The reason for a step, the most urgent first.
+  public enum Cause {
+    REPLACEMENT,
+    DRAIN,
+    POLICY,
+    BALANCE
+  }
+
+  /// @param why for people
+  public record Step(Order order, Cause cause, String why) {}
+
+  /// The copies that have failed recently, and are not to be tried again yet.
+  interface Avoided {
+    boolean contains(Cause cause, ShardId shard, NodeId target);
+  }
+
+  private final SortedMap<NodeId, Long> silentSince = new TreeMap<>();
+
+  /// What to have a group do now, if anything. It is asked again until the map shows it.
+  ///
+  /// @param isUp whether a node answers
+  /// @param nowMillis of a clock that never goes back
+  public Optional<Step> next(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis) {
+    return next(map, isUp, reports, nowMillis, (cause, shard, target) -> false);
+  }
+
+  Optional<Step> next(
+      ClusterMap map, Predicate<NodeId> isUp, Reports reports, long nowMillis, Avoided avoided) {
+    silentSince.keySet().removeIf(isUp);
+    Stream.concat(
+            map.nodes().keySet().stream(),
+            map.shards().values().stream().flatMap(shard -> shard.members().stream()))
+        .filter(isUp.negate())
+        .forEach(node -> silentSince.putIfAbsent(node, nowMillis));
+    for (Cause cause : Cause.values()) {
+      Planner planner =
+          new Planner(map, isUp, reports, (shard, node) -> avoided.contains(cause, shard, node));
+      Optional<Step> step =
+          switch (cause) {
+            case REPLACEMENT -> replaced(map, planner, nowMillis);
+            case DRAIN -> drained(map, planner);
+            case POLICY -> conformed(map, planner);
+            case BALANCE -> map.automation().balances() ? balanced(map, planner) : Optional.empty();
+          };
+      if (step.isPresent()) {
+        return step;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The command that began a drain may have been interrupted. A retired server has replicas if a
+  /// change of members ended while it was unreachable.
+  private static Optional<Step> drained(ClusterMap map, Planner planner) {
+    return map.nodes().values().stream()
+        .filter(node -> node.state() != State.IN)
+        .flatMap(
+            node ->
+                relieved(map, planner, node.id(), Cause.DRAIN, "is to lose its replicas").stream())
+        .findFirst();
+  }
+
+  private Optional<Step> replaced(ClusterMap map, Planner planner, long nowMillis) {
+    Duration after = map.automation().replaceAfter();
+    String why = "has been silent for " + after.toSeconds() + " s";
+    return silentSince.entrySet().stream()
+        .filter(silent -> !after.isZero() && nowMillis - silent.getValue() >= after.toMillis())
+        .flatMap(silent -> relieved(map, planner, silent.getKey(), Cause.REPLACEMENT, why).stream())
+        .findFirst();
+  }
+
+  private static Optional<Step> conformed(ClusterMap map, Planner planner) {
+    return map.shards().values().stream()
+        .flatMap(
+            shard ->
+                planner
+                    .conform(shard)
+                    .map(
+                        order ->
+                            new Step(
+                                order,
+                                Cause.POLICY,
+                                "its policy " + planner.unmet(shard).orElseThrow()))
+                    .stream())
+        .findFirst();
+  }
+
+  /// The first replica of a node that another node can take. Shards without keys come last.
+  private static Optional<Step> relieved(
+      ClusterMap map, Planner planner, NodeId node, Cause cause, String why) {
+    return map.shards().values().stream()
+        .filter(shard -> shard.members().contains(node))
+        .sorted(Comparator.comparing(shard -> shard.shard().range().isEmpty()))
+        .flatMap(shard -> planner.relieve(shard, node).stream())
+        .map(order -> new Step(order, cause, node + " " + why))
+        .findFirst();
+  }
+
+  /// Spreads a shard over more regions, or else evens out what nodes of one region have to bear.
+  private static Optional<Step> balanced(ClusterMap map, Planner planner) {
+    for (Shard shard : map.shards().values()) {
+      Optional<Order> spread = planner.spread(shard);
+      if (spread.isPresent()) {
+        return Optional.of(
+            new Step(
+                spread.get(),
+                Cause.BALANCE,
+                shard.shard().id() + " can survive the loss of a region"));
+      }
+    }
+    List<Node> fullestFirst =
+        map.nodes().values().stream()
+            .sorted(Comparator.comparingDouble((Node node) -> -planner.weight(map, node.id())))
+            .toList();
+    for (Node node : fullestFirst) {
+      for (Shard shard : map.shards().values()) {
+        // The directory weighs little, and coordinators look for it on the servers of the cluster
+        // file.
+        Optional<Order> eased =
+            shard.shard().id().equals(ShardId.DIRECTORY)
+                ? Optional.empty()
+                : planner.ease(shard, node);
+        if (eased.isPresent()) {
+          return Optional.of(
+              new Step(eased.get(), Cause.BALANCE, node.id() + " has more to bear than others"));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,212 @@
+package meridian.directory;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+
+/// Plans the migrations by which shards split and merge, or says why that cannot be.
+public final class SplitPlanner {
+  /// Every map holds every cut.
+  public static final int CUT_BYTES_MAX = 240;
+
+  private final ClusterMap map;
+  private final ShardMap shards;
+  private final Planner planner;
+
+  public SplitPlanner(ClusterMap map, Planner planner) {
+    this.map = map;
+    this.shards = map.shardMap();
+    this.planner = planner;
+  }
+
+  /// A new shard is to get the keys of one from a key on. The same map if that is planned or done.
+  public ClusterMap split(ShardId id, Key at) throws Refused {
+    KeyRange keys = keysOf(id);
+    checkLength(at);
+    KeyRange ceded = new KeyRange(at, keys.end());
+    boolean isPlanned =
+        shards
+            .migrations()
+            .plan()
+            .filter(plan -> plan.from().equals(id) && plan.keys().equals(ceded))
+            .isPresent();
+    if (map.cuts().merging().isEmpty() && (isPlanned || keys.end().equals(Optional.of(at)))) {
+      return map.with(map.cuts().with(at, false));
+    }
+    checkIdle();
+    if (!keys.contains(at)) {
+      throw new Refused(
+          "%s is not a key of %s, but of %s: split that".formatted(at, id, shards.owner(at).id()));
+    }
+    if (keys.start().equals(at)) {
+      throw new Refused("%s is the first key of %s: name a later one".formatted(at, id));
+    }
+    return toNewShard(id, ceded, planner.bytesFrom(planner.shard(id).shard(), at));
+  }
+
+  /// Two neighbours are to become one. The same map if that is planned or done.
+  public ClusterMap merge(ShardId one, ShardId other) throws Refused {
+    if (areMerged(one, other)) {
+      return map;
+    }
+    KeyRange first = keysOf(one);
+    KeyRange second = keysOf(other);
+    Key cut =
+        first
+            .end()
+            .filter(second.start()::equals)
+            .or(() -> second.end().filter(first.start()::equals))
+            .orElseThrow(
+                () ->
+                    new Refused(
+                        "%s and %s are not neighbours: `meridian admin shards` shows their keys"
+                            .formatted(one, other)));
+    if (map.cuts().merging().equals(Optional.of(cut))) {
+      return map;
+    }
+    checkIdle();
+    for (Policy policy : map.wishes().policies().values()) {
+      if (policy.cuts().anyMatch(cut::equals)) {
+        throw new Refused(
+            "the policy for %s needs a shard to begin at %s: remove it first"
+                .formatted(policy.prefix(), cut));
+      }
+    }
+    return mergeAt(cut);
+  }
+
+  /// Whether one of them has lately ceded all its keys, and these lie with the other's, or are
+  /// about to.
+  private boolean areMerged(ShardId one, ShardId other) {
+    List<Key> starts =
+        Stream.of(one, other).flatMap(id -> lastKeysOf(id).stream()).map(KeyRange::start).toList();
+    if (starts.size() < 2 || one.equals(other)) {
+      return false;
+    }
+    ShardMap.Shard left = shards.owner(Collections.min(starts));
+    Optional<Key> cut = Optional.of(Collections.max(starts));
+    return left.range().contains(cut.get())
+        || (left.range().end().equals(cut) && map.cuts().merging().equals(cut));
+  }
+
+  private Optional<KeyRange> lastKeysOf(ShardId id) {
+    return shards
+        .find(id)
+        .map(ShardMap.Shard::range)
+        .filter(keys -> !keys.isEmpty())
+        .or(
+            () ->
+                shards.migrations().recent().reversed().stream()
+                    .filter(made -> made.from().equals(id))
+                    .map(Migrations.Made::keys)
+                    .findFirst());
+  }
+
+  /// The next step by which a cut goes. The left shard cedes to the right one, which must have the
+  /// higher number (rule H1) and no stale copies (rule H11); otherwise it first cedes all to a new
+  /// shard.
+  ClusterMap mergeAt(Key cut) throws Refused {
+    ShardMap.Shard right = shards.owner(cut);
+    if (!right.range().start().equals(cut)) {
+      return map.with(map.cuts().with(cut, false).merging(Optional.empty()));
+    }
+    ShardMap.Shard left = shards.shards().get(shards.shards().indexOf(right) - 1);
+    planner.checkMajority(left.id(), left.replicas());
+    planner.checkMajority(right.id(), right.replicas());
+    long leftBytes = planner.bytesFrom(left, left.range().start());
+    ClusterMap planned;
+    if (right.id().compareTo(left.id()) > 0 && !shards.mayHoldStaleCopies(right.id())) {
+      planner.checkSpace(right.replicas(), leftBytes);
+      planned =
+          map.with(
+              shards.planning(new Migrations.Plan(left.id(), right.id(), left.range(), List.of())));
+    } else {
+      planned = toNewShard(right.id(), right.range(), leftBytes + planner.bytesFrom(right, cut));
+    }
+    return planned.with(planned.cuts().merging(Optional.of(cut)));
+  }
+
+  /// @param bytes that the new shard is to get
+  private ClusterMap toNewShard(ShardId from, KeyRange keys, long bytes) throws Refused {
+    List<NodeId> founders = planner.founders(planner.shard(from), keys, bytes);
+    planner.checkSpace(founders, bytes);
+    return map.with(shards.planning(new Migrations.Plan(from, shards.nextId(), keys, founders)));
+  }
+
+  /// A map whose plan the source shard may withdraw if the copy stalls (rule H10).
+  public static ClusterMap withdrawable(ClusterMap map) {
+    return with(map, map.cuts().migrations().with(Migrations.Withdrawal.IF_STALLED));
+  }
+
+  /// The same for a merge into a shard that has keys (rule H11).
+  public static ClusterMap withdrawableMerge(ClusterMap map) {
+    return with(map, map.cuts().migrations().withdrawableMerge());
+  }
+
+  /// A map that asks the source shard to withdraw the plan. It may have ceded the keys already.
+  public static ClusterMap cancelled(ClusterMap map) throws Refused {
+    Migrations.Plan plan =
+        map.cuts()
+            .migrations()
+            .plan()
+            .orElseThrow(() -> new Refused("no split is under way, and no merge"));
+    if (plan.withdrawal() == Migrations.Withdrawal.NEVER) {
+      throw new Refused(
+          MapText.migration(plan)
+              + ": it began before `meridian admin upgrade finish`, and cannot be cancelled. It ends"
+              + " once a majority of "
+              + plan.target()
+              + " is up and has disk space for the copy");
+    }
+    return with(map, map.cuts().migrations().with(Migrations.Withdrawal.REQUESTED));
+  }
+
+  /// A map without a request that a shard withdraw its plan. The request may have come too late,
+  /// and a rebuilt shard would obey it although its target has committed writes (rule N11).
+  public static ClusterMap withoutCancellation(ClusterMap map, ShardId from) {
+    Optional<Migrations.Plan> requested =
+        map.cuts()
+            .migrations()
+            .plan()
+            .filter(p -> p.withdrawal() == Migrations.Withdrawal.REQUESTED);
+    return requested.filter(p -> p.from().equals(from)).isPresent() ? withdrawable(map) : map;
+  }
+
+  private static ClusterMap with(ClusterMap map, Migrations migrations) {
+    Cuts cuts = map.cuts();
+    return map.with(new Cuts(migrations, cuts.automatic(), cuts.merging()));
+  }
+
+  private KeyRange keysOf(ShardId id) throws Refused {
+    if (id.equals(ShardId.DIRECTORY)) {
+      throw new Refused("s0 is the directory, which stays one shard: name another");
+    }
+    if (shards.isDissolved(id) || planner.shard(id).shard().range().isEmpty()) {
+      throw new Refused("%s has no keys: `meridian admin shards` shows who has".formatted(id));
+    }
+    return planner.shard(id).shard().range();
+  }
+
+  private void checkIdle() throws Refused {
+    if (map.cuts().isChanging()) {
+      throw new Refused(
+          "another split or merge is under way: look again"
+              + " when `meridian admin shards` shows it done");
+    }
+  }
+
+  static void checkLength(Key cut) throws Refused {
+    if (cut.size() > CUT_BYTES_MAX) {
+      throw new Refused(
+          "the key has %d bytes, and a shard begins with one of %d at most: use its beginning"
+              .formatted(cut.size(), CUT_BYTES_MAX));
+    }
+  }
+}

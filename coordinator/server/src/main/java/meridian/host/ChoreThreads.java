@@ -1,0 +1,66 @@
+package meridian.host;
+
+import java.lang.System.Logger.Level;
+import java.util.List;
+import meridian.client.MeridianException;
+import meridian.control.Chore;
+import meridian.directory.Refused;
+
+/// The threads that repeat the chores of a node's control plane.
+final class ChoreThreads implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("meridian.cluster");
+
+  private final List<Thread> threads;
+  private volatile boolean isClosed;
+
+  ChoreThreads(List<Chore> chores) {
+    this.threads =
+        chores.stream()
+            .map(
+                chore ->
+                    Thread.ofPlatform()
+                        .daemon()
+                        .name("meridian-" + chore.name())
+                        .unstarted(() -> repeat(chore)))
+            .toList();
+  }
+
+  void start() {
+    threads.forEach(Thread::start);
+  }
+
+  private void repeat(Chore chore) {
+    while (!isClosed) {
+      try {
+        chore.work().run();
+      } catch (Refused | MeridianException notNow) {
+        LOG.log(Level.DEBUG, "the {0} has to wait: {1}", chore.name(), notNow.getMessage());
+      } catch (RuntimeException failure) {
+        LOG.log(
+            Level.WARNING,
+            "the {0} has failed, and tries again: {1}",
+            chore.name(),
+            failure.toString());
+      }
+      try {
+        Thread.sleep(chore.pause());
+      } catch (InterruptedException closed) {
+        return;
+      }
+    }
+  }
+
+  /// Returns once nothing here uses the data directory any more.
+  @Override
+  public void close() {
+    isClosed = true;
+    threads.forEach(Thread::interrupt);
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package meridian.host;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import meridian.config.RightsConfig;
+import meridian.login.AccessDesk;
+import meridian.login.Audit;
+import meridian.login.Logins;
+import meridian.login.UserChanges;
+import meridian.login.UserStore;
+import meridian.metadata.MetadataDesk;
+import meridian.metadata.MetadataStore;
+import meridian.model.NodeId;
+import meridian.procedure.ProcedureDesk;
+import meridian.rights.Grant;
+import meridian.rights.Users;
+import meridian.runtime.Features;
+import meridian.runtime.grpc.NodeServer;
+import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
+
+/// The users of a cluster and the procedures that it keeps for them, as one of its nodes knows
+/// them. They are made before the node that they ask, since it asks them in turn.
+public final class DirectoryServices implements AutoCloseable {
+  private final CompletableFuture<NodeServer> node = new CompletableFuture<>();
+  private final UserStore store;
+  private final Audit audit;
+  private final Logins logins;
+  private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
+  private final ProcedureDesk procedures;
+  private final AccessDesk access;
+  private final MetadataDesk metadata;
+
+  DirectoryServices(Vertx vertx, Features features, RightsConfig config) {
+    this.store =
+        new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
+    this.audit = new Audit(config.audit());
+    this.logins = new Logins(vertx, store, audit, config.staleAfter());
+    this.access =
+        new AccessDesk(store, logins, (client, reply) -> overseer.join().wish(client, reply));
+    this.procedures =
+        new ProcedureDesk(
+            store::database,
+            () -> features.isInUse(Feature.PROCEDURES),
+            (client, reply) -> overseer.join().wish(client, reply));
+    this.metadata =
+        new MetadataDesk(
+            new MetadataStore(store, node::join),
+            (client, reply) -> overseer.join().wish(client, reply));
+  }
+
+  /// The node listens.
+  void begin(NodeServer server, Overseer passesOn) {
+    node.complete(server);
+    overseer.complete(passesOn);
+    store.start();
+  }
+
+  public UserStore store() {
+    return store;
+  }
+
+  public Audit audit() {
+    return audit;
+  }
+
+  public Logins logins() {
+    return logins;
+  }
+
+  /// @return the answer, if it can be told at once
+  Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request, NodeId client) {
+    return switch (request) {
+      case ClientMessage.OfProcedures m -> procedures.on(m, client);
+      case ClientMessage.ChangeAccess m -> access.on(m, client);
+      case ClientMessage.OfMetadata m -> metadata.on(m, client);
+    };
+  }
+
+  /// Makes a change, waits until it is committed, and from then on lets in users only.
+  ///
+  /// @param feature that all servers must know for it
+  /// @throws IOException if one of them does not
+  public Users change(Feature feature, UserStore.Change change)
+      throws IOException, Users.BadChange {
+    require(node.join().complaintAboutBeginning(feature));
+    Users after = store.change(change);
+    require(node.join().begin(Feature.USERS));
+    require(node.join().begin(feature));
+    return after;
+  }
+
+  /// Adds a user unless there is one of that name, and waits until that is committed.
+  ///
+  /// @throws IOException if it cannot be done
+  void add(String name, String password, boolean isAdmin, Collection<Grant> grants)
+      throws IOException {
+
+    UserStore.Change add = UserChanges.add(name, password, isAdmin, grants);
+    try {
+      change(Feature.USERS, users -> users.find(name).isPresent() ? users : add.apply(users));
+    } catch (Users.BadChange wrong) {
+      throw new IOException(wrong.getMessage(), wrong);
+    }
+  }
+
+  private static void require(Future<Optional<String>> complaint) throws IOException {
+    Optional<String> why = complaint.toCompletionStage().toCompletableFuture().join();
+    if (why.isPresent()) {
+      throw new IOException(why.get());
+    }
+  }
+
+  @Override
+  public void close() {
+    procedures.close();
+    store.close();
+    audit.close();
+  }
+}

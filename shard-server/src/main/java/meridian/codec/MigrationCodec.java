@@ -1,0 +1,98 @@
+package meridian.codec;
+
+import static meridian.wire.ModelCodec.node;
+import static meridian.wire.ModelCodec.shard;
+import static meridian.wire.ModelCodec.ts;
+import static meridian.wire.ModelCodec.unknownCase;
+
+import java.util.Optional;
+import meridian.commit.ParticipantMessage.CopyKeys;
+import meridian.commit.ParticipantMessage.KeysMigrated;
+import meridian.commit.ParticipantMessage.TargetReply;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.wire.BadMessage;
+import meridian.wire.ModelCodec;
+import meridian.wire.WireReader;
+import meridian.wire.WireWriter;
+
+/// What a shard that cedes keys and its target say to each other.
+final class MigrationCodec {
+  private MigrationCodec() {}
+
+  static void piece(WireWriter out, Command.Import piece) {
+    out.list(1, piece.rows(), MigrationCodec::row);
+    ts(out, 2, piece.horizon());
+  }
+
+  static Command.Import piece(WireReader in) throws BadMessage {
+    return new Command.Import(in.list(1, MigrationCodec::row), ts(in, 2));
+  }
+
+  private static void row(WireWriter out, Command.Import.Row row) {
+    out.bytes(1, row.key().unsafeBytes());
+    ts(out, 2, row.ts());
+    row.value()
+        .ifPresentOrElse(value -> out.bytesAlways(3, value.unsafeBytes()), () -> out.flag(4, true));
+  }
+
+  private static Command.Import.Row row(WireReader in) throws BadMessage {
+    Key key = ModelCodec.key(in, 1);
+    Timestamp ts = ts(in, 2);
+    return switch (in.field()) {
+      case 3 -> new Command.Import.Row(key, ts, Optional.of(ModelCodec.value(in, 3)));
+      case 4 -> ModelCodec.present(in, 4, new Command.Import.Row(key, ts, Optional.empty()));
+      default -> throw unknownCase(in);
+    };
+  }
+
+  static void copyKeys(WireWriter out, CopyKeys copy) {
+    shard(out, 1, copy.shard());
+    shard(out, 2, copy.from());
+    out.number(3, copy.id());
+    out.number(4, copy.migrations());
+    out.message(5, copy.piece(), MigrationCodec::piece);
+    copy.ballot().ifPresent(ballot -> out.message(6, ballot, RecordCodec::ballot));
+  }
+
+  static CopyKeys copyKeys(WireReader in) throws BadMessage {
+    return new CopyKeys(
+        shard(in, 1),
+        shard(in, 2),
+        in.number(3),
+        in.smallNatural(4),
+        in.message(5, MigrationCodec::piece),
+        in.optional(6, RecordCodec::ballot));
+  }
+
+  static void keysMigrated(WireWriter out, KeysMigrated ceded) {
+    shard(out, 1, ceded.shard());
+    shard(out, 2, ceded.from());
+    out.number(3, ceded.id());
+    out.message(4, ceded.map(), ModelCodec::shardMap);
+    ts(out, 5, ceded.floor());
+    ceded.ballot().ifPresent(ballot -> out.message(6, ballot, RecordCodec::ballot));
+  }
+
+  static KeysMigrated keysMigrated(WireReader in) throws BadMessage {
+    return new KeysMigrated(
+        shard(in, 1),
+        shard(in, 2),
+        in.number(3),
+        in.message(4, ModelCodec::shardMap),
+        ts(in, 5),
+        in.optional(6, RecordCodec::ballot));
+  }
+
+  static void targetReply(WireWriter out, TargetReply reply) {
+    shard(out, 1, reply.shard());
+    out.number(2, reply.id());
+    out.flag(3, reply.isDone());
+    node(out, 4, reply.leader());
+  }
+
+  static TargetReply targetReply(WireReader in) throws BadMessage {
+    return new TargetReply(shard(in, 1), in.number(2), in.flag(3), node(in, 4));
+  }
+}

@@ -1,0 +1,236 @@
+package meridian.participant;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.random.RandomGenerator;
+import meridian.commit.ParticipantMessage;
+import meridian.log.Command;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.state.ShardState;
+
+/// How a leader gives keys to a target:
+///
+/// 1. It copies their versions into the target's log, while clients go on (rules H2, H3).
+/// 2. It closes the keys, waits until nothing is undecided on them, and sends the rest (rule H4).
+/// 3. It logs the migration. Once that is applied it tells the target (rules H5, H6).
+///
+/// Until step 3 it may withdraw the plan instead (rule H10).
+///
+/// It lasts for one ballot and one migration. The next leader goes on from step 1 or step 3.
+final class MigrationSource {
+  /// Keys that could not be ceded within this time are opened again, for as long.
+  private static final long CLOSED_MICROS_MAX = 3_000_000;
+
+  /// How often the target is told of a migration until the directory has recorded it.
+  private static final long TELL_MICROS = 2_000_000;
+
+  /// A target that has not answered for this long may have been rebuilt without the copy.
+  private static final long ACCEPTED_MICROS_MAX = 1_000_000;
+
+  private final Group group;
+  private final ShardState shardState;
+  private final Voter voter;
+  private final RandomGenerator random;
+  private final TargetCall call;
+  private Optional<KeyCopy> copy = Optional.empty();
+
+  /// Whether the last piece left nothing to send.
+  private boolean hasCaughtUp;
+
+  private boolean isClosed;
+
+  /// When closed keys are opened, or from when on open ones may be closed.
+  private long turnMicros;
+
+  /// When the target is to be told of the migration again; empty before the first time.
+  private OptionalLong tellMicros = OptionalLong.empty();
+
+  /// The target's leader that accepted the last request.
+  private Optional<NodeId> acceptedBy = Optional.empty();
+
+  private long acceptedMicros;
+
+  /// Whether the plan may be from before a rebuild. The target then has copies of commits that the
+  /// shard has lost, and they would reappear with the migration (rule N11).
+  private boolean wasInDoubt;
+
+  /// When the target last had all that it was sent, and the cutoff was near.
+  private OptionalLong progressMicros = OptionalLong.empty();
+
+  MigrationSource(Group group, ShardState shardState, Voter voter, RandomGenerator random) {
+    this.group = group;
+    this.shardState = shardState;
+    this.voter = voter;
+    this.random = random;
+    this.call = new TargetCall(group);
+  }
+
+  /// A commit was applied.
+  void written(TxnPart part, Timestamp ts) {
+    copy.ifPresent(running -> running.written(part, ts));
+  }
+
+  void on(ParticipantMessage.TargetReply m, Now now) {
+    boolean wasAsking = !call.isIdle();
+    call.on(m, now);
+    if (wasAsking && call.isIdle()) {
+      // Another leader may be the survivor of a rebuild, and lack earlier pieces (rule N11).
+      if (acceptedBy.filter(last -> !last.equals(m.leader())).isPresent()) {
+        copy = Optional.empty();
+        hasCaughtUp = false;
+      }
+      acceptedBy = Optional.of(m.leader());
+      acceptedMicros = now.monotonicMicros();
+    }
+  }
+
+  /// Whether the target has accepted a request of this leader.
+  boolean isCopyAccepted() {
+    return acceptedBy.isPresent();
+  }
+
+  /// Goes on; only while each `Remap` in the log is applied.
+  ///
+  /// @param isInDoubt whether the target may own the keys already
+  /// @throws meridian.storage.CorruptRecord if a version to be copied is stored damaged
+  void tick(ShardMap map, boolean isInDoubt, Timestamp clock, Now now, Effects out) {
+    call.tick(now, out);
+    wasInDoubt |= isInDoubt;
+    boolean awaitsTarget = isInDoubt && !isCopyAccepted();
+    Migrations migrations = map.migrations();
+    if (migrations.plan().isPresent()) {
+      migrations
+          .plan()
+          .filter(plan -> plan.from().equals(shardState.shard()))
+          .ifPresent(
+              plan -> {
+                if (isToBeWithdrawn(migrations, isInDoubt, clock, now)) {
+                  end(map.withdrawn(), out);
+                } else if (awaitsTarget) {
+                  probeTarget(migrations, clock, now, out);
+                } else {
+                  copy(map, plan, clock, now, out);
+                }
+              });
+    } else if (awaitsTarget) {
+      probeTarget(group.recordedMap().migrations(), clock, now, out);
+    } else if (isTargetToBeTold(migrations, now)) {
+      tellMicros = OptionalLong.of(now.monotonicMicros() + TELL_MICROS);
+      migrations
+          .last()
+          .filter(made -> made.from().equals(shardState.shard()) && !made.isWithdrawnSplit())
+          .ifPresent(made -> tell(map, made, now, out));
+    }
+  }
+
+  /// The target accepts an empty piece only if it has not taken the keys, and even with a full disk
+  /// (rules N11, N22). Its horizon ends snapshots of lost commits (rule N14).
+  private void probeTarget(Migrations planned, Timestamp clock, Now now, Effects out) {
+    if (call.isIdle() && planned.plan().isPresent()) {
+      send(new Command.Import(List.of(), clock), planned, now, out);
+    }
+  }
+
+  private void send(Command.Import piece, Migrations planned, Now now, Effects out) {
+    Migrations.Plan plan = planned.plan().orElseThrow();
+    call.ask(
+        new ParticipantMessage.CopyKeys(
+            plan.target(), plan.from(), random.nextLong(), planned.count(), piece, group.leading()),
+        now,
+        out);
+  }
+
+  /// A target that has answered may lose the migration in a rebuild before it reports it (rule
+  /// N11).
+  private boolean isTargetToBeTold(Migrations logged, Now now) {
+    return tellMicros.isEmpty()
+        || (call.isIdle()
+            && now.monotonicMicros() >= tellMicros.getAsLong()
+            && group.recordedMap().migrations().count() < logged.count());
+  }
+
+  /// While a plan stands the shard collects no versions, so that deleting keys frees no space. A
+  /// stalled plan may hold versions back for as long again as they are kept in any case.
+  private boolean isToBeWithdrawn(Migrations logged, boolean isInDoubt, Timestamp clock, Now now) {
+    if (progressMicros.isEmpty() || (call.isIdle() && isCutoffNear(clock))) {
+      progressMicros = OptionalLong.of(now.monotonicMicros());
+    }
+    Migrations told = group.map().migrations();
+    // A rebuild may have lost the migration (rule N9). A withdrawal would dissolve a live target.
+    if (told.stage() > logged.stage()
+        && !group.map().isDissolved(logged.plan().orElseThrow().target())) {
+      return false;
+    }
+    Migrations newest = told.stage() == logged.stage() ? told : logged;
+    return switch (newest.plan().orElseThrow().withdrawal()) {
+      case NEVER -> false;
+      case IF_STALLED -> !isInDoubt && (wasInDoubt || isStalled(now));
+      // The target of a merge is not dissolved, so it would keep keys that it has taken (rule N11).
+      case REQUESTED -> !(isInDoubt && newest.plan().orElseThrow().isMerge());
+    };
+  }
+
+  private boolean isStalled(Now now) {
+    return now.monotonicMicros() - progressMicros.getAsLong()
+        > 1_000 * group.closing().snapshotMillis();
+  }
+
+  /// Logs how the plan ends. The log decides between a migration and a withdrawal.
+  private void end(ShardMap map, Effects out) {
+    voter.append(new Command.Remap(map), out);
+    voter.close(KeyRange.NONE, out);
+  }
+
+  private void copy(ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
+    KeyCopy running = copy.orElseGet(() -> new KeyCopy(shardState, plan.keys()));
+    copy = Optional.of(running);
+    if (now.monotonicMicros() >= turnMicros && (isClosed || mayClose(clock))) {
+      isClosed = !isClosed;
+      turnMicros = now.monotonicMicros() + CLOSED_MICROS_MAX;
+      voter.close(isClosed ? plan.keys() : KeyRange.NONE, out);
+    }
+    // What closed keys still get goes in one piece: a second would wait for the first.
+    if (!call.isIdle() || (isClosed && !voter.isDrained())) {
+      return;
+    }
+    // An empty piece shows whether the target still has the same leader (rule N11).
+    boolean isAnswerOld = now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
+    if (!running.isDone() || (isClosed && isAnswerOld)) {
+      Command.Import piece = running.next();
+      hasCaughtUp = running.isDone();
+      send(piece, map.migrations(), now, out);
+    } else if (isClosed && isCutoffNear(clock)) {
+      end(map.ceded(voter.tail().beginMax()), out);
+    }
+  }
+
+  private boolean mayClose(Timestamp clock) {
+    return hasCaughtUp && call.isIdle() && isCutoffNear(clock);
+  }
+
+  /// Nobody could write the keys until the cutoff (rule H6). A refused transaction from a wrong
+  /// clock can put it far ahead, even while the keys are closed.
+  private boolean isCutoffNear(Timestamp clock) {
+    return voter.tail().beginMax().isBefore(clock.plusMillis(Limits.AHEAD_MILLIS_MAX));
+  }
+
+  private void tell(ShardMap map, Migrations.Made made, Now now, Effects out) {
+    Timestamp floor = Timestamp.max(shardState.ctsMax(), shardState.closedTimestamp());
+    ShardId target = map.owner(made.keys().start()).id();
+    call.ask(
+        new ParticipantMessage.KeysMigrated(
+            target, made.from(), random.nextLong(), map, floor, group.leading()),
+        now,
+        out);
+  }
+}

@@ -1,0 +1,130 @@
+package meridian.participant;
+
+import java.util.Optional;
+import meridian.commit.ParticipantMessage;
+import meridian.log.Command;
+import meridian.log.Configuration;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
+import meridian.model.ShardMap;
+import meridian.node.Effects;
+import meridian.state.ShardState;
+
+/// How the leader of a target takes keys: it logs what it is sent, and says so once that is
+/// applied.
+final class MigrationTarget {
+  /// With more that waits for the disk, the next piece has to wait.
+  private static final long UNFLUSHED_BYTES_MAX = 32L * 1024 * 1024;
+
+  /// A request whose entry is not applied yet.
+  private record Logged(ParticipantMessage.ToTarget request, NodeId from, long slot) {}
+
+  private final Group group;
+  private final ShardState shardState;
+  private final Voter voter;
+  private Optional<Logged> logged = Optional.empty();
+
+  MigrationTarget(Group group, ShardState shardState, Voter voter) {
+    this.group = group;
+    this.shardState = shardState;
+    this.voter = voter;
+  }
+
+  /// Logs what a request asks for, and returns whether it could.
+  boolean take(ParticipantMessage.ToTarget request, NodeId from, Effects out) {
+    if (logged.isPresent()) {
+      return logged.get().request().id() == request.id();
+    }
+    switch (request) {
+      case ParticipantMessage.CopyKeys m -> {
+        // A piece of a deposed leader may come when the keys have been written here (rule H3).
+        boolean isAwaited = isAwaited(m, m.migrations());
+        // A rebuilt shard serves nothing, not even deletions, until it has an answer (rule N11).
+        boolean fits = m.piece().rows().isEmpty() || hasRoom();
+        if (!isAwaited || !fits) {
+          return false;
+        }
+        raiseFence(m, out);
+        voter.append(voter.tail().withoutRepeats(m.piece()), out);
+      }
+      case ParticipantMessage.KeysMigrated m -> {
+        if (isAwaited(m, m.map().migrations().count() - 1)) {
+          voter.append(new Command.ClosedTimestamp(m.floor()), out);
+          voter.append(new Command.Remap(m.map()), out);
+        } else if (lacksMigration(m.map().migrations())) {
+          // A sender of an earlier release would not repeat it after an acknowledgement (rule N23).
+          return false;
+        }
+      }
+    }
+    logged = Optional.of(new Logged(request, from, group.log().slotLast()));
+    reply(out);
+    return true;
+  }
+
+  /// Whether a request belongs to the logged plan, and its sender is not fenced. A lost leader's
+  /// plan may be withdrawn, or unknown to all survivors (rule N23).
+  ///
+  /// @param migrations how many were made before the sender's plan
+  private boolean isAwaited(ParticipantMessage.ToTarget request, int migrations) {
+    Migrations known = voter.tail().ownership().migrations();
+    return known.count() == migrations
+        && known
+            .plan()
+            .filter(
+                plan -> plan.from().equals(request.from()) && plan.target().equals(request.shard()))
+            .filter(plan -> !isFenced(request, plan))
+            .isPresent()
+        // A rebuild of this shard may have lost the entry with the fence.
+        && group
+            .recordedMap()
+            .migrations()
+            .plan()
+            .filter(plan -> isFenced(request, plan))
+            .isEmpty();
+  }
+
+  private static boolean isFenced(ParticipantMessage.ToTarget request, Migrations.Plan plan) {
+    return plan.from().equals(request.from())
+        && rebuildOf(request).orElse(plan.fence()) < plan.fence();
+  }
+
+  /// A withdrawal does not count: it needs no entry in a log that lacks its plan.
+  private boolean lacksMigration(Migrations told) {
+    return voter.tail().ownership().migrations().count() < told.count()
+        && told.last().filter(Migrations.Made::isWithdrawal).isEmpty();
+  }
+
+  /// A rebuilt shard takes the answer to a piece as proof that its lost leaders cannot end the
+  /// plan. The fence is logged, so that it binds later leaders of the target too (rule N23).
+  private void raiseFence(ParticipantMessage.CopyKeys request, Effects out) {
+    ShardMap map = voter.tail().ownership().map().orElseThrow();
+    int fence = rebuildOf(request).orElse(0);
+    if (fence > map.migrations().plan().orElseThrow().fence()) {
+      voter.append(
+          new Command.Remap(ShardMap.of(map.epoch(), map.all(), map.migrations().withFence(fence))),
+          out);
+    }
+  }
+
+  /// The fence of the sender's last rebuild, if the request names a ballot.
+  private static Optional<Integer> rebuildOf(ParticipantMessage.ToTarget request) {
+    return request.ballot().map(ballot -> Configuration.rebuildFence(ballot.configuration()));
+  }
+
+  private boolean hasRoom() {
+    return group.withoutRoom().isEmpty()
+        && shardState.versions().unflushedBytes() < UNFLUSHED_BYTES_MAX;
+  }
+
+  /// Answers the request that waits, if its entry is applied (rule H2).
+  void reply(Effects out) {
+    if (logged.isPresent() && logged.get().slot() <= shardState.slot()) {
+      ParticipantMessage.ToTarget request = logged.get().request();
+      out.send(
+          logged.get().from(),
+          new ParticipantMessage.TargetReply(request.from(), request.id(), true, group.self()));
+      logged = Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package meridian.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.BatchedProgram;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.program.Inputs;
+import meridian.program.ProgramBatch;
+import meridian.program.ProgramCall;
+import meridian.program.ProgramEnd;
+import meridian.wire.BadMessage;
+import meridian.wire.ProgramCodec;
+
+/// What a committed part leaves behind on its shard. For programs that is a function of the part
+/// and of their inputs, which stand in the log (rule Q3): nothing else is read, so that all
+/// replicas come to the same, whatever each of them holds.
+///
+/// @param writes those of the part, the computed ones as what they come to
+/// @param ends how its programs ended, in their order
+public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends) {
+  public ProgramEffects {
+    writes = List.copyOf(writes);
+    ends = List.copyOf(ends);
+  }
+
+  public static ProgramEffects of(TxnPart part, Inputs inputs) {
+    if (!part.hasPrograms()) {
+      return new ProgramEffects(part.writes(), List.of());
+    }
+    ProgramBatch batch = run(part.programs(), inputs);
+    List<Write> writes = new ArrayList<>();
+    for (Write write : part.writes()) {
+      Optional<Value> value = batch.written().get(write.key());
+      if (value != null) {
+        writes.add(
+            value
+                .<Write>map(v -> new Write.Put(write.key(), v))
+                .orElseGet(() -> new Write.Delete(write.key())));
+      }
+    }
+    return new ProgramEffects(writes, batch.ends());
+  }
+
+  /// Runs programs that can be read, which was seen to before any of them was voted on.
+  public static ProgramBatch run(List<BatchedProgram> programs, Inputs inputs) {
+    return ProgramBatch.run(calls(programs), inputs.values());
+  }
+
+  /// Whether the inputs have every key that the programs of a part read, in any shard.
+  public static boolean canRun(TxnPart part, Inputs inputs) {
+    return calls(part.programs()).stream()
+        .allMatch(call -> inputs.values().keySet().containsAll(call.footprint().reads()));
+  }
+
+  private static List<ProgramCall> calls(List<BatchedProgram> programs) {
+    List<ProgramCall> calls = new ArrayList<>();
+    for (BatchedProgram program : programs) {
+      try {
+        calls.add(ProgramCodec.decode(program.code()));
+      } catch (BadMessage unreadable) {
+        throw new IllegalStateException(program.txn() + " cannot be read", unreadable);
+      }
+    }
+    return calls;
+  }
+}

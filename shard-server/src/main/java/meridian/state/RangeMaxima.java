@@ -1,0 +1,80 @@
+package meridian.state;
+
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+
+/// For each key, the largest value among the ranges that contain it. A transaction may read 100,000
+/// ranges, and a pass over all of them for each key would stall the server for minutes (rule S12).
+public final class RangeMaxima<V extends Comparable<V>> {
+  /// The value of the keys from each entry up to the next one.
+  private final NavigableMap<Key, V> steps = new TreeMap<>();
+
+  private final V least;
+
+  /// @param least the value of a key that no range contains
+  public RangeMaxima(V least) {
+    this.least = least;
+  }
+
+  /// Tells whether any of the ranges contains a key.
+  public static Predicate<Key> union(Stream<KeyRange> ranges) {
+    RangeMaxima<Boolean> covered = new RangeMaxima<>(false);
+    ranges.forEach(range -> covered.raise(range, true));
+    return covered::at;
+  }
+
+  public V at(Key key) {
+    Map.Entry<Key, V> step = steps.floorEntry(key);
+    return step == null ? least : step.getValue();
+  }
+
+  /// Gives each key of a range at least this value.
+  public void raise(KeyRange range, V value) {
+    if (range.isEmpty()) {
+      return;
+    }
+    range.end().ifPresent(end -> steps.put(end, at(end)));
+    steps.put(range.start(), at(range.start()));
+    boolean isAfterRaised = false;
+    Iterator<Map.Entry<Key, V>> each = steps.tailMap(range.start(), true).entrySet().iterator();
+    while (each.hasNext()) {
+      Map.Entry<Key, V> step = each.next();
+      if (!range.isBelowEnd(step.getKey())) {
+        return;
+      }
+      boolean isRaised = step.getValue().compareTo(value) <= 0;
+      if (isRaised && isAfterRaised) {
+        each.remove(); // So that overlapping ranges do not pass over it again.
+      } else if (isRaised) {
+        step.setValue(value);
+      }
+      isAfterRaised = isRaised;
+    }
+  }
+
+  /// Raises many ranges in time that does not depend on how they overlap. One at a time, each would
+  /// pass over all larger values within it.
+  void raiseAll(Map<KeyRange, V> values) {
+    RangeMaxima<V> disjoint = new RangeMaxima<>(least);
+    values.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .forEachOrdered(range -> disjoint.raise(range.getKey(), range.getValue()));
+    disjoint.steps.forEach(
+        (start, value) -> {
+          if (value.compareTo(least) > 0) {
+            raise(new KeyRange(start, Optional.ofNullable(disjoint.steps.higherKey(start))), value);
+          }
+        });
+  }
+
+  void clear() {
+    steps.clear();
+  }
+}

@@ -1,0 +1,73 @@
+package meridian.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Write;
+import meridian.storage.Version;
+
+/// Applies writes to a state that is not whole: a transfer or a repair has stored versions of later
+/// slots (rule M5).
+///
+/// A later version of a key does not show that the earlier ones have arrived. A transfer may have
+/// stopped, or changed its source, between two versions of the key, and the source may have
+/// collected a deletion whose value is still stored here. So only a version that is stored itself
+/// is not redone.
+final class Replay {
+  private final VersionStore versions;
+
+  Replay(VersionStore versions) {
+    this.versions = versions;
+  }
+
+  /// The version that a write of a slot adds, if any.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged
+  Optional<Version> of(Write write, Timestamp ts, long slot) {
+    // One read: a piece that is stored between two could replace the base of a sum that it brings.
+    Optional<Version> stored = versions.flushedAsOf(write.key(), ts);
+    if (isAt(stored, ts)) {
+      return stored.filter(version -> isHidden(write.key()));
+    }
+    // If the source has collected what is added to, the sum is wrong, and before the horizon too.
+    Optional<Version> before = versions.inMemoryAsOf(write.key(), ts).or(() -> stored);
+    return Optional.of(
+        new Version(ts, slot, ShardState.result(write, before.flatMap(Version::value))));
+  }
+
+  /// The version that an imported row adds, if any. Other replicas take the row unless they had a
+  /// version as new before this slot (rule H3). A newer version of the same slot is a later row of
+  /// this entry, which a transfer has brought without the earlier ones.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version that tells is stored damaged
+  Optional<Version> of(Command.Import.Row row, long slot) {
+    if (isAt(versions.flushedAsOf(row.key(), row.ts()), row.ts()) && !isHidden(row.key())) {
+      return Optional.empty();
+    }
+    List<Version> asNew = new ArrayList<>();
+    versions.history(
+        row.key(),
+        (key, version) -> {
+          boolean isOlder = version.ts().isBefore(row.ts());
+          if (!isOlder && version.slot() < slot) {
+            asNew.add(version);
+          }
+          return !isOlder && asNew.isEmpty();
+        });
+    return asNew.isEmpty()
+        ? Optional.of(new Version(row.ts(), slot, row.value()))
+        : Optional.empty();
+  }
+
+  private static boolean isAt(Optional<Version> version, Timestamp ts) {
+    return version.filter(found -> found.ts().equals(ts)).isPresent();
+  }
+
+  /// A version in memory hides all that are stored, so each later one has to go there too.
+  private boolean isHidden(Key key) {
+    return versions.isInMemory(key);
+  }
+}

@@ -1,0 +1,477 @@
+package meridian.state;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.storage.CorruptRecord;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StateFlush;
+import meridian.storage.StateReader;
+import meridian.storage.Tables;
+import meridian.storage.TxnRecord;
+import meridian.storage.Version;
+import org.jspecify.annotations.Nullable;
+
+/// The versions and outcomes of one shard as of the last slot applied: what has been flushed, and
+/// what gathered in memory since. Old versions are kept until the horizon passes them.
+public final class VersionStore {
+  private static final int ROW_OVERHEAD_BYTES = 120;
+
+  /// Outcomes that are read at a time, in bytes: some have what programs read with them.
+  private static final long OUTCOME_BYTES_PER_READ = 4 * 1024 * 1024;
+
+  private final ShardId shard;
+  private final StateReader flushed;
+
+  /// What came since the last flush began, and what that flush is bringing to disk. The newest
+  /// version of a key is the first in its list.
+  private Memtable fresh = new Memtable();
+
+  private Optional<Memtable> flushing = Optional.empty();
+
+  /// No outcome after this one has been flushed: nearly all that is asked about is younger, and
+  /// need not be looked for on disk.
+  private Optional<TxnId> flushedThrough;
+
+  /// No version that has been flushed is younger: what comes in needs no look at the disk to be
+  /// known to be newer.
+  private Timestamp flushedTsMax;
+
+  /// Of all versions that were put here, and of those among them that are flushed.
+  private long writtenBytes;
+
+  private long flushedBytes;
+
+  /// One generation of changes.
+  private static final class Memtable {
+    /// By key; in the order in which keys came. Nearly every question is about one key, which a
+    /// tree of thousands answers slowly.
+    final Map<Key, List<Version>> versions = new LinkedHashMap<>();
+
+    /// The same lists in the order of keys, without those of the keys in `unsorted`: only a scan
+    /// pays for the order.
+    private final NavigableMap<Key, List<Version>> sorted = new TreeMap<>();
+
+    private final List<Key> unsorted = new ArrayList<>();
+
+    void put(Key key, Version version) {
+      List<Version> known = versions.get(key);
+      if (known == null) {
+        known = new ArrayList<>(1);
+        versions.put(key, known);
+        unsorted.add(key);
+      }
+      known.addFirst(version);
+    }
+
+    /// Undoes the last `put`, which no scan has followed.
+    Version takeBack(Key key) {
+      List<Version> known = versions.getOrDefault(key, List.of());
+      if (known.size() == 1) {
+        versions.remove(key);
+        unsorted.removeLast();
+      }
+      return known.removeFirst();
+    }
+
+    /// In the order of keys.
+    NavigableMap<Key, List<Version>> within(KeyRange range) {
+      for (Key key : unsorted) {
+        sorted.put(key, versions.getOrDefault(key, List.of()));
+      }
+      unsorted.clear();
+      NavigableMap<Key, List<Version>> tail = sorted.tailMap(range.start(), true);
+      return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
+    }
+
+    /// By transaction; in the order in which they ended.
+    final Map<TxnId, TxnRecord> outcomes = new LinkedHashMap<>();
+
+    /// None of these began earlier, and none is younger, as long as there are any.
+    Timestamp outcomesFrom = Timestamp.MAX;
+
+    Optional<TxnId> outcomesThrough = Optional.empty();
+
+    void remember(TxnRecord outcome) {
+      TxnId txn = outcome.txn();
+      outcomes.put(txn, outcome);
+      outcomesFrom = Timestamp.min(outcomesFrom, txn.begin());
+      outcomesThrough = later(outcomesThrough, txn);
+    }
+
+    final TreeSet<TxnId> forgotten = new TreeSet<>();
+    long bytes;
+    long versionBytes;
+  }
+
+  public VersionStore(ShardId shard, StateReader flushed) {
+    this.shard = shard;
+    this.flushed = flushed;
+    this.flushedThrough = flushed.newestOutcome(shard);
+    this.flushedTsMax = flushed.tables(shard).map(VersionStore::tsMax).orElse(Timestamp.ZERO);
+  }
+
+  /// The largest timestamp among the rows that belong to these tables. Rows of a snapshot that is
+  /// still being pieced together may be of any later slot.
+  private static Timestamp tsMax(Tables tables) {
+    return tables.slot() >= tables.wholeFromSlot() ? tables.ctsMax() : Timestamp.MAX;
+  }
+
+  private static Optional<TxnId> later(Optional<TxnId> last, TxnId txn) {
+    return last.filter(known -> known.compareTo(txn) >= 0).or(() -> Optional.of(txn));
+  }
+
+  /// Rows of later slots are about to be stored without coming by here.
+  public void pieceTogether() {
+    flushedTsMax = Timestamp.MAX;
+  }
+
+  /// Whether a version of a key waits in memory, where it hides all that is flushed of later ones.
+  public boolean isInMemory(Key key) {
+    return fresh.versions.containsKey(key)
+        || flushing.filter(f -> f.versions.containsKey(key)).isPresent();
+  }
+
+  /// About how many bytes wait to be flushed.
+  public long unflushedBytes() {
+    return fresh.bytes;
+  }
+
+  /// The same, and what is being flushed.
+  public long bytesInMemory() {
+    return fresh.bytes + (flushing.isPresent() ? flushing.get().bytes : 0);
+  }
+
+  /// Bytes of keys and values that were written since this replica started.
+  public long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /// How many of them are on disk.
+  public long flushedBytes() {
+    return flushedBytes;
+  }
+
+  public boolean isFlushing() {
+    return flushing.isPresent();
+  }
+
+  /// Adds a version. It is not older than any other of its key.
+  public void put(Key key, Version version) {
+    fresh.put(key, version);
+    count(key, version, 1);
+  }
+
+  /// Adds the version that each item comes to, in order, or none of them. Reading ahead would not
+  /// ensure that: a cache can answer one read of a damaged version, and drop it before the next.
+  ///
+  /// @throws CorruptRecord if `versionOf` meets a damaged version
+  <T> void putAll(List<T> items, Function<T, Key> keyOf, Function<T, Optional<Version>> versionOf) {
+    List<Key> added = new ArrayList<>(items.size());
+    try {
+      for (T item : items) {
+        Optional<Version> version = versionOf.apply(item);
+        if (version.isPresent()) {
+          added.add(keyOf.apply(item));
+          put(added.getLast(), version.get());
+        }
+      }
+    } catch (CorruptRecord damaged) {
+      added.reversed().forEach(key -> count(key, fresh.takeBack(key), -1));
+      throw damaged;
+    }
+  }
+
+  private void count(Key key, Version version, long times) {
+    int bytes = key.size() + version.value().map(v -> v.size()).orElse(0);
+    fresh.bytes += times * (bytes + ROW_OVERHEAD_BYTES);
+    fresh.versionBytes += times * bytes;
+    writtenBytes += times * bytes;
+  }
+
+  /// The newest version of a key, a deletion being one too.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged
+  public Optional<Version> latest(Key key) {
+    List<Version> young = fresh.versions.get(key);
+    if (young != null) {
+      return Optional.of(young.getFirst());
+    }
+    List<Version> middle = flushing.map(f -> f.versions.get(key)).orElse(null);
+    return middle != null
+        ? Optional.of(middle.getFirst())
+        : flushed.version(shard, key, Timestamp.MAX);
+  }
+
+  /// The newest version of a key, if it is from this timestamp or later.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged, unless it is older in any case
+  public Optional<Version> latestSince(Key key, Timestamp ts) {
+    List<Version> young = fresh.versions.get(key);
+    if (young == null && flushing.isPresent()) {
+      young = flushing.get().versions.get(key);
+    }
+    if (young == null && flushedTsMax.isBefore(ts)) {
+      return Optional.empty();
+    }
+    Optional<Version> newest =
+        young != null ? Optional.of(young.getFirst()) : flushed.version(shard, key, Timestamp.MAX);
+    return newest.filter(version -> !version.ts().isBefore(ts));
+  }
+
+  /// The version of a key that was the newest at a timestamp, a deletion being one too.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged
+  public Optional<Version> asOf(Key key, Timestamp at) {
+    return inMemoryAsOf(key, at).or(() -> flushedAsOf(key, at));
+  }
+
+  /// The same among the versions in memory.
+  Optional<Version> inMemoryAsOf(Key key, Timestamp at) {
+    return newest(fresh.versions.get(key), at)
+        .or(() -> flushing.flatMap(f -> newest(f.versions.get(key), at)));
+  }
+
+  /// The same among the flushed versions.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged
+  Optional<Version> flushedAsOf(Key key, Timestamp at) {
+    return flushed.version(shard, key, at);
+  }
+
+  static Optional<Version> newest(@Nullable List<Version> versions, Timestamp at) {
+    if (versions != null) {
+      for (Version version : versions) {
+        if (!version.ts().isAfter(at)) {
+          return Optional.of(version);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Visits the versions of a key, the newest first, until the visitor has enough.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one on the way is stored damaged
+  public void history(Key key, Visitor visitor) {
+    Timestamp atMost = Timestamp.MAX;
+    List<Version> middle = flushing.map(f -> f.versions.get(key)).orElse(List.of());
+    Iterator<Version> inMemory =
+        concatenated(middle, fresh.versions.getOrDefault(key, List.of())).iterator();
+    while (true) {
+      Optional<Version> next =
+          inMemory.hasNext() ? Optional.of(inMemory.next()) : flushed.version(shard, key, atMost);
+      if (next.isEmpty() || !visitor.visit(key, next.get())) {
+        return;
+      }
+      atMost = new Timestamp(next.get().ts().packed() - 1);
+    }
+  }
+
+  /// The oldest version of a key at or after a timestamp, a deletion being one too.
+  ///
+  /// @throws meridian.storage.CorruptRecord if it is stored damaged
+  public Optional<Version> oldestSince(Key key, Timestamp ts) {
+    Optional<Version> stored =
+        flushedTsMax.isBefore(ts) ? Optional.empty() : flushed.oldestSince(shard, key, ts);
+    // A transfer or a repair may have stored later versions than some that are still in memory.
+    return Stream.of(
+            stored,
+            flushing.flatMap(f -> oldest(f.versions.getOrDefault(key, List.of()), ts)),
+            oldest(fresh.versions.getOrDefault(key, List.of()), ts))
+        .flatMap(Optional::stream)
+        .min(Comparator.comparing(Version::ts));
+  }
+
+  private static Optional<Version> oldest(List<Version> newestFirst, Timestamp atLeast) {
+    var sought = new Version(atLeast, 0, Optional.empty());
+    int found =
+        Collections.binarySearch(newestFirst, sought, Comparator.comparing(Version::ts).reversed());
+    int index = found < 0 ? -2 - found : found;
+    return index < 0 ? Optional.empty() : Optional.of(newestFirst.get(index));
+  }
+
+  /// Visits the newest version of each key of a range in order, or in reverse, deletions included,
+  /// until the visitor has enough.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one on the way is stored damaged
+  public void scan(KeyRange range, boolean reverse, Visitor visitor) {
+    if (range.isPoint()) {
+      latest(range.start()).ifPresent(version -> visitor.visit(range.start(), version));
+      return;
+    }
+    scanAsOf(range, reverse, Timestamp.MAX, (key, then, newest) -> visitor.visit(key, newest));
+  }
+
+  /// Visits each key of a range that has a version, in order or in reverse, until the visitor has
+  /// enough: with the version that was the newest at a timestamp, if there was one, and the one
+  /// that is the newest.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
+  public void scanAsOf(KeyRange range, boolean reverse, Timestamp at, PastVisitor visitor) {
+    if (range.isPoint()) {
+      Key key = range.start();
+      latest(key).ifPresent(newest -> visitor.visit(key, asOf(key, at), newest));
+      return;
+    }
+    if (!range.isEmpty()) {
+      new MergedScan(shard, flushed, reverse, at)
+          .run(
+              range,
+              fresh.within(range),
+              flushing.map(f -> f.within(range)).orElse(Collections.emptyNavigableMap()),
+              visitor);
+    }
+  }
+
+  private static List<Version> concatenated(List<Version> older, List<Version> younger) {
+    List<Version> all = new ArrayList<>(younger);
+    all.addAll(older);
+    return all;
+  }
+
+  /// Told of keys and their newest versions.
+  public interface Visitor {
+    /// Takes one key, and says whether to go on.
+    boolean visit(Key key, Version version);
+  }
+
+  /// Told of keys, what they were at a time, and their newest versions.
+  public interface PastVisitor {
+    /// Takes one key, and says whether to go on.
+    boolean visit(Key key, Optional<Version> then, Version newest);
+  }
+
+  /// Remembers how a transaction ended.
+  public void remember(TxnRecord outcome) {
+    fresh.remember(outcome);
+    fresh.forgotten.remove(outcome.txn());
+    fresh.bytes += ROW_OVERHEAD_BYTES + outcome.sizeBytes();
+  }
+
+  /// No outcome is remembered of a younger transaction than this.
+  public Optional<TxnId> youngest() {
+    return fresh
+        .outcomesThrough
+        .flatMap(txn -> later(flushedThrough, txn))
+        .or(() -> flushedThrough);
+  }
+
+  /// Drops an outcome.
+  public void forget(TxnId txn) {
+    fresh.outcomes.remove(txn);
+    fresh.forgotten.add(txn);
+  }
+
+  /// How a transaction ended, if that is remembered.
+  public Optional<TxnRecord> outcome(TxnId txn) {
+    TxnRecord young = fresh.outcomes.get(txn);
+    if (young != null || fresh.forgotten.contains(txn)) {
+      return Optional.ofNullable(young);
+    }
+    if (flushing.isPresent()) {
+      TxnRecord middle = flushing.get().outcomes.get(txn);
+      if (middle != null || flushing.get().forgotten.contains(txn)) {
+        return Optional.ofNullable(middle);
+      }
+    }
+    boolean mayBeFlushed = flushedThrough.filter(last -> txn.compareTo(last) <= 0).isPresent();
+    return mayBeFlushed ? flushed.outcome(shard, txn) : Optional.empty();
+  }
+
+  /// Whether memory says that an outcome on the disk is to go.
+  private boolean isForgotten(TxnId txn) {
+    if (fresh.outcomes.containsKey(txn)) {
+      return false;
+    }
+    return fresh.forgotten.contains(txn)
+        || flushing
+            .filter(f -> f.forgotten.contains(txn) && !f.outcomes.containsKey(txn))
+            .isPresent();
+  }
+
+  /// The next outcomes after a transaction, in the order of ids, whose transactions began at or
+  /// before a time; at most so many, and fewer where they are large. None only if there are no
+  /// more.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one on the way is stored damaged
+  public List<TxnRecord> outcomes(Optional<TxnId> afterTxn, Timestamp begin, int most) {
+    NavigableMap<TxnId, TxnRecord> found = new TreeMap<>();
+    Optional<TxnId> through = afterTxn;
+    long bytes = 0;
+    // Mostly the first one is too young already, and each that is read is decoded.
+    int wanted = 1;
+    boolean isAll = false;
+    while (!isAll && found.size() < most && (found.isEmpty() || bytes < OUTCOME_BYTES_PER_READ)) {
+      List<TxnRecord> page = flushed.outcomesAfter(shard, through, wanted, OUTCOME_BYTES_PER_READ);
+      wanted = (int) Math.min(most, 4L * wanted);
+      for (TxnRecord record : page) {
+        bytes += record.sizeBytes();
+        if (!record.txn().begin().isAfter(begin) && !isForgotten(record.txn())) {
+          found.put(record.txn(), record);
+        }
+      }
+      isAll = page.isEmpty() || page.getLast().txn().begin().isAfter(begin);
+      through = page.isEmpty() ? through : Optional.of(page.getLast().txn());
+    }
+    flushing.ifPresent(f -> gather(f, begin, found));
+    gather(fresh, begin, found);
+    afterTxn.ifPresent(txn -> found.headMap(txn, true).clear());
+    if (!isAll) {
+      through.ifPresent(last -> found.tailMap(last, false).clear()); // There is more before those.
+    }
+    return found.values().stream().limit(most).toList();
+  }
+
+  private void gather(Memtable table, Timestamp begin, NavigableMap<TxnId, TxnRecord> found) {
+    if (table.outcomesFrom.isAfter(begin)) {
+      return; // Nearly always: what may be forgotten was flushed long ago.
+    }
+    for (TxnRecord record : table.outcomes.values()) {
+      if (!record.txn().begin().isAfter(begin) && outcome(record.txn()).isPresent()) {
+        found.put(record.txn(), record);
+      }
+    }
+  }
+
+  /// Begins to bring everything in memory to disk; one flush at a time.
+  public StateFlush flush(Tables tables) {
+    List<SnapshotRow> rows = new ArrayList<>();
+    fresh.versions.forEach((key, versions) -> rows.add(new SnapshotRow(key, versions)));
+    StateFlush flush =
+        new StateFlush(
+            shard,
+            rows,
+            List.copyOf(fresh.outcomes.values()),
+            List.copyOf(fresh.forgotten),
+            tables);
+    if (fresh.outcomesThrough.isPresent()) {
+      flushedThrough = later(flushedThrough, fresh.outcomesThrough.get());
+    }
+    flushedTsMax = tsMax(tables);
+    flushing = Optional.of(fresh);
+    fresh = new Memtable();
+    return flush;
+  }
+
+  /// The flush that was begun is durable.
+  public void flushed() {
+    flushedBytes += flushing.map(done -> done.versionBytes).orElse(0L);
+    flushing = Optional.empty();
+  }
+}

@@ -1,0 +1,156 @@
+package meridian.sql;
+
+import java.math.BigInteger;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.client.Snapshot;
+import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Keys;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.dialect.Restart;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.Plan;
+import meridian.sql.h2.Steps;
+import meridian.sql.h2.TableCheck;
+
+/// What is done to tables as a whole, of any size and outside of transactions.
+public final class ChoreThreads {
+  private final Database kv;
+  private final Engine engine;
+
+  ChoreThreads(Database kv, Engine engine) {
+    this.kv = kv;
+    this.engine = engine;
+  }
+
+  /// Looks whether tables fit their indexes and their parents, all at one moment.
+  ///
+  /// @return what was found, as a query for H2
+  String check(List<String> tables) throws SQLException {
+    var problems = new ArrayList<String>();
+    withSnapshot(
+        (then, definitions) -> {
+          for (String table : tables) {
+            var check = new TableCheck(definitions, table, then);
+            List<TableCheck.Problem> found = check.problems();
+            for (TableCheck.Problem problem : found) {
+              problems.add("(%s, %s)".formatted(literal(problem.where()), literal(problem.what())));
+            }
+            if (found.isEmpty()) {
+              problems.add(
+                  "(%s, %s)".formatted(literal(table), literal(check.rows() + " rows, all well")));
+            }
+          }
+        });
+    return "SELECT * FROM (VALUES " + String.join(", ", problems) + ") AS checked(place, finding)";
+  }
+
+  /// The step size and the progress listener of this connection.
+  public Steps steps() {
+    return engine.steps();
+  }
+
+  /// Runs a REINDEX statement.
+  ///
+  /// @param isInTransaction whether the user has a transaction open
+  public void reindex(String sql, boolean isInTransaction) throws SQLException {
+    if (isInTransaction) {
+      throw new SQLException(
+          "REINDEX makes its own transactions: COMMIT or ROLLBACK first", "25001");
+    }
+    try {
+      new Reindex(kv, engine).run(sql);
+    } catch (MeridianException failed) {
+      throw Errors.translated(failed, engine.catalog());
+    }
+  }
+
+  static String literal(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
+  /// Work over the state of one moment.
+  public interface SnapshotWork {
+    /// @param definitions an engine that knows what there was then
+    void run(Snapshot then, Engine definitions) throws SQLException;
+  }
+
+  /// Reads the state of this moment for as long as it takes, without a transaction.
+  public void withSnapshot(SnapshotWork work) throws SQLException {
+    try (Snapshot then = kv.snapshot(Duration.ZERO);
+        var definitions = engine.emptyCopy()) {
+      definitions.install(kv.read(then.reads(), Catalog::read));
+      work.run(then, definitions);
+    } catch (MeridianException failed) {
+      throw Errors.translated(failed, engine.catalog());
+    } catch (IllegalArgumentException damaged) {
+      throw new SQLException(
+          "the store holds something that is no row: " + damaged.getMessage(), "XX001", damaged);
+    }
+  }
+
+  /// Has a sequence go on from another number, for everybody who has none reserved.
+  void restart(Plan plan) throws SQLException {
+    Restart restart = Restart.of(plan.sql()).orElseThrow();
+    Definition.Sequence sequence = sequence(restart);
+    BigInteger[] given =
+        restart
+            .next()
+            .subtract(BigInteger.valueOf(sequence.first()))
+            .divideAndRemainder(BigInteger.valueOf(sequence.step()));
+    boolean isOne =
+        given[1].signum() == 0
+            && given[0].signum() >= 0
+            && given[0].bitLength() < Long.SIZE
+            && given[0].compareTo(sequence.count()) <= 0; // it may be at its end
+    if (!isOne) {
+      throw new SQLException(
+          "%s goes from %d by %d to %d: it cannot go on with %d"
+              .formatted(
+                  sequence.name(),
+                  sequence.first(),
+                  sequence.step(),
+                  sequence.last(),
+                  restart.next()),
+          "90009");
+    }
+    long taken = given[0].longValueExact();
+    if (!engine.sequences().restart(sequence, taken)) {
+      try {
+        kv.put(Keys.counter(sequence.number()), Value.number(taken));
+      } catch (MeridianException failed) {
+        throw Errors.translated(failed, engine.catalog());
+      }
+    }
+  }
+
+  private Definition.Sequence sequence(Restart restart) throws SQLException {
+    Optional<Definition.Named> named = engine.catalog().named(restart.name());
+    if (restart.column().isEmpty()) {
+      return named
+          .filter(Definition.Sequence.class::isInstance)
+          .map(Definition.Sequence.class::cast)
+          .orElseThrow(() -> new SQLException("there is no sequence " + restart.name(), "90036"));
+    }
+    String name = restart.column().get();
+    if (named.orElse(null) instanceof TableDefinition table) {
+      for (ColumnDefinition column : table.columns()) {
+        if (column.name().equalsIgnoreCase(name)
+            && column.filling() instanceof Filling.Identity(long number, boolean isAlways)) {
+          return (Definition.Sequence) engine.catalog().get(number);
+        }
+      }
+    }
+    throw new SQLException(
+        "%s has no column %s that is numbered".formatted(restart.name(), name), "42S22");
+  }
+}
