@@ -1,0 +1,25 @@
+package meridian.model;
+
+/// Why a request failed. Programs should test this instead of an error's message.
+public enum ErrorReason {
+  /// The request is malformed, or cannot be applied to the current state.
+  INVALID_ARGUMENT,
+  /// The credentials are missing, wrong or no longer valid.
+  UNAUTHENTICATED,
+  /// The user lacks a required right.
+  PERMISSION_DENIED,
+  /// The named object does not exist.
+  NOT_FOUND,
+  /// The request exceeds a fixed limit.
+  LIMIT_EXCEEDED,
+  /// The versions at the read timestamp have been garbage-collected.
+  SNAPSHOT_TOO_OLD,
+  /// The transaction conflicted with another and was aborted.
+  CONFLICT,
+  /// The cluster is overloaded or out of space. Nothing has changed.
+  RESOURCE_EXHAUSTED,
+  /// The cluster did not answer in time. Nothing has changed.
+  UNAVAILABLE,
+  /// The change may or may not have taken effect.
+  OUTCOME_UNKNOWN
+}
