@@ -270,7 +270,11 @@ class ReleaseArchiveIT {
     Ran ran = run(JAVA, all);
     assertEquals(0, ran.exitCode(), ran::output);
     List<String> stores =
-        ran.output().lines().map(line -> line.substring(0, line.indexOf(','))).toList();
+        ran.output()
+            .lines()
+            .filter(line -> !line.startsWith("[")) // progress
+            .map(line -> line.substring(0, line.indexOf(',')))
+            .toList();
     assertEquals(List.of("store", "meridian", "release " + TOP), stores, ran::output);
   }
 

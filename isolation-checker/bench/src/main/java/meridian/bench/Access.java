@@ -33,7 +33,7 @@ record Access(Isolation isolation, Reads reads, Mode mode) {
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      "there is no mode '%s', only %s"
+                      "unknown mode '%s': expected one of %s"
                           .formatted(title, Arrays.stream(values()).map(Mode::title).toList())));
     }
   }
@@ -61,7 +61,7 @@ record Access(Isolation isolation, Reads reads, Mode mode) {
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      "there are no reads '%s', only %s"
+                      "unknown kind of read '%s': expected one of %s"
                           .formatted(title, Arrays.stream(values()).map(Reads::title).toList())));
     }
   }
@@ -72,7 +72,7 @@ record Access(Isolation isolation, Reads reads, Mode mode) {
   Access {
     if (mode == Mode.PROGRAMS && isolation != Isolation.STRICT_SERIALIZABLE) {
       throw new IllegalArgumentException(
-          "programs are always strictly serializable: leave out --isolation or --mode programs");
+          "programs are always strictly serializable: omit --isolation or --mode programs");
     }
   }
 
@@ -126,7 +126,7 @@ record Access(Isolation isolation, Reads reads, Mode mode) {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there is no level '%s', only %s"
+                    "unknown isolation level '%s': expected one of %s"
                         .formatted(label, all.stream().map(Isolation::label).toList())));
   }
 }

@@ -73,7 +73,7 @@ final class AsTransaction {
   private static String text(Map<Key, Value> held, Key key) {
     Value value = held.get(key);
     if (value == null) {
-      throw new IllegalStateException("there is no " + key);
+      throw new IllegalStateException("missing key " + key);
     }
     return value.toUtf8();
   }

@@ -2,7 +2,6 @@ package meridian.bench;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,14 +23,13 @@ import meridian.model.Value;
 /// @param clients how many commit during the backup under load
 /// @param rounds how often their commits are counted with a backup and without
 /// @param isFullSpeed whether backups run with `--full-speed`
-/// @param err for progress
 record BackupBench(
     ClusterSize size,
     int valueBytes,
     int clients,
     int rounds,
     boolean isFullSpeed,
-    PrintWriter err) {
+    Progress progress) {
   private static final int MEGABYTE = 1_000_000;
   private static final int DISK_MEGABYTES_MAX = 1_000;
   private static final int LOAD_KEYS = 1_000;
@@ -48,10 +46,11 @@ record BackupBench(
     Path folder = Folders.create(parent, "meridian-backup-");
     Path backup = folder.resolve("idle");
     try {
+      progress.say("measuring disk speed");
       figures.put("diskMBPerSecond", diskSpeed(folder, Math.min(megabytes, DISK_MEGABYTES_MAX)));
       try (Target source = start(folder);
           Database db = Meridian.connect(address(source))) {
-        err.printf("filling a cluster with %,d MB%n", megabytes);
+        progress.say("filling a cluster with %,d MB".formatted(megabytes));
         new Ballast(valueBytes, Ballast.LETTERS).write(db, (long) megabytes * MEGABYTE);
         figures.putAll(measure("backup", source, folder, megabytes, backUp(backup, "zstd")));
         figures.put("filesMB", megabytesIn(backup));
@@ -77,6 +76,7 @@ record BackupBench(
   }
 
   private Target start(Path folder) throws CannotMeasure, IOException, InterruptedException {
+    progress.say("starting a cluster");
     return ServerProcesses.start(ServerProcesses.thisRelease(), size, Variant.USUAL, folder);
   }
 
@@ -101,7 +101,7 @@ record BackupBench(
   private Map<String, Double> measure(
       String name, Target cluster, Path folder, int megabytes, List<String> arguments)
       throws CannotMeasure, IOException, InterruptedException {
-    err.printf("measuring: %s%n", name);
+    progress.say("measuring: %s".formatted(name));
     double serversBefore = cluster.cpuSeconds();
     try (var command =
         new MeasuredCommand(folder.resolve(name + ".log"), address(cluster), arguments)) {
@@ -119,7 +119,7 @@ record BackupBench(
   private Map<String, Double> underLoad(
       Database db, Target cluster, Path folder, double compression)
       throws CannotMeasure, IOException, InterruptedException {
-    err.printf("backup while %d clients commit%n", clients);
+    progress.say("backup while %d clients commit".formatted(clients));
     var commits = new AtomicLong();
     var puts = new AtomicLong();
     var isOver = new AtomicBoolean();
@@ -140,9 +140,9 @@ record BackupBench(
       double before = megabytesIn(to);
       List<Round> counted = inTurns(backup, commits);
       if (counted.size() < rounds) {
-        err.println(
-            "the backup ended before the last round, so there are no figures of it: use more"
-                + " --megabytes, or fewer --rounds");
+        progress.say(
+            "the backup ended before the last round, so results under load are omitted:"
+                + " increase --megabytes or reduce --rounds");
         return Map.of();
       }
       var figures = new LinkedHashMap<String, Double>();

@@ -22,11 +22,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measures backup and restore: speed, memory, and what commits lose meanwhile.",
+      "Measures backup and restore: speed, memory and impact on commits.",
       "",
-      "Fills a cluster of its own with values that compress to half, backs it up idle and under"
-          + " load, and restores it into a new one. Each command is a process of its own, and its"
-          + " start counts."
+      "Fills a new cluster with values that compress to half, backs it up idle and under"
+          + " load, and restores it into a new one. Each command runs in its own process;"
+          + " times include its startup."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -42,58 +42,70 @@ final class BackupBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       defaultValue = "1000",
-      description = "Of keys and values (1000); several sizes one after the other")
+      description = "Total size of keys and values, or a list of sizes (default: 1000)")
   private List<Integer> sizes = List.of();
 
   @Option(
       names = "--value-bytes",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Of each value (1000)")
+      description = "Value size (default: 1000)")
   private int valueBytes;
 
-  @Option(names = "--processes", paramLabel = "N", defaultValue = "3", description = "Servers (3)")
+  @Option(
+      names = "--processes",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "Server processes (default: 3)")
   private int processes;
 
   @Option(
       names = "--clients",
       paramLabel = "N",
       defaultValue = "64",
-      description = "That commit during the backup under load (64)")
+      description = "Clients that commit during the backup under load (default: 64)")
   private int clients;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       defaultValue = "9",
-      description = "Of commits with and without a backup, in turn (9); 0 for none")
+      description = "Rounds of commits with and without a backup (default: 9); 0 skips them")
   private int rounds;
 
   @Option(
       names = "--full-speed",
-      description = "Backups do not slow down for other clients, nor on a busy machine")
+      description = "Do not throttle backups for other clients or on a busy machine")
   private boolean isFullSpeed;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where clusters and backups go meanwhile (the folder for temporary files)")
+      description = "Directory for cluster data and backups (default: the temporary directory)")
   private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "table, json or csv")
+      description = "Output format: table (default), json or csv")
   private FigureFormat format = FigureFormat.table;
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException {
-    BackupBench bench = bench();
+    validate();
     var runs = new ArrayList<Map<String, Double>>();
-    try {
+    try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
+      var bench =
+          new BackupBench(
+              new ClusterSize(processes, SHARDS),
+              valueBytes,
+              clients,
+              rounds,
+              isFullSpeed,
+              progress);
       for (int megabytes : sizes) {
         runs.add(bench.run(megabytes, data));
       }
@@ -105,24 +117,17 @@ final class BackupBenchCommand implements Callable<Integer> {
     }
   }
 
-  private BackupBench bench() {
-    require(sizes.stream().allMatch(size -> size > 0), "--megabytes is 1 or more");
+  private void validate() {
+    require(sizes.stream().allMatch(size -> size > 0), "--megabytes must be at least 1");
     require(
         valueBytes > 0 && valueBytes <= Limits.VALUE_BYTES_MAX,
-        "--value-bytes is 1 to " + Limits.VALUE_BYTES_MAX);
+        "--value-bytes must be from 1 to " + Limits.VALUE_BYTES_MAX);
     require(
         processes > 0 && processes <= ClusterSize.REGIONS.size(),
-        "--processes is 1 to " + ClusterSize.REGIONS.size());
-    require(clients > 0, "--clients is 1 or more");
-    require(rounds >= 0, "--rounds is 0 or more");
-    require(Files.isDirectory(data), "--data names no folder: " + data);
-    return new BackupBench(
-        new ClusterSize(processes, SHARDS),
-        valueBytes,
-        clients,
-        rounds,
-        isFullSpeed,
-        spec.commandLine().getErr());
+        "--processes must be from 1 to " + ClusterSize.REGIONS.size());
+    require(clients > 0, "--clients must be at least 1");
+    require(rounds >= 0, "--rounds must not be negative");
+    require(Files.isDirectory(data), "--data is not a directory: " + data);
   }
 
   private void require(boolean holds, String otherwise) {

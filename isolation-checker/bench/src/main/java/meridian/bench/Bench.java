@@ -172,7 +172,7 @@ final class Bench {
   private String shards() {
     String far =
         settings.variants().stream().anyMatch(Variant::delays)
-            ? ", regions as far apart as they are: " + settings.layout().regions()
+            ? ", with emulated delays between regions: " + settings.layout().regions()
             : "";
     int replicas = settings.layout().replicas();
     return "%d shards of %d replica%s%s"

@@ -35,14 +35,13 @@ import picocli.CommandLine.Spec;
     subcommands = {BackupBenchCommand.class, ChangesBenchCommand.class},
     mixinStandardHelpOptions = true,
     description = {
-      "Measures how many transactions a second a cluster does, how long each takes, and what it"
-          + " costs.",
+      "Measures a cluster's throughput, latency and cost per transaction.",
       "",
-      "Clients ask in a closed loop: each waits for its answer before it asks again. Without a word"
-          + " about",
-      "which cluster, it starts three servers of its own, with their files in a temporary folder."
-          + " Keys",
-      "are 17 characters that begin with a letter; with --connect, they overwrite what is there."
+      "Clients run in a closed loop: each waits for a response before its next request. By default,"
+          + " the command starts three servers in a temporary directory. Keys have 17 characters"
+          + " and start with a letter; with --connect, existing values of these keys are"
+          + " overwritten. Options that take a comma-separated list measure each value in turn."
+          + " Progress goes to standard error."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class BenchCommand implements Callable<Integer> {
@@ -56,24 +55,22 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
         names = "--connect",
         paramLabel = "URI",
-        description = "The cluster at meridian://host:port,host:port")
+        description = "Use the running cluster at meridian://host:port,host:port")
     private Optional<String> connect = Optional.empty();
 
     @Option(
         names = "--processes",
         paramLabel = "N",
-        description = "One of so many servers, started for the purpose (default: 3)")
+        description = "Start a cluster of N server processes (default: 3)")
     private Optional<Integer> processes = Optional.empty();
 
-    @Option(names = "--embedded", description = "One of three nodes in this process")
+    @Option(names = "--embedded", description = "Start three nodes in this process")
     private boolean embedded;
   }
 
   @ArgGroup private Where where = new Where();
 
-  @Option(
-      names = "--sql",
-      description = "Compare SQL with the client that it stands on, and nothing else")
+  @Option(names = "--sql", description = "Only compare SQL with the key-value client")
   private boolean comparesSql;
 
   @Option(
@@ -83,8 +80,8 @@ public final class BenchCommand implements Callable<Integer> {
       converter = WorkloadName.class,
       defaultValue = "transfer",
       description =
-          "put, get, transfer, hot (transfers between ten keys), tpcc (its orders and payments),"
-              + " scan, ycsb-a to ycsb-f; several one after the other")
+          "put, get, transfer, hot (transfers between ten keys), tpcc (orders and payments),"
+              + " scan, or ycsb-a to ycsb-f (default: transfer)")
   private List<Workload> workloads = List.of();
 
   @Option(
@@ -92,7 +89,7 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       defaultValue = "64",
-      description = "At once (64); several numbers one after the other")
+      description = "Concurrent clients (default: 64)")
   private List<Integer> clients = List.of();
 
   @Option(
@@ -100,7 +97,7 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       defaultValue = "1",
-      description = "Of tpcc (1); several numbers one after the other")
+      description = "Warehouses for tpcc (default: 1)")
   private List<Integer> warehouses = List.of();
 
   @Option(
@@ -109,11 +106,7 @@ public final class BenchCommand implements Callable<Integer> {
       split = ",",
       converter = ModeName.class,
       defaultValue = "interactive",
-      description = {
-        "Do transfer, hot and tpcc as interactive transactions or as programs: interactive,"
-            + " programs,",
-        "or both in turn (interactive)"
-      })
+      description = "How to run transfer, hot and tpcc: interactive (default) or programs")
   private List<Access.Mode> modes = List.of();
 
   @Option(
@@ -122,7 +115,7 @@ public final class BenchCommand implements Callable<Integer> {
       split = ",",
       converter = LevelName.class,
       defaultValue = "strict-serializable",
-      description = "Of transactions, several one after the other: ${COMPLETION-CANDIDATES}",
+      description = "Isolation level: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})",
       completionCandidates = LevelNames.class)
   private List<Isolation> isolations = List.of();
 
@@ -133,50 +126,48 @@ public final class BenchCommand implements Callable<Integer> {
       converter = ReadsName.class,
       defaultValue = "level",
       description =
-          "How to do what only reads, several one after the other: level (as a transaction of its"
-              + " level), strict, session, stale (5 s), nearest")
+          "Consistency of read-only operations: level (default; a transaction at --isolation),"
+              + " strict, session, stale (5 s) or nearest")
   private List<Access.Reads> reads = List.of();
 
   @Option(
       names = "--electorate",
-      paramLabel = "WHO",
+      paramLabel = "VOTERS",
       split = ",",
       defaultValue = Electorates.USUAL,
       description =
-          "Who votes on the fast path, several in turn, each on a cluster of its own:"
-              + " off, nearest, or how many replicas (nearest)")
+          "Replicas that vote on the fast path: off, nearest (default) or a number;"
+              + " each value gets its own cluster")
   private List<String> electorates = List.of();
 
   @Option(
       names = "--delays",
-      paramLabel = "WHETHER",
+      paramLabel = "MODE",
       arity = "0..1",
       split = ",",
       fallbackValue = "on",
       defaultValue = "off",
       description =
-          "Keep the nodes as far apart as oregon, belgium, taiwan, ... are: on or off, or"
-              + " off,on, in turn, each on a cluster of its own (off)")
+          "Emulate the latency between oregon, belgium, taiwan, ...: on or off (default);"
+              + " each value gets its own cluster")
   private List<String> delays = List.of();
 
   @Option(
       names = "--secure",
-      paramLabel = "WHETHER",
+      paramLabel = "MODE",
       arity = "0..1",
       split = ",",
       fallbackValue = "on",
       defaultValue = "off",
-      description =
-          "Have nodes and clients speak TLS: off, on, or users for rights too; several in turn"
-              + " (off)")
+      description = "TLS for nodes and clients: off (default), on, or users to add access control")
   private List<String> secure = List.of();
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "With --connect, certificates for TLS: FOLDER/NAME as `meridian cert` has written them,"
-              + " or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS",
+          "With --connect, TLS certificates: DIR/NAME as written by `meridian cert`,"
+              + " or ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS)",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -184,89 +175,87 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "10",
-      description = "Measured (10), after warming up")
+      description = "Duration of each measurement (default: 10)")
   private double seconds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "S",
       defaultValue = "5",
-      description =
-          "Not measured (5), before each measurement; at most 3 where the same was measured before")
+      description = "Warm-up seconds per measurement (default: 5); at most 3 when it is repeated")
   private double warmUp;
 
   @Option(
       names = "--keys",
       paramLabel = "N",
       defaultValue = "100000",
-      description = "Loaded first (100000)")
+      description = "Keys to preload (default: 100000)")
   private long keys;
 
   @Option(
       names = "--value-bytes",
       paramLabel = "N",
-      description = "Of each value (100); with programs always 16, as these calculate with them")
+      description = "Value size (default: 100); always 16 with programs, which need numbers")
   private Optional<Integer> valueBytes = Optional.empty();
 
   @Option(
       names = "--shards",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Of a cluster that is started for the purpose, up to 200 (4)")
+      description = "Shards of each new cluster, up to 200 (default: 4)")
   private int shards;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Of what clients ask (1)")
+      description = "Random seed of the workload (default: 1)")
   private long seed;
 
   @Option(
       names = "--peer",
       paramLabel = "PEER",
-      description = {
-        "Measure another store as well, in turn: etcd, the newest that is installed, or one by its",
-        "folder; or an earlier release of Meridian, by its folder. The clients are this release's."
-      })
+      description =
+          "Compare with another store: etcd (the newest installed), or the directory of an etcd or"
+              + " of an earlier Meridian release, which is driven by this release's clients")
   private Optional<String> peer = Optional.empty();
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       description =
-          "How often (3 with a peer or several modes, else 1), clusters and modes taking turns;"
-              + " ratios are medians of the rounds")
+          "Rounds, alternating clusters and modes (default: 3 with a peer or several modes,"
+              + " otherwise 1); ratios are medians over the rounds")
   private Optional<Integer> rounds = Optional.empty();
 
   @Option(
       names = "--record",
       paramLabel = "FILE",
-      description = "Write down what clients see, in a new file, for meridian check")
+      description = "Record the clients' history in a new file, for meridian check")
   private Optional<Path> record = Optional.empty();
 
   @Option(
       names = "--chart",
       paramLabel = "FILE",
-      description = "Draw throughput over warehouses or clients, as SVG")
+      description = "Plot throughput against warehouses or clients, as SVG")
   private Optional<Path> chart = Optional.empty();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where the files of clusters go meanwhile (the folder for temporary files)")
+      description = "Directory for cluster data (default: the temporary directory)")
   private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--no-wide-area",
-      description = "Do not count wide-area round trips, which takes a few seconds a workload")
+      description = "Do not count wide-area round trips, which takes a few seconds per workload")
   private boolean noWideArea;
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "table, json or csv")
+      description = "Output format: table (default), json or csv")
   private String format = "table";
 
   @Spec private CommandSpec spec;
@@ -278,36 +267,40 @@ public final class BenchCommand implements Callable<Integer> {
     }
     Settings settings = settings();
     Report.Format printed = printed();
-    boolean onTerminal = System.console() != null && System.console().isTerminal();
-    Progress progress = new Progress(System.err, onTerminal);
     try {
-      Report report = new Bench(settings, progress).run();
-      progress.clear();
+      Report report;
+      try (Progress progress = Progress.onStandardError(spec.commandLine().getErr())) {
+        report = new Bench(settings, progress).run();
+      }
       report.print(printed, spec.commandLine().getOut());
       if (chart.isPresent()) {
         Files.writeString(chart.get(), Curves.svg(report.runs()));
       }
       return ExitCode.OK;
     } catch (CannotMeasure trouble) {
-      return fail(progress, trouble, ExitCode.UNAVAILABLE);
+      return fail(trouble, ExitCode.UNAVAILABLE);
     } catch (MeridianException unreachable) {
-      return fail(progress, unreachable, ExitCode.UNAVAILABLE);
+      return fail(unreachable, ExitCode.UNAVAILABLE);
     } catch (IOException failure) {
-      return fail(progress, failure, ExitCode.IO);
+      return fail(failure, ExitCode.IO);
     }
   }
 
   private int compareSql() {
     try {
-      new SqlBench(spec.commandLine().getOut()).run();
+      List<String> table;
+      try (Progress progress = Progress.onStandardError(spec.commandLine().getErr())) {
+        table = new SqlBench(spec.commandLine().getOut(), progress).run();
+      }
+      table.forEach(spec.commandLine().getOut()::println);
+      spec.commandLine().getOut().flush();
       return ExitCode.OK;
     } catch (SQLException | MeridianException | ShellError failure) {
-      return fail(new Progress(System.err, false), failure, ExitCode.UNAVAILABLE);
+      return fail(failure, ExitCode.UNAVAILABLE);
     }
   }
 
-  private int fail(Progress progress, Exception failure, int code) {
-    progress.clear();
+  private int fail(Exception failure, int code) {
     spec.commandLine().getErr().println("meridian: " + failure.getMessage());
     spec.commandLine().getErr().flush();
     return code;
@@ -319,7 +312,8 @@ public final class BenchCommand implements Callable<Integer> {
           .filter(file -> file.toFile().length() > 0)
           .ifPresent(
               file -> {
-                throw new IllegalArgumentException(file + " has the history of another run");
+                throw new IllegalArgumentException(
+                    file + " is not empty: --record requires a new file");
               });
       return new Settings(
           whose(),
@@ -344,7 +338,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (valueBytes.filter(bytes -> bytes != Records.NUMBER_DIGITS).isPresent()) {
       throw new IllegalArgumentException(
-          "programs calculate with values, which are numbers then: leave out --value-bytes");
+          "programs use numeric values of a fixed size: omit --value-bytes");
     }
     return Records.NUMBER_DIGITS;
   }
@@ -366,7 +360,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private static boolean isOn(String option, String whether) {
     if (!whether.equals("on") && !whether.equals("off")) {
-      throw new IllegalArgumentException(option + " is on or off, not " + whether);
+      throw new IllegalArgumentException(option + " must be on or off, not " + whether);
     }
     return whether.equals("on");
   }
@@ -402,8 +396,7 @@ public final class BenchCommand implements Callable<Integer> {
     if (where.connect.isPresent()) {
       if (!delays.equals(List.of("off")) || !electorates.equals(List.of(Electorates.USUAL))) {
         throw new IllegalArgumentException(
-            "--delays and --electorate are for clusters that are started for the purpose, not for"
-                + " one that is there");
+            "--delays and --electorate cannot be combined with --connect");
       }
       return new Settings.Theirs(where.connect.get(), TlsFiles.parse(tls, Path.of("")));
     }
@@ -415,7 +408,7 @@ public final class BenchCommand implements Callable<Integer> {
       return Report.Format.valueOf(format.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException unknown) {
       throw new ParameterException(
-          spec.commandLine(), "--format is table, json or csv, not " + format, unknown);
+          spec.commandLine(), "--format must be table, json or csv, not " + format, unknown);
     }
   }
 

@@ -2,7 +2,6 @@ package meridian.bench;
 
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -32,8 +31,7 @@ import meridian.model.NodeId;
 /// @param warmUp for how long servers work before anything counts
 /// @param period for how long something is counted
 /// @param parent where files go meanwhile
-/// @param err for progress
-record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter err) {
+record ChangesBench(Duration warmUp, Duration period, Path parent, Progress progress) {
   private static final int NODES = 3;
   private static final int CLIENTS = 64;
   private static final Records RECORDS = new Records(100_000, 100);
@@ -70,13 +68,13 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter e
         MeridianStore store = connect(servers);
         Database db = Meridian.connect(String.join(",", servers.endpoints()))) {
       servers.admin("auto", "--split=off", "--balance=off");
-      err.printf("filling a shard with %,d MiB%n", mebibytes);
+      progress.say("filling a shard with %,d MiB".formatted(mebibytes));
       new Ballast(BALLAST_VALUE_BYTES, 1).write(db, bytes);
       store.fill(RECORDS);
       servers.join("iowa");
-      err.println("transfers before the copy");
+      progress.say("transfers before the copy");
       Tally before = run(store, Workload.TRANSFER, warmUp, period, () -> false);
-      err.println("transfers during the copy");
+      progress.say("transfers during the copy");
       var move = new FutureTask<>(() -> servers.admin("move", "s1", "n3", "n4"));
       Thread.startVirtualThread(move);
       Tally during = run(store, Workload.TRANSFER, Duration.ZERO, CHANGE_MAX, move::isDone);
@@ -103,13 +101,13 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter e
         MeridianStore ofBorn = connect(born)) {
       ofGrown.fill(RECORDS);
       ofBorn.fill(RECORDS);
-      err.printf("one shard splits until there are %d%n", GROWN_SHARDS);
+      progress.say("waiting for one shard to split into %d".formatted(GROWN_SHARDS));
       grown.admin("auto", "--split=" + SPLIT_AT);
       long due = System.nanoTime() + CHANGE_MAX.toNanos();
       while (shards(grown) < GROWN_SHARDS && System.nanoTime() < due) {
         Thread.sleep(Duration.ofSeconds(1));
       }
-      err.println("puts in both clusters, in turns");
+      progress.say("alternating puts between the two clusters");
       puts(ofGrown, warmUp);
       puts(ofBorn, warmUp);
       double[] ratios = new double[ROUNDS];
@@ -133,7 +131,7 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter e
   Map<String, Double> idle() throws CannotMeasure, IOException, InterruptedException {
     try (Target few = start(FEW_SHARDS, Variant.USUAL);
         Target many = start(MANY_SHARDS, Variant.USUAL)) {
-      err.printf("%d and %d shards without clients%n", FEW_SHARDS, MANY_SHARDS);
+      progress.say("%d and %d shards without clients".formatted(FEW_SHARDS, MANY_SHARDS));
       Thread.sleep(warmUp);
       double fewBefore = few.cpuSeconds();
       double manyBefore = many.cpuSeconds();
@@ -150,6 +148,7 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, PrintWriter e
 
   private ServerProcesses start(int shards, Variant variant)
       throws CannotMeasure, IOException, InterruptedException {
+    progress.say("starting a cluster");
     return ServerProcesses.start(
         ServerProcesses.thisRelease(), new ClusterSize(NODES, shards), variant, parent);
   }

@@ -22,11 +22,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measures what moving and splitting shards costs, on clusters of its own.",
+      "Measures the cost of moving and splitting shards, on new clusters.",
       "",
-      "copy    a replica moves 100 ms away, while 64 clients make transfers",
-      "growth  puts in 16 shards that were one, against 16 from the start",
-      "idle    processor time of 200 shards without clients, against 4"
+      "copy    move a replica over a 100 ms link while 64 clients run transfers",
+      "growth  put throughput after splitting into 16 shards, against 16 initial ones",
+      "idle    CPU time of 200 idle shards, against 4"
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -46,59 +46,55 @@ final class ChangesBenchCommand implements Callable<Integer> {
       paramLabel = "WHAT",
       split = ",",
       defaultValue = "copy,growth,idle",
-      description = "copy, growth or idle (all three)")
+      description = "copy, growth or idle (default: all three)")
   private List<Measure> measures = List.of();
 
   @Option(
       names = "--mebibytes",
       paramLabel = "N",
       defaultValue = "1024",
-      description = "In the replica that moves (1024)")
+      description = "Size of the replica to move (default: 1024)")
   private int mebibytes;
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "Before anything counts (120)")
+      description = "Warm-up before each measurement (default: 120)")
   private int warmUp;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "60",
-      description = "That count (60)")
+      description = "Duration of each measurement (default: 60)")
   private int seconds;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where clusters go meanwhile (the folder for temporary files)")
+      description = "Directory for cluster data (default: the temporary directory)")
   private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "table, json or csv")
+      description = "Output format: table (default), json or csv")
   private FigureFormat format = FigureFormat.table;
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException {
-    require(mebibytes > 0, "--mebibytes is 1 or more");
-    require(warmUp >= 0, "--warm-up is 0 or more");
-    require(seconds > 0, "--seconds is 1 or more");
-    require(Files.isDirectory(data), "--data names no folder: " + data);
-    var bench =
-        new ChangesBench(
-            Duration.ofSeconds(warmUp),
-            Duration.ofSeconds(seconds),
-            data,
-            spec.commandLine().getErr());
+    require(mebibytes > 0, "--mebibytes must be at least 1");
+    require(warmUp >= 0, "--warm-up must not be negative");
+    require(seconds > 0, "--seconds must be at least 1");
+    require(Files.isDirectory(data), "--data is not a directory: " + data);
     Map<String, Double> figures = new LinkedHashMap<>();
-    try {
+    try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
+      var bench =
+          new ChangesBench(Duration.ofSeconds(warmUp), Duration.ofSeconds(seconds), data, progress);
       for (Measure measure : measures) {
         figures.putAll(
             switch (measure) {

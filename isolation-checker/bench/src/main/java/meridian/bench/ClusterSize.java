@@ -25,10 +25,10 @@ record ClusterSize(int nodes, int shards) {
 
   ClusterSize {
     if (nodes < 1 || nodes > REGIONS.size()) {
-      throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " processes");
+      throw new IllegalArgumentException("expected 1 to " + REGIONS.size() + " processes");
     }
     if (shards < 1 || shards > SHARDS_MAX) {
-      throw new IllegalArgumentException("want 1 to " + SHARDS_MAX + " shards");
+      throw new IllegalArgumentException("expected 1 to " + SHARDS_MAX + " shards");
     }
   }
 
@@ -66,7 +66,8 @@ record ClusterSize(int nodes, int shards) {
     try {
       return ClusterFile.read(Files.writeString(folder.resolve("cluster.yaml"), text));
     } catch (BadConfig wrong) {
-      throw new CannotMeasure("our own cluster file is wrong: " + wrong.complaints(), wrong);
+      throw new CannotMeasure(
+          "the generated cluster file is invalid: " + wrong.complaints(), wrong);
     }
   }
 }

@@ -158,14 +158,14 @@ final class Contender implements AutoCloseable {
       if (job.access().losesUpdates()) {
         warehouses = 0;
       } else {
-        progress.say(name + ": adding up payments");
+        progress.say(name + ": verifying payments");
         job.plan().warehouses().check(store);
       }
       return;
     }
     isBalanced = job.plan().workload().isTransfer() && !job.access().losesUpdates();
     if (isBalanced) {
-      progress.say(name + ": adding up balances");
+      progress.say(name + ": verifying balances");
       Loader.checkTotal(store, records);
     }
   }

@@ -23,7 +23,7 @@ final class Crew {
         thread.get();
       }
     } catch (ExecutionException failed) {
-      throw new CannotMeasure("a commit has failed: " + failed.getCause(), failed);
+      throw new CannotMeasure("a commit failed: " + failed.getCause(), failed);
     }
   }
 }

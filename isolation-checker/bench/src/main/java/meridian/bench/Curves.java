@@ -24,8 +24,8 @@ final class Curves {
     }
 
     String title() {
-      String where = variant.filter(Variant::delays).isPresent() ? ", regions far apart" : "";
-      return workload.title() + where + ": committed a second";
+      String where = variant.filter(Variant::delays).isPresent() ? ", wide-area delays" : "";
+      return workload.title() + where + ": commits per second";
     }
 
     /// What it is drawn over.

@@ -48,7 +48,7 @@ final class Embedded implements Target {
       started = Optional.of(cluster);
       List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS);
       if (!without.isEmpty()) {
-        throw new CannotMeasure("nobody leads " + without);
+        throw new CannotMeasure("no leader for " + without);
       }
       return new Embedded(folder, file, cluster);
     } catch (CannotMeasure | IOException | InterruptedException | RuntimeException failure) {

@@ -38,8 +38,8 @@ final class EtcdCluster implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new CannotMeasure(
-                        "there is no etcd here: install it, for example apt-get install"
-                            + " etcd-server, or say where it is: --peer FOLDER"))
+                        "etcd not found: install it, for example apt-get install"
+                            + " etcd-server, or specify its directory with --peer DIR"))
             .file()
             .toString();
     List<String> urls =
@@ -85,7 +85,7 @@ final class EtcdCluster implements AutoCloseable {
       while (!isHealthy(http, health)) {
         Child child = children.get(node);
         if (!child.isAlive() || System.nanoTime() > end) {
-          throw new CannotMeasure("etcd does not start:\n" + child.lastWords());
+          throw new CannotMeasure("etcd failed to start:\n" + child.lastWords());
         }
         Thread.sleep(100);
       }

@@ -13,7 +13,7 @@ record Job(Plan plan, Access access) {
   Job {
     if (access.mode() == Access.Mode.PROGRAMS && !WITH_PROGRAMS.contains(plan.workload())) {
       throw new IllegalArgumentException(
-          "--mode programs is for the workloads %s, not for %s"
+          "--mode programs supports the workloads %s, not %s"
               .formatted(WITH_PROGRAMS, plan.workload()));
     }
   }

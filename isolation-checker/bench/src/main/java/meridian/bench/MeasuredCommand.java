@@ -37,7 +37,7 @@ final class MeasuredCommand implements AutoCloseable {
       return true;
     }
     if (child.process().exitValue() != 0) {
-      throw new CannotMeasure("the command that was measured has failed:\n" + child.lastWords());
+      throw new CannotMeasure("the measured command failed:\n" + child.lastWords());
     }
     return false;
   }
@@ -72,7 +72,7 @@ final class MeasuredCommand implements AutoCloseable {
         new ProcessBuilder(
             "kill", pauses ? "-STOP" : "-CONT", String.valueOf(child.process().pid()));
     if (isRunning() && kill.start().waitFor() != 0 && isRunning()) {
-      throw new CannotMeasure(String.join(" ", kill.command()) + " has failed");
+      throw new CannotMeasure(String.join(" ", kill.command()) + " failed");
     }
   }
 

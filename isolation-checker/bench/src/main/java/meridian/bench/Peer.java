@@ -24,9 +24,9 @@ sealed interface Peer {
         return new Etcd(etcd);
       }
       throw new IllegalArgumentException(
-          "there is no peer '"
+          "unknown peer '"
               + wanted
-              + "': want etcd, where an etcd is, or the folder of a release of Meridian, which has its"
+              + "': expected etcd, the path of an etcd, or a Meridian release directory with the"
               + " launcher '"
               + Release.LAUNCHER
               + "'");
@@ -63,7 +63,7 @@ sealed interface Peer {
       Path log = Files.createTempFile(parent, "release-", ".log");
       try (Child child = Child.start(command("--version"), log, false)) {
         if (child.process().waitFor() != 0) {
-          throw new CannotMeasure("%s does not run:%n%s".formatted(launcher(), child.lastWords()));
+          throw new CannotMeasure("%s failed to run:%n%s".formatted(launcher(), child.lastWords()));
         }
       } finally {
         Files.deleteIfExists(log);

@@ -43,9 +43,7 @@ final class PeerProcess implements AutoCloseable {
     Path checkout =
         checkout()
             .orElseThrow(
-                () ->
-                    new CannotMeasure(
-                        "a peer's client is built from its sources, which are not here"));
+                () -> new CannotMeasure("building the peer's client requires a source checkout"));
     Path built = checkout.resolve(BUILT);
     if (!isFresh(checkout, built.resolve("lib"))) {
       build(checkout, log);
@@ -101,7 +99,7 @@ final class PeerProcess implements AutoCloseable {
     }
     if (!building.waitFor(BUILD_MINUTES, TimeUnit.MINUTES) || building.exitValue() != 0) {
       building.destroyForcibly();
-      throw new CannotMeasure("the peer's client does not build:\n" + Files.readString(log));
+      throw new CannotMeasure("the peer's client failed to build:\n" + Files.readString(log));
     }
   }
 
@@ -145,7 +143,9 @@ final class PeerProcess implements AutoCloseable {
         case "tally" -> {
           return Tally.ofLine(words[1]);
         }
-        default -> throw new CannotMeasure("the peer's client says: " + String.join(" ", words));
+        default ->
+            throw new CannotMeasure(
+                "unexpected response from the peer's client: " + String.join(" ", words));
       }
     }
   }
@@ -154,7 +154,7 @@ final class PeerProcess implements AutoCloseable {
     tell(line);
     String answer = hear();
     if (!answer.equals("done")) {
-      throw new CannotMeasure("the peer's client says: " + answer);
+      throw new CannotMeasure("unexpected response from the peer's client: " + answer);
     }
   }
 
@@ -167,7 +167,7 @@ final class PeerProcess implements AutoCloseable {
   private String hear() throws CannotMeasure, IOException {
     String line = out.readLine();
     if (line == null) {
-      throw new CannotMeasure("the peer's client has ended:\n" + child.lastWords());
+      throw new CannotMeasure("the peer's client exited:\n" + child.lastWords());
     }
     return line;
   }

@@ -45,14 +45,14 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
   private static final double NANOS_PER_MILLI = 1e6;
   private static final double NANOS_PER_SECOND = 1e9;
   private static final String CORRECTED =
-      "latencies in ms, corrected for coordinated omission (raw: as measured): one above the mean time"
-          + " between a client's requests stands for those that waited behind it\n"
+      "latencies in ms, corrected for coordinated omission (raw: as measured): a latency above a client's"
+          + " mean request interval also counts for the requests that it delayed\n"
           + "costs per committed transaction: messages, bytes and log records of all nodes, syncs of one node,"
-          + " microseconds of processor time of all servers and of the clients\n"
-          + "wideRoundTrips: latency of a lone client between regions equally far apart, in round trips;"
-          + " fast: the share proven on the fast path\n"
-          + "leastMillis: the mean time that distance asks of one; ofBound: throughput as a share of what so many"
-          + " clients could do in that time";
+          + " CPU microseconds of all servers and of the clients\n"
+          + "wideRoundTrips: latency of a single client with equidistant regions, in round trips;"
+          + " fast: the fraction of votes proven on the fast path\n"
+          + "leastMillis: mean lower bound on latency from network distance; ofBound: throughput as a fraction"
+          + " of the maximum for these clients at that latency";
 
   Report {
     runs = List.copyOf(runs);
@@ -140,11 +140,11 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
   private static String line(Ratio ratio) {
     String servers =
         ratio.serverCpu().isPresent()
-            ? ", %.2f times the servers' time".formatted(ratio.serverCpu().getAsDouble())
+            ? ", %.2f times the server CPU time".formatted(ratio.serverCpu().getAsDouble())
             : "";
     String records =
         ratio.logRecords().isPresent()
-            ? " and %+.1f log records a transaction".formatted(ratio.logRecords().getAsDouble())
+            ? " and %+.1f log records per transaction".formatted(ratio.logRecords().getAsDouble())
             : "";
     return "%s: %.2f times the throughput at 1/%.1f of the median latency%s%s, against %s"
         .formatted(

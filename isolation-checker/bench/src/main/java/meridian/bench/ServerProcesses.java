@@ -225,8 +225,7 @@ final class ServerProcesses implements Target {
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err));
     if (admin.execute(all) != 0) {
-      throw new CannotMeasure(
-          "admin %s has failed: %s".formatted(String.join(" ", arguments), err));
+      throw new CannotMeasure("admin %s failed: %s".formatted(String.join(" ", arguments), err));
     }
     return out.toString();
   }
@@ -244,7 +243,7 @@ final class ServerProcesses implements Target {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (!started.holds()) {
       if (!child.isAlive() || System.nanoTime() > end) {
-        throw new CannotMeasure("a server does not start:%n%s".formatted(child.lastWords()));
+        throw new CannotMeasure("a server failed to start:%n%s".formatted(child.lastWords()));
       }
       Thread.sleep(LOOK_MILLIS);
     }
@@ -270,7 +269,7 @@ final class ServerProcesses implements Target {
     try {
       return ask(node, path).body();
     } catch (IOException unreachable) {
-      throw new IllegalStateException("a server does not say how it is", unreachable);
+      throw new IllegalStateException("cannot read a server's status", unreachable);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);

@@ -47,29 +47,28 @@ record Settings(
     jobs = List.copyOf(jobs);
     variants = List.copyOf(variants);
     if (jobs.isEmpty() || variants.isEmpty() || rounds < 1) {
-      throw new IllegalArgumentException("want a workload, an electorate and a round");
+      throw new IllegalArgumentException("expected at least one workload, electorate and round");
     }
     if (!(whose instanceof InProcesses) && variants.stream().anyMatch(Variant::secure)) {
       throw new IllegalArgumentException(
-          "--secure is for server processes that are started for the purpose: leave out --connect and"
-              + " --embedded");
+          "--secure cannot be combined with --connect or --embedded");
     }
     if (record.isPresent() && variants.size() > 1) {
-      throw new IllegalArgumentException("--record is for one cluster, not for several in turn");
+      throw new IllegalArgumentException("--record requires a single cluster");
     }
     if (peer.isPresent()
         && peer.get() instanceof Peer.Etcd
         && jobs.stream().anyMatch(job -> job.plan().workload() == Workload.TPCC)) {
-      throw new IllegalArgumentException("--peer etcd is for every workload but tpcc");
+      throw new IllegalArgumentException("--peer etcd does not support tpcc");
     }
     if (peer.isPresent() && peer.get() instanceof Peer.Release && !(whose instanceof InProcesses)) {
       throw new IllegalArgumentException(
-          "another release is compared in server processes, as --processes starts them: leave out"
-              + " --connect and --embedded");
+          "comparing releases requires server processes: omit" + " --connect and --embedded");
     }
     // Each round would start clusters of its own.
     if (record.isPresent() && peer.isPresent() && rounds > 1) {
-      throw new IllegalArgumentException("--record with a peer is for one round: add --rounds 1");
+      throw new IllegalArgumentException(
+          "--record with a peer requires a single round: add --rounds 1");
     }
   }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -42,16 +43,20 @@ final class SqlBench {
   private static final double NANOS_PER_MILLI = 1_000_000.0;
 
   private final PrintWriter out;
+  private final Progress progress;
+  private final List<String> table = new ArrayList<>();
 
-  SqlBench(PrintWriter out) {
+  SqlBench(PrintWriter out, Progress progress) {
     this.out = out;
+    this.progress = progress;
   }
 
-  /// Prints a line for each comparison, between regions and without delays.
-  void run() throws SQLException {
-    out.println("| median, ms | SQL | client | ratio |");
-    out.println("|---|---|---|---|");
+  /// Returns a table with a row for each comparison, between regions and without delays.
+  List<String> run() throws SQLException {
+    table.add("| median, ms | SQL | client | ratio |");
+    table.add("|---|---|---|---|");
     for (boolean isWide : new boolean[] {true, false}) {
+      progress.say("starting a cluster");
       try (LocalCluster cluster = LocalCluster.start(Optional.empty(), isWide, true);
           Database kv =
               Meridian.connect(
@@ -65,6 +70,7 @@ final class SqlBench {
         }
       }
     }
+    return List.copyOf(table);
   }
 
   /// Something to measure.
@@ -217,6 +223,7 @@ final class SqlBench {
 
   /// Does both in turns, after as many that do not count.
   private void compare(String what, int times, Work sql, Work client) throws SQLException {
+    progress.say(what);
     double[] ofSql = new double[times];
     double[] ofClient = new double[times];
     for (int i = 0; i < 2 * times; i++) {
@@ -225,8 +232,7 @@ final class SqlBench {
     }
     double a = median(ofSql);
     double b = median(ofClient);
-    out.println("| %s | %.2f | %.2f | %.2f |".formatted(what, a, b, a / b));
-    out.flush();
+    table.add("| %s | %.2f | %.2f | %.2f |".formatted(what, a, b, a / b));
   }
 
   private static double millis(Work work, int number) throws SQLException {

@@ -50,7 +50,7 @@ interface Target extends AutoCloseable {
     /// @param tls certificates if it has none
     static Connected to(String uri, TlsFiles tls) throws CannotMeasure {
       if (!uri.startsWith(SCHEME)) {
-        throw new CannotMeasure("--connect wants an address that begins with " + SCHEME);
+        throw new CannotMeasure("--connect requires an address that begins with " + SCHEME);
       }
       try {
         Address address = Address.parse(uri, tls);

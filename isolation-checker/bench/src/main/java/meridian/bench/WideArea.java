@@ -46,11 +46,7 @@ final class WideArea {
       store.fill(workload == Workload.TPCC ? plan.warehouses() : records);
       Tally tally =
           Loop.run(
-              store.in(access),
-              records,
-              new Zipf(RECORDS),
-              plan,
-              new Progress(System.err, false).watch("", () -> {}, () -> {}));
+              store.in(access), records, new Zipf(RECORDS), plan, Loop.Watcher.until(() -> false));
       return tally.committed() == 0
           ? OptionalDouble.empty()
           : OptionalDouble.of(tally.latencies().getMean() / NANOS_PER_MILLI / RTT_MILLIS);

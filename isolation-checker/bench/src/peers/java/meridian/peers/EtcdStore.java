@@ -45,8 +45,8 @@ final class EtcdStore implements Store {
         case Op.Scan(String from, int rows) -> once(kv.get(bytes(from), rows(rows)));
         case Op.Transfer transfer -> transfer(transfer);
         case Op.Modify(String key, String value) -> modify(bytes(key), bytes(value));
-        case Op.Order order -> throw new IllegalArgumentException("nobody asks etcd for " + order);
-        case Op.Payment pay -> throw new IllegalArgumentException("nobody asks etcd for " + pay);
+        case Op.Order order -> throw new IllegalArgumentException("unsupported on etcd: " + order);
+        case Op.Payment pay -> throw new IllegalArgumentException("unsupported on etcd: " + pay);
       };
     } catch (ExecutionException | TimeoutException lost) {
       return new Done(Ending.UNKNOWN, 1);

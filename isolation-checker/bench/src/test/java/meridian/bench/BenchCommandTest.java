@@ -36,6 +36,7 @@ final class BenchCommandTest {
     String what = " --delays=off,on --rounds 2 --no-wide-area --format json --data " + folder;
     assertEquals(0, run(plan + what), err::toString);
     JsonNode report = new ObjectMapper().readTree(out.toString());
+    assertTrue(err.toString().contains("round 2/2: measuring"), err::toString);
     assertEquals(4, report.get("runs").size());
     assertEquals(
         "off on on off",

@@ -56,7 +56,7 @@ public final class Answering {
         case "run" -> {
           return "tally " + measure(words).toLine();
         }
-        default -> throw new IllegalArgumentException("nobody knows how to " + words[0]);
+        default -> throw new IllegalArgumentException("unknown request: " + words[0]);
       }
       return "done";
     } catch (InterruptedException nobodyInterrupts) {

@@ -31,7 +31,11 @@ public final class Loader {
     long expected = records.loaded() * Records.BALANCE;
     if (total.get() != expected) {
       throw new IllegalStateException(
-          "transfers turned " + expected + " into " + total + ": the store is not serializable");
+          "transfers changed the total from "
+              + expected
+              + " to "
+              + total
+              + ": the store is not serializable");
     }
   }
 
@@ -61,7 +65,7 @@ public final class Loader {
     room.acquire(AT_ONCE);
     Throwable broken = failure.get();
     if (broken != null) {
-      throw new IllegalStateException("loading met " + broken, broken);
+      throw new IllegalStateException("loading failed: " + broken, broken);
     }
   }
 }

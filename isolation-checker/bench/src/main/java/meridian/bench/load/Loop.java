@@ -83,7 +83,7 @@ public final class Loop {
   /// take.
   ///
   /// @param zipf over as many ranks as `records` had at the start
-  /// @throws IllegalStateException if a client met something that is no outcome
+  /// @throws IllegalStateException if a client failed: something that is no outcome
   public static Tally run(Store store, Records records, Zipf zipf, Plan plan, Watcher watcher)
       throws InterruptedException {
     return new Loop(store, records, zipf, plan).run(watcher);
@@ -154,7 +154,7 @@ public final class Loop {
   private Tally tally(long nanos) {
     Throwable broken = failure.get();
     if (broken != null) {
-      throw new IllegalStateException("a client met " + broken, broken);
+      throw new IllegalStateException("a client failed: " + broken, broken);
     }
     return new Tally(
         plan.clients(),

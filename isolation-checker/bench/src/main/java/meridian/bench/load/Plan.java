@@ -24,7 +24,9 @@ public record Plan(
 
   public Plan {
     if (clients < 1 || warmUpMillis < 0 || millis < 1) {
-      throw new IllegalArgumentException("want a client and a while, not " + clients);
+      throw new IllegalArgumentException(
+          "expected at least one client, a positive duration and no negative warm-up; clients: "
+              + clients);
     }
   }
 }

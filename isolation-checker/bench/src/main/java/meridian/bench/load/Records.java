@@ -25,10 +25,10 @@ public final class Records implements Rows {
   /// @param valueBytes of each value; at least what a number takes
   public Records(long loaded, int valueBytes) {
     if (loaded < 2) {
-      throw new IllegalArgumentException("want two keys or more, not " + loaded);
+      throw new IllegalArgumentException("expected two keys or more, not " + loaded);
     }
     if (valueBytes < NUMBER_DIGITS) {
-      throw new IllegalArgumentException("want values of " + NUMBER_DIGITS + " bytes or more");
+      throw new IllegalArgumentException("expected values of " + NUMBER_DIGITS + " bytes or more");
     }
     this.loaded = loaded;
     this.valueBytes = valueBytes;

@@ -40,7 +40,8 @@ public final class Warehouses implements Rows {
   /// @param count of warehouses, 1 or more
   public Warehouses(int count) {
     if (count < 1 || count > COUNT_MAX) {
-      throw new IllegalArgumentException("want 1 to " + COUNT_MAX + " warehouses, not " + count);
+      throw new IllegalArgumentException(
+          "expected 1 to " + COUNT_MAX + " warehouses, not " + count);
     }
     this.count = count;
     var chance = new SplittableRandom(count);
@@ -161,7 +162,7 @@ public final class Warehouses implements Rows {
       long sum = keys.stream().skip(1).mapToLong(key -> Long.parseLong(held.get(key))).sum();
       if (total != sum) {
         throw new IllegalStateException(
-            "warehouse %d got %d, and its districts %d: the store is not serializable"
+            "warehouse %d received %d, but its districts %d: the store is not serializable"
                 .formatted(warehouse, total, sum));
       }
     }

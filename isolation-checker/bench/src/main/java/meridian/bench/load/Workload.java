@@ -7,18 +7,18 @@ import java.util.Locale;
 /// What clients do. Those of YCSB are the core workloads of Cooper et al. ("Benchmarking Cloud
 /// Serving Systems with YCSB", SoCC 2010, table 2).
 public enum Workload {
-  PUT("writes one key, any alike"),
-  GET("reads one key, any alike, strictly"),
-  TRANSFER("reads two keys, any alike, and writes both"),
+  PUT("writes one key (uniform)"),
+  GET("reads one key (uniform), strictly"),
+  TRANSFER("reads two keys (uniform) and writes both"),
   HOT("reads two of ten keys, and writes both"),
   TPCC("as many new orders as payments, as in TPC-C"),
-  SCAN("reads 100 rows from a key on, any alike"),
-  YCSB_A("half reads, half updates, some keys far more often"),
-  YCSB_B("19 reads to an update, some keys far more often"),
-  YCSB_C("reads, some keys far more often"),
-  YCSB_D("19 reads, of what is new above all, to an insert"),
-  YCSB_E("19 scans of 1 to 100 rows to an insert"),
-  YCSB_F("half reads, half read-modify-writes, some keys far more often");
+  SCAN("reads 100 rows from a start key (uniform)"),
+  YCSB_A("half reads, half updates (Zipfian)"),
+  YCSB_B("19 reads per update (Zipfian)"),
+  YCSB_C("reads (Zipfian)"),
+  YCSB_D("19 reads, mostly of recent keys, per insert"),
+  YCSB_E("19 scans of 1 to 100 rows per insert"),
+  YCSB_F("half reads, half read-modify-writes (Zipfian)");
 
   private final String summary;
 
@@ -52,7 +52,7 @@ public enum Workload {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there is no workload '%s', only %s"
+                    "unknown workload '%s': expected one of %s"
                         .formatted(title, all.stream().map(Workload::title).toList())));
   }
 
