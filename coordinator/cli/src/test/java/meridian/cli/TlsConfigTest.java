@@ -100,7 +100,7 @@ class TlsConfigTest {
     refused("tls: certs/node7\n", "node1.yaml:4: tls:", "there is no file", "node7.crt");
     refused("tls: certs/node2\n", "meridian:shop/node/oregon/2 is another node's");
     refused("tls: certs/ana\n", "meridian:shop/client/ana is a client's");
-    refused("tls: {ca: certs/ca.crt}\n", "wants a certificate of its own");
+    refused("tls: {ca: certs/ca.crt}\n", "requires its own certificate");
     refused("tls: {ca: certs/ca.crt, cert: certs/node1.crt}\n", "name the key as well");
     refused("tls: {crt: certs/ca.crt}\n", "want ca=FILE,cert=FILE,key=FILE");
     refused(
@@ -115,7 +115,7 @@ class TlsConfigTest {
     refused(
         "tls: {ca: other/ca.crt, cert: certs/node1.crt, key: certs/node1.key}\n",
         "O=shop, which is not trusted here");
-    refused("health-tls: true\n", "TLS wants certificates");
+    refused("health-tls: true\n", "TLS requires certificates");
   }
 
   @Test

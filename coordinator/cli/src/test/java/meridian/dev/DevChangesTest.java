@@ -103,7 +103,7 @@ class DevChangesTest {
       says("512MiB", admin(cluster, 0, "auto"));
       says("s1 gives s2", admin(cluster, 0, "split s1 m --dry-run"));
       says("is it misspelt", admin(cluster, ExitCode.UNAVAILABLE, "policy eu/ --regions organ"));
-      says("there is no setting", admin(cluster, ExitCode.UNAVAILABLE, "settings leaders=1"));
+      says("unknown setting", admin(cluster, ExitCode.UNAVAILABLE, "settings leaders=1"));
       assertFalse(
           cluster.nodes().getFirst().server().features().isInUse(Feature.CONFIGURATIONS),
           "nothing has changed");

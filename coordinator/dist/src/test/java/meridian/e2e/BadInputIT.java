@@ -83,7 +83,7 @@ class BadInputIT {
     writeCluster("unknown", "shard: 4\n");
     refused(CONFIG, List.of("unknown.yaml:4", "unknown key 'shard'"), server("unknown"));
     writeCluster("twice", "  - {id: 1, region: belgium, host: 127.0.0.1, port: 9999}\n");
-    refused(CONFIG, List.of("twice.yaml:4", "1 is there twice"), server("twice"));
+    refused(CONFIG, List.of("twice.yaml:4", "1 is listed twice"), server("twice"));
     writeCluster("wrong", "shards: {count: many}\n");
     refused(CONFIG, List.of("wrong.yaml:4", "'many' is not a whole number"), server("wrong"));
     refused(CONFIG, List.of("absent.yaml", "there is no such file"), server("absent"));

@@ -28,10 +28,10 @@ final class Clocks {
 
   static ClockBound read(Section section, List<Cluster.Member> nodes, Layout layout) {
     boolean isSaid = section.has("bound");
-    long bound = section.micros("bound", MICROS_PER_MILLI) / MICROS_PER_MILLI;
+    long bound = isSaid ? section.micros("bound", MICROS_PER_MILLI) / MICROS_PER_MILLI : 1;
     String preferred = section.text("prefer", WRITES);
     if (!preferred.equals(WRITES) && !preferred.equals(READS)) {
-      section.complain("prefer", "want reads or writes");
+      section.complain("prefer", "expected reads or writes");
     }
     ClockBound usual = of(bound, preferred, nodes, layout);
     long ahead =
@@ -40,17 +40,18 @@ final class Clocks {
             : usual.aheadMillis();
     for (String key : new String[] {"ahead", "prefer"}) {
       if (section.has(key) && !isSaid) {
-        section.complain(key, "this is for clusters whose clocks have a bound: say that, too");
+        section.complain(key, "requires clocks.bound");
       }
     }
     if (section.has("ahead") && section.has("prefer")) {
-      section.complain("ahead", "this says more exactly what prefer says: leave one of them out");
+      section.complain("ahead", "cannot be combined with clocks.prefer");
     }
     if (isSaid && (bound < 1 || bound > BOUND_MILLIS_MAX)) {
-      section.complain("bound", "want 1ms to " + BOUND_MILLIS_MAX + "ms: each write waits for it");
+      section.complain(
+          "bound", "expected 1ms to " + BOUND_MILLIS_MAX + "ms: each write waits for it");
     }
     if (ahead > AHEAD_MILLIS_MAX) {
-      section.complain("ahead", "want 1s or less: each write waits for it");
+      section.complain("ahead", "expected 1s or less: each write waits for it");
     }
     section.end();
     return isSaid ? new ClockBound(bound, ahead) : ClockBound.NONE;

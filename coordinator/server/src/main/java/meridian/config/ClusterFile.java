@@ -97,18 +97,25 @@ public record ClusterFile(
     return switch (failure) {
       case NoSuchFileException missing -> "there is no such file";
       case CharConversionException utf16 -> String.valueOf(utf16.getMessage());
-      case CharacterCodingException otherwise -> "it is not UTF-8: save it as that";
+      case CharacterCodingException otherwise -> "it is not UTF-8: save it as UTF-8";
       default -> failure.toString();
     };
   }
 
   /// @return nothing if something was complained about
   static Optional<ClusterFile> read(Yaml.Fields fields, List<String> complaints) {
+    return read(new Section(fields, complaints), complaints);
+  }
+
+  static Optional<ClusterFile> read(Section top, List<String> complaints) {
     int before = complaints.size();
-    Section top = new Section(fields, complaints);
-    Optional<String> name = top.required("cluster", "a cluster wants a name");
+    Optional<String> name = top.required("cluster", "a cluster requires a name");
     name.filter(n -> !NAME.matcher(n).matches())
-        .ifPresent(n -> top.complain("cluster", "a name has letters, digits, '.', '_' and '-'"));
+        .ifPresent(
+            n ->
+                top.complain(
+                    "cluster",
+                    "expected up to 63 letters, digits, '.', '_' or '-', starting with a letter or digit"));
     List<Cluster.Member> nodes = nodes(top);
     Section shards = top.below("shards");
     List<Key> splits = splits(shards);
@@ -132,7 +139,7 @@ public record ClusterFile(
   private static List<Cluster.Member> nodes(Section top) {
     List<Section> sections = top.each("nodes");
     if (sections.isEmpty() || sections.size() > NODES_MAX) {
-      top.complain("nodes", "a cluster has 1 to " + NODES_MAX + " nodes");
+      top.complain("nodes", "expected 1 to " + NODES_MAX + " nodes");
     }
     List<String> regions = top.texts("regions");
     Set<NodeId> ids = new TreeSet<>();
@@ -144,7 +151,7 @@ public record ClusterFile(
               node -> {
                 if (!ids.add(node.id())) {
                   section.complain(
-                      "id", node.id().number() + " is there twice: give each node its own number");
+                      "id", node.id().number() + " is listed twice: node ids must be unique");
                 }
                 HostPort address = node.address();
                 if (!addresses.add(address)) {
@@ -159,16 +166,17 @@ public record ClusterFile(
 
   /// @param regions those there are; empty if nobody said
   private static Optional<Cluster.Member> node(Section section, List<String> regions) {
-    var id = section.required("id", 1, NodeId.SERVER_MAX, "a node wants a number");
-    Optional<String> region = section.required("region", "a node wants a region");
-    Optional<String> host = section.required("host", "a node wants a host");
-    var port = section.required("port", 1, HostPort.PORT_MAX, "a node wants a port");
+    var id = section.required("id", 1, NodeId.SERVER_MAX, "a node requires an id");
+    Optional<String> region = section.required("region", "a node requires a region");
+    Optional<String> host = section.required("host", "a node requires a host");
+    var port = section.required("port", 1, HostPort.PORT_MAX, "a node requires a port");
     host.flatMap(HostPort::complaintAbout).ifPresent(what -> section.complain("host", what));
     region
         .filter(name -> !regions.isEmpty() && !regions.contains(name))
         .ifPresent(
             name ->
-                section.complain("region", "unknown region '" + name + "', there are " + regions));
+                section.complain(
+                    "region", "unknown region '" + name + "', expected one of " + regions));
     if (id.isEmpty() || region.isEmpty() || host.isEmpty() || port.isEmpty()) {
       return Optional.empty();
     }
@@ -185,7 +193,7 @@ public record ClusterFile(
     List<String> texts = shards.texts("split");
     List<String> said = Stream.of("spread", "split", "count").filter(shards::has).toList();
     if (said.size() > 1) {
-      shards.complain(said.getLast(), "say one of " + String.join(" and ", said));
+      shards.complain(said.getLast(), "specify only one of " + String.join(" and ", said));
     }
     Optional<Long> spread = shards.number("spread", 1, SHARDS_MAX);
     long count = shards.number("count", SHARDS_USUAL, 1, SHARDS_MAX);
@@ -201,11 +209,11 @@ public record ClusterFile(
         Key key = key(text);
         Limits.complaintAbout(key).ifPresent(why -> shards.complain("split", why));
         if (!splits.isEmpty() && splits.getLast().compareTo(key) >= 0) {
-          shards.complain("split", "'" + text + "' is not above the key before it");
+          shards.complain("split", "'" + text + "' must be greater than the previous key");
         }
         splits.add(key);
       } catch (IllegalArgumentException notHex) {
-        shards.complain("split", "'" + text + "' is not a key in hexadecimal digits");
+        shards.complain("split", "'" + text + "' is not a valid hexadecimal key");
       }
     }
     return splits;
@@ -227,10 +235,10 @@ public record ClusterFile(
           replicas
               + " replicas survive no more failures than "
               + (replicas - 1)
-              + ": want an odd number");
+              + ": expected an odd number");
     } else if (replicas > nodes && nodes > 0) {
       shards.complain(
-          "replicas", replicas + " replicas want as many nodes, and there are " + nodes);
+          "replicas", replicas + " replicas require as many nodes, but the cluster has " + nodes);
     }
     return (int) replicas;
   }
@@ -244,15 +252,15 @@ public record ClusterFile(
               .filter(id -> String.valueOf(id.number()).equals(text.strip()))
               .findFirst();
       if (node.isEmpty()) {
-        top.complain("directory", "'" + text + "' is no node of this cluster");
+        top.complain("directory", "'" + text + "' is not a node of this cluster");
       } else if (named.contains(node.get())) {
-        top.complain("directory", "node " + text + " is there twice");
+        top.complain("directory", "node " + text + " is listed twice");
       } else {
         named.add(node.get());
       }
     }
     if (!named.isEmpty() && named.size() % 2 == 0) {
-      top.complain("directory", "want an odd number of nodes, these are " + named.size());
+      top.complain("directory", "expected an odd number of nodes, found " + named.size());
     }
     return named.isEmpty() ? Placement.members(nodes, 0, replicas) : named;
   }

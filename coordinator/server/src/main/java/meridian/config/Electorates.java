@@ -16,7 +16,7 @@ public final class Electorates {
 
   /// What to tell whoever wrote something else.
   public static final String WANTED =
-      "want `off`, `nearest`, or how many replicas vote on the fast path, from 2 to 9";
+      "expected `off`, `nearest`, or the number of replicas that vote on the fast path, from 2 to 9";
 
   private static final int MEMBERS_MAX = 9;
 

@@ -19,13 +19,13 @@ public record HealthToken(String hash) {
   public static final String HEADER = "meridian-health-token";
 
   public static final String WANTED =
-      "this address wants its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
+      "this address requires a token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
 
   private static final String BEARER = "Bearer ";
 
   /// The one that a process was told, if any.
   static Optional<HealthToken> read(Section top) {
-    Optional<Path> file = top.has(KEY) ? top.path(KEY, "want a file") : Optional.empty();
+    Optional<Path> file = top.has(KEY) ? top.path(KEY, "expected a file") : Optional.empty();
     if (file.isEmpty()) {
       return Optional.empty();
     }
@@ -36,7 +36,7 @@ public record HealthToken(String hash) {
       }
       top.complain(
           KEY,
-          "want 16 to 1024 ASCII characters without blanks in the first line of " + file.get());
+          "expected 16 to 1024 ASCII characters without spaces in the first line of " + file.get());
     } catch (IOException unreadable) {
       top.complain(KEY, file.get() + " cannot be read: " + ClusterFile.explain(unreadable));
     }

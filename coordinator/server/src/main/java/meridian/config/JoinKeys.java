@@ -39,7 +39,7 @@ public final class JoinKeys {
     NodeId server = told.matches("n\\d{1,5}") ? MapFile.node(told) : NodeId.NONE;
     if (!server.isServer()) {
       top.complain(
-          REPLACES, "'%s' is not a server: want a name such as n3, or auto".formatted(told));
+          REPLACES, "'%s' is not a server: expected a name such as n3, or auto".formatted(told));
       return Replaces.NONE;
     }
     return new Replaces.Server(server);

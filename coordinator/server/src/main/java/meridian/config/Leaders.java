@@ -42,7 +42,8 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
             new ShardId(Integer.parseInt(matcher.group(1))),
             new NodeId(Long.parseLong(matcher.group(2))));
       } else {
-        section.complain("pin", "'" + text + "' is no pin: want a shard and a node, as s1=n2");
+        section.complain(
+            "pin", "'" + text + "' is not a valid pin: expected SHARD=NODE, such as s1=n2");
       }
     }
     section.end();
@@ -62,11 +63,11 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
         layout.shards().stream().filter(s -> s.id().equals(shard)).findFirst();
     if (found.isEmpty()) {
       return Optional.of(
-          "there is no " + shard + ": there are s0 to s" + (layout.shards().size() - 1));
+          "there is no " + shard + ": expected s0 to s" + (layout.shards().size() - 1));
     }
     List<NodeId> replicas = found.get().replicas();
     return node.filter(other -> !replicas.contains(other))
-        .map(other -> other + " has no replica of " + shard + ": " + replicas + " have one");
+        .map(other -> other + " has no replica of " + shard + ": its replicas are on " + replicas);
   }
 
   /// As it stands in a cluster file, if it says anything.

@@ -28,14 +28,13 @@ public record LiveClocks(ClusterFile file, ClusterMap map) {
     if (name.equals(BOUND)) {
       if (!value.equals(NONE) && millis(value).isEmpty()) {
         throw new Refused(
-            "%s wants 1ms to %dms, or none, not '%s'"
+            "%s must be 1ms to %dms, or none, not '%s'"
                 .formatted(name, Clocks.BOUND_MILLIS_MAX, value));
       }
     } else if (!name.equals(PREFER)) {
-      throw new Refused(
-          "there is no setting '%s': there are %s and %s".formatted(name, BOUND, PREFER));
+      throw new Refused("unknown setting '%s': expected %s or %s".formatted(name, BOUND, PREFER));
     } else if (!List.of(Clocks.READS, Clocks.WRITES).contains(value)) {
-      throw new Refused("%s wants reads or writes, not '%s'".formatted(name, value));
+      throw new Refused("%s must be reads or writes, not '%s'".formatted(name, value));
     }
   }
 
@@ -75,7 +74,7 @@ public record LiveClocks(ClusterFile file, ClusterMap map) {
     all.put(BOUND, wanted().isKnown() ? wanted().millis() + "ms" : NONE);
     setting(PREFER).ifPresent(side -> all.put(PREFER, side));
     if (isChanging()) {
-      all.put(CHANGING, "until every server has heard of it");
+      all.put(CHANGING, "until every server has received the change");
     }
     return all;
   }

@@ -31,10 +31,10 @@ public final class LiveSettings {
       LiveClocks.check(name, value);
     } else if (!name.equals(FOLLOW_LOAD)) {
       throw new Refused(
-          "there is no setting '%s': there are %s, %sSHARD, %s and %s"
+          "unknown setting '%s': expected %s, %sSHARD, %s or %s"
               .formatted(name, FOLLOW_LOAD, PIN, LiveClocks.BOUND, LiveClocks.PREFER));
     } else if (!List.of("true", "false").contains(value)) {
-      throw new Refused("%s wants true or false, not '%s'".formatted(name, value));
+      throw new Refused("%s must be true or false, not '%s'".formatted(name, value));
     }
   }
 

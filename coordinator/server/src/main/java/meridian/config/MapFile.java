@@ -104,7 +104,8 @@ public final class MapFile {
   /// @throws IllegalArgumentException if it is not like n2
   public static NodeId node(String name) {
     if (!name.matches("n\\d{1,5}")) {
-      throw new IllegalArgumentException("'" + name + "' is no node: want one like n2");
+      throw new IllegalArgumentException(
+          "'" + name + "' is not a node: expected a name such as n2");
     }
     return new NodeId(Long.parseLong(name.substring(1)));
   }
@@ -112,7 +113,8 @@ public final class MapFile {
   /// @throws IllegalArgumentException if it is not like s1
   public static ShardId shard(String name) {
     if (!name.matches("s\\d{1,9}")) {
-      throw new IllegalArgumentException("'" + name + "' is no shard: want one like s1");
+      throw new IllegalArgumentException(
+          "'" + name + "' is not a shard: expected a name such as s1");
     }
     return new ShardId(Integer.parseInt(name.substring(1)));
   }

@@ -145,10 +145,10 @@ public record NodeConfig(
   }
 
   /// One walk through the keys.
-  private record Reading(Section top, List<String> complaints) {
+  record Reading(Section top, List<String> complaints) {
     Optional<NodeConfig> config(boolean isServer, boolean isJoining) {
       Optional<Path> data =
-          isServer ? top.path("data", "a server wants a data directory") : Optional.empty();
+          isServer ? top.path("data", "a server requires a data directory") : Optional.empty();
       Optional<Joined> joined = data.flatMap(Joined::of);
       if (isJoining) {
         skipJoiningKeys();
@@ -164,7 +164,7 @@ public record NodeConfig(
       Optional<String> region =
           isServer
               ? self.map(member -> member.region().name())
-              : top.required("region", "a coordinator wants the region that it stands in");
+              : top.required("region", "a coordinator requires a region");
       HostPort listen = listen(isServer, self);
       Optional<HostPort> health = top.address("health");
       TlsConfig tls = TlsConfig.read(top, cluster, region, self.map(Cluster.Member::id), data);
@@ -208,7 +208,8 @@ public record NodeConfig(
       long told = top.number("node", number, 1, NodeId.SERVER_MAX);
       if (told != number && told != joined.replaces().number()) {
         top.complain(
-            "node", "this data directory has joined as node " + number + ": say that, or nothing");
+            "node",
+            "this data directory has joined as node " + number + ": use that id or omit it");
       }
       if (top.has("cluster")) {
         return cluster();
@@ -228,7 +229,7 @@ public record NodeConfig(
           ? ClusterFile.read(inline, complaints)
           : top.path(
                   "cluster",
-                  "want the cluster file, or what would stand in it; a new server can --join instead")
+                  "expected the cluster file's path or contents; a new server can use --join instead")
               .flatMap(file -> ClusterFile.read(file, complaints));
     }
 
@@ -252,14 +253,14 @@ public record NodeConfig(
           top.text(JoinKeys.REPLACES, "");
           top.complain(
               JoinKeys.REPLACES,
-              "a server of the cluster file can replace only itself: name it or say auto, or use --join without --node");
+              "a server of the cluster file can replace only itself: specify its name or auto, or use --join without --node");
         }
       }
       return self;
     }
 
     private Optional<Cluster.Member> self(Optional<ClusterFile> cluster) {
-      var node = top.required("node", 1, NodeId.SERVER_MAX, "a server wants its node's number");
+      var node = top.required("node", 1, NodeId.SERVER_MAX, "a server requires a node id");
       if (node.isEmpty() || cluster.isEmpty()) {
         return Optional.empty();
       }
@@ -273,7 +274,7 @@ public record NodeConfig(
 
     private HostPort listen(boolean isServer, Optional<Cluster.Member> self) {
       if (!isServer && !top.has("listen")) {
-        top.complain("listen", "a coordinator wants HOST:PORT to listen on");
+        top.complain("listen", "a coordinator requires HOST:PORT to listen on");
       }
       return top.address(
           "listen", self.map(Cluster.Member::address).orElse(new HostPort("localhost", 0)));
@@ -295,7 +296,7 @@ public record NodeConfig(
       if (!address.isLoopback()) {
         top.complain(
             key,
-            "%s can be reached from other machines, and has no TLS: give it --%s, listen on 127.0.0.1, or say --insecure if nobody else is on that network"
+            "%s can be reached from other machines, and has no TLS: use --%s, listen on 127.0.0.1, or use --insecure on a trusted network"
                 .formatted(address, protection));
       }
     }
@@ -311,7 +312,7 @@ public record NodeConfig(
           listen.isLoopback()
               && cluster.get().nodes().stream().allMatch(node -> node.address().isLoopback());
       if (!local) {
-        top.complain("delays", "delays are for trying things out: every node must be on loopback");
+        top.complain("delays", "delays are for testing: every node must be on loopback");
       }
       RegionMatrix matrix = RegionMatrix.load();
       try {
@@ -331,9 +332,9 @@ public record NodeConfig(
       }
       if (!listen.isLoopback()) {
         top.complain(
-            CLOCK_FAULT, "wrong clocks are for tests: listen on loopback, or leave it out");
+            CLOCK_FAULT, "clock faults are for testing: listen on loopback, or omit this key");
       }
-      return top.path(CLOCK_FAULT, "want a file");
+      return top.path(CLOCK_FAULT, "expected a file");
     }
 
     private RegionMatrix with(RegionMatrix measured, List<String> overrides) {
@@ -356,7 +357,8 @@ public record NodeConfig(
               pace.micros("suspect", usual.timing().suspectMicros()),
               pace.micros("resend", usual.timing().resendMicros()));
       if (timing.suspectMicros() < 2 * timing.heartbeatMicros()) {
-        pace.complain("suspect", "want at least two heartbeats, or leaders change all the time");
+        pace.complain(
+            "suspect", "expected at least twice the heartbeat interval, to keep leaders stable");
       }
       return new Tuning(
           timing,
@@ -382,10 +384,12 @@ public record NodeConfig(
       long every = pace.micros("close-every", usual.closeMicros());
       long snapshots = pace.micros("snapshots", usual.snapshotMillis() * 1_000) / 1_000;
       if (every < CLOSE_MICROS_MIN) {
-        pace.complain("close-every", "want 10ms or more: each time costs a log record a shard");
+        pace.complain(
+            "close-every", "expected 10ms or more: each interval writes one log record per shard");
       }
       if (snapshots > SNAPSHOT_MILLIS_MAX) {
-        pace.complain("snapshots", "want 1h or less: all old versions of that time are kept");
+        pace.complain(
+            "snapshots", "expected 1h or less: all MVCC versions in this period are retained");
       }
       return usual.closing(lag, Math.max(every, CLOSE_MICROS_MIN), snapshots);
     }

@@ -30,11 +30,12 @@ public record RightsConfig(
       long least = STALE_LEAST.toNanos() / 1_000;
       Duration told = Duration.of(rights.micros(STALE_AFTER, least), ChronoUnit.MICROS);
       if (told.compareTo(STALE_LEAST) < 0) {
-        rights.complain(STALE_AFTER, "want 5s or more: another leader may take that long");
+        rights.complain(STALE_AFTER, "expected 5s or more: a leader election can take that long");
       }
       staleAfter = Optional.of(told);
     }
-    Optional<Path> audit = rights.has(AUDIT) ? rights.path(AUDIT, "want a file") : Optional.empty();
+    Optional<Path> audit =
+        rights.has(AUDIT) ? rights.path(AUDIT, "expected a file") : Optional.empty();
     rights.end();
     return new RightsConfig(staleAfter, audit, healthToken);
   }

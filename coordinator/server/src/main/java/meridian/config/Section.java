@@ -4,10 +4,12 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,6 +33,11 @@ public final class Section {
   private final String path;
   private final List<String> complaints;
   private final Map<String, Taken> taken = new LinkedHashMap<>();
+
+  /// Every key that was looked up, including optional keys that are absent.
+  private final Set<String> known = new LinkedHashSet<>();
+
+  private final List<Section> children = new ArrayList<>();
 
   /// @param complaints where to note what is wrong
   public Section(Yaml.Fields fields, List<String> complaints) {
@@ -72,6 +79,7 @@ public final class Section {
     boolean there = found instanceof Yaml.Text text && !text.text().isBlank();
     if (!there) {
       complain(key, why);
+      known.add(key);
       taken.put(key, new Taken.Value("", "missing"));
     }
     return there;
@@ -94,7 +102,7 @@ public final class Section {
   private static long parseNumber(String text, long least, long most) {
     long number = Long.parseLong(text.replace("_", ""));
     if (number < least || number > most) {
-      throw new IllegalArgumentException("want " + least + " to " + most);
+      throw new IllegalArgumentException("expected " + least + " to " + most);
     }
     return number;
   }
@@ -107,7 +115,7 @@ public final class Section {
             switch (text) {
               case "true" -> true;
               case "false" -> false;
-              default -> throw new IllegalArgumentException("want true or false");
+              default -> throw new IllegalArgumentException("expected true or false");
             },
         String::valueOf);
   }
@@ -142,7 +150,7 @@ public final class Section {
     try {
       return text.map(name -> folder.resolve(name).normalize());
     } catch (InvalidPathException unwritable) {
-      complain(key, "no file can have this name here: " + unwritable.getMessage());
+      complain(key, "invalid path: " + unwritable.getMessage());
       return Optional.empty();
     }
   }
@@ -180,13 +188,13 @@ public final class Section {
           if (item instanceof Yaml.Text text) {
             texts.add(text.text());
           } else {
-            complaints.add(item.place() + ": " + path + key + ": want a list of single values");
+            complaints.add(item.place() + ": " + path + key + ": expected a list of single values");
           }
         }
       }
       case Yaml.Fields none -> {
         if (has(key)) {
-          complain(key, "want a list like [a, b]");
+          complain(key, "expected a list like [a, b]");
         }
       }
     }
@@ -198,10 +206,12 @@ public final class Section {
   Section below(String key) {
     Yaml found = fields.fields().get(key);
     if (found != null && !(found instanceof Yaml.Fields)) {
-      complain(key, "want keys of its own below it");
+      complain(key, "expected nested keys");
     }
     Yaml.Fields inner = found instanceof Yaml.Fields f ? f : Yaml.Fields.empty(fields.place());
     Section section = new Section(inner, path + key + ".", complaints);
+    known.add(key);
+    children.add(section);
     taken.put(key, new Taken.Below(section));
     return section;
   }
@@ -216,17 +226,19 @@ public final class Section {
           String name = path + key + "[" + sections.size() + "].";
           sections.add(new Section(inner, name, complaints));
         } else {
-          complaints.add(item.place() + ": " + path + key + ": want keys and values");
+          complaints.add(item.place() + ": " + path + key + ": expected keys and values");
         }
       }
     } else if (found != null) {
-      complain(key, "want a list");
+      complain(key, "expected a list");
     }
+    children.addAll(sections);
     note(key, sections.size() + " of them");
     return sections;
   }
 
   public boolean has(String key) {
+    known.add(key);
     return fields.fields().containsKey(key);
   }
 
@@ -251,10 +263,25 @@ public final class Section {
                         + ": unknown key '"
                         + path
                         + key
-                        + "'; known here: "
-                        + String.join(", ", taken.keySet()));
+                        + "'; valid keys: "
+                        + String.join(", ", known));
               }
             });
+  }
+
+  /// The full name of every key that was looked up here or below, with the default that applied.
+  /// The text is empty if the key was set or has no default.
+  Map<String, String> defaults() {
+    Map<String, String> defaults = new LinkedHashMap<>();
+    for (String key : known) {
+      boolean isSet = fields.fields().containsKey(key);
+      switch (taken.getOrDefault(key, new Taken.Value("", "missing"))) {
+        case Taken.Value value -> defaults.put(path + key, isSet ? "" : value.text());
+        case Taken.Below _ -> {}
+      }
+    }
+    children.forEach(child -> defaults.putAll(child.defaults()));
+    return defaults;
   }
 
   /// What applies, as YAML, each line with where it comes from.
@@ -288,7 +315,7 @@ public final class Section {
       return Optional.empty();
     }
     if (!(found instanceof Yaml.Text text)) {
-      complain(key, "want a single value");
+      complain(key, "expected a single value");
       return Optional.empty();
     }
     return Optional.of(text);
@@ -322,7 +349,8 @@ public final class Section {
   public static long micros(String text) {
     Matcher matcher = DURATION.matcher(text);
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-      throw new IllegalArgumentException("want a duration with its unit, such as 80ms, 5s or 1h");
+      throw new IllegalArgumentException(
+          "expected a duration with its unit, such as 80ms, 5s or 1h");
     }
     long number = Long.parseLong(matcher.group(1));
     return switch (matcher.group(2)) {
@@ -343,7 +371,7 @@ public final class Section {
   public static long parseBytes(String text) {
     Matcher matcher = BYTES.matcher(text);
     if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-      throw new IllegalArgumentException("want a size with its unit, such as 64MiB");
+      throw new IllegalArgumentException("expected a size with its unit, such as 64MiB");
     }
     int power = List.of("B", "KiB", "MiB", "GiB", "TiB").indexOf(matcher.group(2));
     return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << (10 * power));

@@ -42,7 +42,7 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
       TlsFiles files = TlsFiles.parse(told, top.folder(FILES));
       if (files.isNone()) {
         if (health) {
-          top.complain(HEALTH, "TLS wants certificates: name them with " + FILES);
+          top.complain(HEALTH, "TLS requires certificates: specify them with " + FILES);
         }
         return NONE;
       }
@@ -79,7 +79,7 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
   private static Optional<String> complaint(
       Credentials read, String cluster, String region, Optional<NodeId> node) {
     if (read.own().isEmpty()) {
-      return Optional.of("this process wants a certificate of its own: name cert and key as well");
+      return Optional.of("this process requires its own certificate: specify cert and key as well");
     }
     return new Membership(cluster)
         .complaintAboutNode(

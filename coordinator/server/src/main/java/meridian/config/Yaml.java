@@ -80,20 +80,20 @@ sealed interface Yaml {
       Yaml top = parsing.value(first);
       if (parser.nextToken() != null) {
         parsing.complaints.add(
-            parsing.here() + ": a second document begins here; want one in a file");
+            parsing.here() + ": a second document begins here; expected one per file");
       }
       if (!parsing.complaints.isEmpty()) {
         throw new BadConfig(parsing.complaints);
       }
       if (!(top instanceof Fields fields)) {
-        throw new BadConfig(List.of(top.place() + ": want lines like 'key: value'"));
+        throw new BadConfig(List.of(top.place() + ": expected lines like 'key: value'"));
       }
       return fields;
     } catch (JsonProcessingException bad) {
       int line = bad.getLocation() == null ? 0 : bad.getLocation().getLineNr();
       throw new BadConfig(List.of(new Place(name, line, folder) + ": not YAML: " + problem(bad)));
     } catch (IOException impossible) {
-      throw new IllegalStateException("a text cannot fail to be read", impossible);
+      throw new IllegalStateException("reading from a string failed", impossible);
     }
   }
 
@@ -139,7 +139,7 @@ sealed interface Yaml {
         String key = parser.currentName();
         Place keyPlace = here();
         if (fields.containsKey(key)) {
-          complaints.add(keyPlace + ": the key '" + key + "' stands here twice");
+          complaints.add(keyPlace + ": the key '" + key + "' appears twice");
         }
         fields.put(key, value(parser.nextToken()));
       }

@@ -59,7 +59,9 @@ class LeadersTest {
       assertEquals(1, bad.complaints().size());
       String told = bad.complaints().getFirst();
       assertTrue(
-          told.contains("s0 to s2") || told.contains("have one") || told.contains("as s1=n2"),
+          told.contains("s0 to s2")
+              || told.contains("replicas are on")
+              || told.contains("as s1=n2"),
           told);
     }
   }

@@ -100,7 +100,8 @@ class ShardsTest {
     for (String two :
         List.of("spread: 4, count: 4", "split: [m], spread: 2", "split: [m], count: 2")) {
       BadConfig bad = assertThrows(BadConfig.class, () -> read("shards: {" + two + "}\n"));
-      assertTrue(bad.complaints().getFirst().contains("say one of"), bad.complaints()::toString);
+      assertTrue(
+          bad.complaints().getFirst().contains("specify only one of"), bad.complaints()::toString);
     }
   }
 }

@@ -52,7 +52,7 @@ class YamlTest {
   @Test
   void aSecondDocumentIsNotIgnored() throws Exception {
     assertEquals(
-        "f.yaml:3: a second document begins here; want one in a file",
+        "f.yaml:3: a second document begins here; expected one per file",
         complaint("a: 1\n---\nb: 2\n"));
     Yaml.parse("---\na: 1\n...\n", "f.yaml", Path.of(""));
   }
@@ -82,7 +82,7 @@ class YamlTest {
     assertEquals(120_000_000, section.micros("b", 1));
     section.micros("c", 1);
     assertEquals(
-        List.of("f.yaml:3: c: '3d': want a duration with its unit, such as 80ms, 5s or 1h"),
+        List.of("f.yaml:3: c: '3d': expected a duration with its unit, such as 80ms, 5s or 1h"),
         complaints);
   }
 

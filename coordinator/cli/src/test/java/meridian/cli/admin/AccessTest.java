@@ -130,7 +130,7 @@ class AccessTest {
     at = "https://127.0.0.1:" + Health.start(vertx, new HostPort("127.0.0.1", 0), node).port();
     var context = Certificates.open(TlsFiles.parse("app", folder)).current().context();
     app = HttpClient.newBuilder().sslContext(context).build();
-    run(new CommandLine(new InitUsersCommand()), "app", "").refused("wants its token");
+    run(new CommandLine(new InitUsersCommand()), "app", "").refused("requires a token");
     assertEquals(
         200,
         http("/users/root/init", "Bearer " + HEALTH_TOKEN, "{\"password\": \"correct horse\"}")
