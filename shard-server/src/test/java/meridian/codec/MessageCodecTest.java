@@ -16,6 +16,7 @@ import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.SequencerMessage;
 import meridian.log.Ballot;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -161,6 +162,15 @@ class MessageCodecTest {
     for (var mode : Reading.Mode.values()) {
       assertEquals(
           mode.ordinal() + 1, meridian.wire.proto.ReadMode.valueOf(mode.name()).getNumber());
+    }
+    for (var reason : ErrorReason.values()) {
+      assertEquals(
+          reason.ordinal() + 1,
+          meridian.wire.proto.Refused.getDescriptor()
+              .findFieldByName("reason")
+              .getEnumType()
+              .findValueByName("ERROR_REASON_" + reason)
+              .getNumber());
     }
     for (var room : Room.values()) {
       assertEquals(room.ordinal() + 1, meridian.wire.proto.Room.valueOf(room.name()).getNumber());

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.commit.TxnStatus;
+import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -74,7 +75,7 @@ final class Admission {
       TxnId txn,
       long timeoutMicros,
       Timestamp seen,
-      Optional<String> complaint,
+      Optional<Complaint> complaint,
       int underWay,
       Now now) {
     if (timeoutMicros <= 0) {
@@ -91,7 +92,8 @@ final class Admission {
       return Optional.of(refused(id, ClientMessage.Code.CLOCK_SKEW, skew.get(), 0, now));
     }
     if (complaint.isPresent()) {
-      return Optional.of(refused(id, ClientMessage.Code.INVALID_ARGUMENT, complaint.get(), 0, now));
+      return Optional.of(
+          ClientMessage.Refused.of(id, complaint.get(), 0, hlc.peek(now.wallMicros())));
     }
     if (underWay >= patience.inFlightMax()) {
       return Optional.of(
@@ -235,57 +237,65 @@ final class Admission {
         : Optional.empty();
   }
 
-  private static Optional<String> complaint(ClientMessage.Execute m) {
+  private static Optional<Complaint> complaint(ClientMessage.Execute m) {
     int version = m.call().program().version();
     if (version != Program.VERSION) {
       return Optional.of(
-          "the program is of version "
-              + version
-              + " of the language, and this server knows version "
-              + Program.VERSION
-              + ": write it for that, or upgrade the servers");
+          Complaint.invalid(
+              "the program is of version "
+                  + version
+                  + " of the language, and this server knows version "
+                  + Program.VERSION
+                  + ": write it for that, or upgrade the servers"));
     }
     SortedSet<Key> keys = m.call().footprint().keys();
     if (keys.size() > Limits.PROGRAM_KEYS_MAX) {
       return Optional.of(
-          "the program touches "
-              + keys.size()
-              + " keys, the limit is "
-              + Limits.PROGRAM_KEYS_MAX
-              + ": split it, or run it as a transaction");
+          Complaint.overLimit(
+              "the program touches "
+                  + keys.size()
+                  + " keys, the limit is "
+                  + Limits.PROGRAM_KEYS_MAX
+                  + ": split it, or run it as a transaction"));
     }
     return keys.stream()
         .map(Write.Computed::new)
-        .map(Limits::complaintAbout)
+        .map(Complaint::about)
         .flatMap(Optional::stream)
         .findFirst();
   }
 
-  private static Optional<String> complaint(ClientMessage.Commit m) {
+  private static Optional<Complaint> complaint(ClientMessage.Commit m) {
     long bytes = 0;
     Optional<Key> previous = Optional.empty();
     for (Write write : m.writes()) {
-      Optional<String> complaint = Limits.complaintAbout(write);
+      Optional<Complaint> complaint = Complaint.about(write);
       if (complaint.isPresent()) {
         return complaint;
       }
       if (write instanceof Write.Computed) {
-        return Optional.of(write.key() + " is written by a program that is not there");
+        return Optional.of(
+            Complaint.invalid(write.key() + " is written by a program that is not there"));
       }
       if (previous.isPresent() && previous.get().compareTo(write.key()) >= 0) {
         return Optional.of(
-            "writes must be in key order, a key once: " + write.key() + " after " + previous.get());
+            Complaint.invalid(
+                "writes must be in key order, a key once: "
+                    + write.key()
+                    + " after "
+                    + previous.get()));
       }
       previous = Optional.of(write.key());
       bytes += write.sizeBytes();
     }
     for (ClientMessage.ShardRead read : m.reads()) {
-      Optional<String> complaint = Limits.complaintAbout(read.observed().range());
+      Optional<Complaint> complaint = Complaint.about(read.observed().range());
       if (complaint.isPresent()) {
         return complaint;
       }
     }
-    return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes);
+    return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes)
+        .map(Complaint::overLimit);
   }
 
   /// The answer to a program that has the id of another.

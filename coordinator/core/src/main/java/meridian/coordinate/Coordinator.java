@@ -5,6 +5,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.SequencerMessage;
+import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -268,13 +269,10 @@ public final class Coordinator implements Node {
   }
 
   private void onRequest(ClientMessage.Request request, NodeId client, Now now, Effects out) {
-    Optional<Gate.Refusal> refusal = gate.refusal(client, request);
+    Optional<Complaint> refusal = gate.refusal(client, request);
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
-      out.send(
-          client,
-          new ClientMessage.Refused(
-              request.id(), refusal.get().code(), refusal.get().why(), 0, clock));
+      out.send(client, ClientMessage.Refused.of(request.id(), refusal.get(), 0, clock));
       return;
     }
     switch (request) {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
+import meridian.model.Complaint;
 import meridian.model.Digest;
 import meridian.model.Hlc;
 import meridian.model.Limits;
@@ -126,9 +127,11 @@ final class Fetches {
       return;
     }
     ClientMessage.Read m = asked.mode() == Reading.Mode.NOW ? dated(asked, now) : asked;
-    Optional<String> complaint = complaint(m).or(() -> complaintAboutTime(m, now));
+    Optional<Complaint> complaint =
+        complaint(m).or(() -> complaintAboutTime(m, now).map(Complaint::invalid));
     if (complaint.isPresent()) {
-      refuse(m.id(), client, ClientMessage.Code.INVALID_ARGUMENT, complaint.get(), 0, now, out);
+      out.send(
+          client, ClientMessage.Refused.of(m.id(), complaint.get(), 0, hlc.peek(now.wallMicros())));
     } else if (inFlight() >= patience.readsMax()) {
       String message = "this coordinator has " + inFlight() + " reads under way: try again later";
       refuse(m.id(), client, ClientMessage.Code.RESOURCE_EXHAUSTED, message, 50_000, now, out);
@@ -188,24 +191,28 @@ final class Fetches {
         : Optional.empty();
   }
 
-  private static Optional<String> complaint(ClientMessage.Read m) {
+  private static Optional<Complaint> complaint(ClientMessage.Read m) {
     if (m.mode() == Reading.Mode.NOW) {
       return Optional.of(
-          "the present cannot be read by the clock, since nobody vouches for the clocks of this"
-              + " cluster: say how far they may differ (clocks: {bound: 10ms} in the cluster file,"
-              + " or meridian admin settings clocks.bound=10ms), or read strictly");
+          Complaint.invalid(
+              "the present cannot be read by the clock, since nobody vouches for the clocks of this"
+                  + " cluster: say how far they may differ (clocks: {bound: 10ms} in the cluster file,"
+                  + " or meridian admin settings clocks.bound=10ms), or read strictly"));
     }
     for (Reading.Range range : m.ranges()) {
-      Optional<String> complaint = Limits.complaintAbout(range.keys());
+      Optional<Complaint> complaint = Complaint.about(range.keys());
       if (complaint.isPresent()) {
         return complaint;
       }
       if (range.limit() < 0) {
-        return Optional.of("the limit is " + range.limit() + ": use 1 or more, or 0 for no limit");
+        return Optional.of(
+            Complaint.invalid(
+                "the limit is " + range.limit() + ": use 1 or more, or 0 for no limit"));
       }
     }
     return Limits.complaintAboutSize(m.ranges().size(), 0)
-        .or(() -> AnswerSize.complaint(m.ranges()));
+        .or(() -> AnswerSize.complaint(m.ranges()))
+        .map(Complaint::overLimit);
   }
 
   private void refuse(
@@ -438,7 +445,7 @@ final class Fetches {
       String why =
           "the state as of "
               + ask.fetch.request.at()
-              + " is gone: "
+              + " is gone: " // released backup tools match these words
               + m.shard()
               + " remembers from "
               + m.horizon()

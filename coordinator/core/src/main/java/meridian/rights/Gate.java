@@ -1,6 +1,7 @@
 package meridian.rights;
 
 import java.util.Optional;
+import meridian.model.Complaint;
 import meridian.model.NodeId;
 import meridian.txn.ClientMessage;
 
@@ -10,11 +11,5 @@ public interface Gate {
   Gate OPEN = (client, request) -> Optional.empty();
 
   /// Why a request is refused, if it is.
-  Optional<Refusal> refusal(NodeId client, ClientMessage.Request request);
-
-  /// Why something is refused.
-  ///
-  /// @param code whether another coordinator may do better
-  /// @param why for people
-  record Refusal(ClientMessage.Code code, String why) {}
+  Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
 }

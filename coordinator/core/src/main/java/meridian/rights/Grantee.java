@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 
@@ -64,7 +65,8 @@ public record Grantee(String name) {
         .find(name)
         .map(User::grants)
         .or(() -> role(users))
-        .orElseThrow(() -> new Users.BadChange("there is no user or role " + name));
+        .orElseThrow(
+            () -> new Users.BadChange(ErrorReason.NOT_FOUND, "there is no user or role " + name));
   }
 
   private Optional<Grants> role(Users users) {

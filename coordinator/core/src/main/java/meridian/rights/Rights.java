@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.model.AccessChange;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.SqlSpace;
 import meridian.model.Write;
@@ -16,8 +18,17 @@ import meridian.txn.Reading;
 public final class Rights {
   private Rights() {}
 
+  /// The [#complaint] with its reason. Released clients match the words "user NAME may not".
+  public static Optional<Complaint> refusal(User user, ClientMessage.Request request) {
+    ErrorReason reason =
+        User.NOBODY.name().equals(user.name())
+            ? ErrorReason.UNAUTHENTICATED
+            : ErrorReason.PERMISSION_DENIED;
+    return complaint(user, request).map(why -> new Complaint(reason, why));
+  }
+
   /// @return why it is refused, if it is. It names nothing but what the user has asked for.
-  public static Optional<String> complaint(User user, ClientMessage.Request request) {
+  static Optional<String> complaint(User user, ClientMessage.Request request) {
     if (user.name().equals(User.NOBODY.name())) {
       return Optional.of("this cluster has users: log in again, with a name and its password");
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 
 /// The users and roles of a cluster. There is an administrator as long as there is anybody: nobody
@@ -47,7 +48,8 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
       throw new BadChange("the first user must be an administrator: nobody could add others");
     }
     if (byName.size() >= COUNT_MAX) {
-      throw new BadChange("a cluster has at most " + COUNT_MAX + " users");
+      throw new BadChange(
+          ErrorReason.LIMIT_EXCEEDED, "a cluster has at most " + COUNT_MAX + " users");
     }
     return changed(user);
   }
@@ -105,7 +107,8 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     tokens.removeIf(old -> old.expiresMillis() <= nowMillis);
     tokens.add(token);
     if (tokens.size() > TOKENS_MAX) {
-      throw new BadChange("a user has at most " + TOKENS_MAX + " tokens: revoke some");
+      throw new BadChange(
+          ErrorReason.LIMIT_EXCEEDED, "a user has at most " + TOKENS_MAX + " tokens: revoke some");
     }
     return changed(user.withTokens(tokens));
   }
@@ -115,6 +118,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     List<Token> tokens = new ArrayList<>(user.tokens());
     if (!tokens.removeIf(token -> token.id().equals(id))) {
       throw new BadChange(
+          ErrorReason.NOT_FOUND,
           "%s has no token %s: `admin token list` shows the ids".formatted(name, id));
     }
     return changed(user.withTokens(tokens));
@@ -130,7 +134,8 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
       throw new BadChange("there is a role " + role.name() + " already");
     }
     if (roles.size() >= ROLES_MAX) {
-      throw new BadChange("a cluster has at most " + ROLES_MAX + " roles: remove some");
+      throw new BadChange(
+          ErrorReason.LIMIT_EXCEEDED, "a cluster has at most " + ROLES_MAX + " roles: remove some");
     }
     return changed(role);
   }
@@ -161,17 +166,20 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
 
   private Role knownRole(String name) throws BadChange {
     return Optional.ofNullable(roles.get(name))
-        .orElseThrow(() -> new BadChange("there is no role " + name));
+        .orElseThrow(() -> new BadChange(ErrorReason.NOT_FOUND, "there is no role " + name));
   }
 
   private User known(String name) throws BadChange {
-    return find(name).orElseThrow(() -> new BadChange("there is no user " + name));
+    return find(name)
+        .orElseThrow(() -> new BadChange(ErrorReason.NOT_FOUND, "there is no user " + name));
   }
 
   private Users changed(User user) throws BadChange {
     checkGrants("user", user.grants());
     if (user.roles().size() > ROLES_OF_USER_MAX) {
-      throw new BadChange("a user has at most " + ROLES_OF_USER_MAX + " roles: merge some");
+      throw new BadChange(
+          ErrorReason.LIMIT_EXCEEDED,
+          "a user has at most " + ROLES_OF_USER_MAX + " roles: merge some");
     }
     SortedMap<String, User> all = new TreeMap<>(byName);
     all.put(user.name(), user);
@@ -197,6 +205,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     int bytes = grants.all().stream().mapToInt(grant -> grant.prefix().size()).sum();
     if (grants.all().size() > GRANTS_MAX || bytes > PREFIX_BYTES_MAX) {
       throw new BadChange(
+          ErrorReason.LIMIT_EXCEEDED,
           "a %s has at most %d rights, of %d bytes together: use shorter prefixes"
               .formatted(whose, GRANTS_MAX, PREFIX_BYTES_MAX));
     }
@@ -206,8 +215,19 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
   public static final class BadChange extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final ErrorReason reason;
+
     BadChange(String why) {
+      this(ErrorReason.INVALID_ARGUMENT, why);
+    }
+
+    BadChange(ErrorReason reason, String why) {
       super(why);
+      this.reason = reason;
+    }
+
+    public ErrorReason reason() {
+      return reason;
     }
   }
 }

@@ -117,10 +117,7 @@ final class CoordinatorBench {
       ClockBound bound,
       User user) {
     Router router = new Router(LAYOUT, distances);
-    Gate gate =
-        (client, request) ->
-            Rights.complaint(user, request)
-                .map(why -> new Gate.Refusal(ClientMessage.Code.INVALID_ARGUMENT, why));
+    Gate gate = (client, request) -> Rights.refusal(user, request);
     coordinator =
         new Coordinator(
             self,

@@ -7,15 +7,15 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.config.RightsConfig;
-import meridian.login.AccessDesk;
+import meridian.login.AccessHandler;
 import meridian.login.Audit;
 import meridian.login.Logins;
 import meridian.login.UserChanges;
 import meridian.login.UserStore;
-import meridian.metadata.MetadataDesk;
+import meridian.metadata.MetadataHandler;
 import meridian.metadata.MetadataStore;
 import meridian.model.NodeId;
-import meridian.procedure.ProcedureDesk;
+import meridian.procedure.ProcedureHandler;
 import meridian.rights.Grant;
 import meridian.rights.Users;
 import meridian.runtime.Features;
@@ -31,26 +31,27 @@ public final class DirectoryServices implements AutoCloseable {
   private final Audit audit;
   private final Logins logins;
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
-  private final ProcedureDesk procedures;
-  private final AccessDesk access;
-  private final MetadataDesk metadata;
+  private final ProcedureHandler procedures;
+  private final MetadataHandler metadata;
+  private final RequestExecutor procedureRequests =
+      new RequestExecutor("procedures", 100, this::send);
+  private final RequestExecutor accessRequests = new RequestExecutor("rights", 16, this::send);
+
+  /// The limit is low because each request holds a page in memory.
+  private final RequestExecutor metadataRequests = new RequestExecutor("metadata", 4, this::send);
 
   DirectoryServices(Vertx vertx, Features features, RightsConfig config) {
     this.store =
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new Audit(config.audit());
     this.logins = new Logins(vertx, store, audit, config.staleAfter());
-    this.access =
-        new AccessDesk(store, logins, (client, reply) -> overseer.join().wish(client, reply));
     this.procedures =
-        new ProcedureDesk(
-            store::database,
-            () -> features.isInUse(Feature.PROCEDURES),
-            (client, reply) -> overseer.join().wish(client, reply));
-    this.metadata =
-        new MetadataDesk(
-            new MetadataStore(store, node::join),
-            (client, reply) -> overseer.join().wish(client, reply));
+        new ProcedureHandler(store::database, () -> features.isInUse(Feature.PROCEDURES));
+    this.metadata = new MetadataHandler(new MetadataStore(store, node::join));
+  }
+
+  private void send(NodeId client, ClientMessage.Reply reply) {
+    overseer.join().wish(client, reply);
   }
 
   /// The node listens.
@@ -75,9 +76,11 @@ public final class DirectoryServices implements AutoCloseable {
   /// @return the answer, if it can be told at once
   Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request, NodeId client) {
     return switch (request) {
-      case ClientMessage.OfProcedures m -> procedures.on(m, client);
-      case ClientMessage.ChangeAccess m -> access.on(m, client);
-      case ClientMessage.OfMetadata m -> metadata.on(m, client);
+      case ClientMessage.OfProcedures m ->
+          procedures.cached(m).or(() -> procedureRequests.submit(m, client, procedures::answer));
+      case ClientMessage.ChangeAccess m ->
+          accessRequests.submit(m, client, new AccessHandler(store, logins, client)::answer);
+      case ClientMessage.OfMetadata m -> metadataRequests.submit(m, client, metadata::answer);
     };
   }
 

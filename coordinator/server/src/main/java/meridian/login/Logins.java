@@ -21,6 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.rights.Gate;
 import meridian.rights.Rights;
@@ -88,21 +90,18 @@ public final class Logins implements Authenticator, Gate {
   }
 
   @Override
-  public Optional<Refusal> refusal(NodeId client, ClientMessage.Request request) {
+  public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
     if (!store.areThereUsers() || client.equals(NodeId.DIRECTORY_CLIENT)) {
       return Optional.empty();
     }
     if (isStale()) {
-      return Optional.of(new Refusal(ClientMessage.Code.UNAVAILABLE, STALE));
+      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, STALE));
     }
     Stream stream = loggedIn.get(client);
     if (stream != null && stream.needsNewCertificate()) {
-      return Optional.of(
-          new Refusal(ClientMessage.Code.UNAVAILABLE, stream.caller.expiry().orElse("")));
+      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry().orElse("")));
     }
-    Optional<String> complaint =
-        stream == null ? Rights.complaint(User.NOBODY, request) : stream.complaint(request);
-    return complaint.map(why -> new Refusal(ClientMessage.Code.INVALID_ARGUMENT, why));
+    return stream == null ? Rights.refusal(User.NOBODY, request) : stream.complaint(request);
   }
 
   /// Notes an event under the user of a client, even if that has gone by then.
@@ -288,11 +287,17 @@ public final class Logins implements Authenticator, Gate {
       this.address = address;
     }
 
-    Optional<String> complaint(ClientMessage.Request request) {
+    Optional<Complaint> complaint(ClientMessage.Request request) {
       User now = caller.among(store.users().orElse(Users.NONE));
-      Optional<String> complaint = caller.expiry().or(() -> Rights.complaint(now, request));
+      Optional<Complaint> complaint =
+          caller
+              .expiry()
+              .map(why -> new Complaint(ErrorReason.UNAUTHENTICATED, why))
+              .or(() -> Rights.refusal(now, request));
       complaint.ifPresent(
-          why -> audit.note("refused", caller.user().name(), address, JsonObject.of("why", why)));
+          why ->
+              audit.note(
+                  "refused", caller.user().name(), address, JsonObject.of("why", why.message())));
       if (complaint.isEmpty() && request instanceof ClientMessage.OfMetadata) {
         audit.note("metadata", now.name(), address, JsonObject.of("request", request.toString()));
       }

@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.directory.Refused;
 import meridian.directory.Watched;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
 import meridian.model.Limits;
 import meridian.program.Procedure;
 import meridian.program.Signature;
@@ -68,7 +71,7 @@ final class ProcedureStore implements AutoCloseable {
   }
 
   /// A procedure as it is now.
-  Procedure find(String name, int version) throws BadChange {
+  Procedure find(String name, int version) throws Refused {
     checkName(name, version);
     long askedNanos = System.nanoTime();
     Found found =
@@ -99,15 +102,15 @@ final class ProcedureStore implements AutoCloseable {
   /// Keeps a procedure, unless the newest under its name does the same.
   ///
   /// @return the same with its version
-  Procedure create(Procedure procedure) throws BadChange {
-    Optional<String> complaint = procedure.complaint(ProcedureCodec.encode(procedure).size());
+  Procedure create(Procedure procedure) throws Refused {
+    Optional<Complaint> complaint = ProcedureCodec.complaint(procedure);
     if (complaint.isPresent()) {
-      throw new BadChange(complaint.get());
+      throw new Refused(complaint.get().reason(), complaint.get().message());
     }
     Procedure kept =
         directory
             .get()
-            .<Procedure, BadChange>transact(
+            .<Procedure, Refused>transact(
                 tx -> {
                   Optional<Procedure> newest =
                       ProcedureRows.find(tx, procedure.name(), 0).filter(procedure::isSameAs);
@@ -115,7 +118,8 @@ final class ProcedureStore implements AutoCloseable {
                     return newest.get();
                   }
                   if (ProcedureRows.list(tx).size() >= Limits.PROCEDURES_MAX) {
-                    throw new BadChange(
+                    throw new Refused(
+                        ErrorReason.LIMIT_EXCEEDED,
                         "the cluster keeps %d versions of procedures, which is the limit: remove old ones"
                             .formatted(Limits.PROCEDURES_MAX));
                   }
@@ -129,12 +133,12 @@ final class ProcedureStore implements AutoCloseable {
   ///
   /// @param version 0 for all
   /// @return what is gone
-  List<Signature> remove(String name, int version) throws BadChange {
+  List<Signature> remove(String name, int version) throws Refused {
     checkName(name, version);
     List<Signature> gone =
         directory
             .get()
-            .<List<Signature>, BadChange>transact(
+            .<List<Signature>, Refused>transact(
                 tx -> {
                   List<Signature> kept =
                       ProcedureRows.list(tx, name).stream()
@@ -151,14 +155,15 @@ final class ProcedureStore implements AutoCloseable {
   }
 
   /// The directory need not be asked for what can never be there.
-  private static void checkName(String name, int version) throws BadChange {
+  private static void checkName(String name, int version) throws Refused {
     if (!Procedure.isName(name)) {
       throw unknown(name, version);
     }
   }
 
-  private static BadChange unknown(String name, int version) {
-    return new BadChange(
+  private static Refused unknown(String name, int version) {
+    return new Refused(
+        ErrorReason.NOT_FOUND,
         version == 0
             ? "there is no procedure '%s': create it, or list those that there are".formatted(name)
             : "there is no version %d of a procedure '%s': list those that there are"
@@ -168,14 +173,5 @@ final class ProcedureStore implements AutoCloseable {
   @Override
   public void close() {
     changes.close();
-  }
-
-  /// What cannot be done, and why.
-  static final class BadChange extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    BadChange(String why) {
-      super(why);
-    }
   }
 }

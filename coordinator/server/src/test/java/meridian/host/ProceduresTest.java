@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Vertx;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +23,7 @@ import meridian.client.PermanentException;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.login.UserChanges;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.net.HostPort;
@@ -33,6 +38,7 @@ import meridian.storage.Feature;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A server keeps procedures, and calls them for those who may touch their keys.
@@ -84,6 +90,36 @@ class ProceduresTest {
 
   private static long visit(Database db, String page) {
     return db.call("visit", Map.of("page", Value.utf8(page))).value().number("sum");
+  }
+
+  private static void assertReason(ErrorReason expected, Executable call) {
+    assertEquals(expected, assertThrows(PermanentException.class, call).errorReason());
+  }
+
+  @Test
+  void refusalsCarryTheirReasons() throws Exception {
+    String address = "127.0.0.1:" + node.server().port();
+    try (Connection anonymous = DriverManager.getConnection("jdbc:meridian://" + address);
+        Statement statement = anonymous.createStatement()) {
+      statement.execute("create table t (id int primary key)");
+      node.addUser(ROOT.user(), ROOT.password(), true, List.of());
+      node.addUser(ADA.user(), ADA.password(), false, List.of());
+      assertEquals(
+          "28000",
+          assertThrows(SQLException.class, () -> statement.execute("select * from t"))
+              .getSQLState());
+    }
+    String wrong = "jdbc:meridian://root:wrong@" + address;
+    assertEquals(
+        "28000",
+        assertThrows(SQLException.class, () -> DriverManager.getConnection(wrong)).getSQLState());
+    try (Database ada = connect(Optional.of(ADA))) {
+      assertReason(ErrorReason.NOT_FOUND, () -> visit(ada, "home"));
+      assertReason(ErrorReason.PERMISSION_DENIED, () -> ada.get(Key.utf8("a")));
+      assertReason(ErrorReason.PERMISSION_DENIED, () -> ada.put(Key.utf8("a"), Value.number(1)));
+      assertReason(ErrorReason.LIMIT_EXCEEDED, () -> ada.get(Key.wrap(new byte[5_000])));
+      assertReason(ErrorReason.INVALID_ARGUMENT, () -> ada.get(Key.EMPTY));
+    }
   }
 
   @Test

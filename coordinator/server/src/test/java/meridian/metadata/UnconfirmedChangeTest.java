@@ -9,13 +9,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
+import meridian.host.RequestExecutor;
 import meridian.login.UserStore;
+import meridian.model.ErrorReason;
 import meridian.model.NodeId;
-import meridian.procedure.ProcedureDesk;
+import meridian.procedure.ProcedureHandler;
 import meridian.program.Procedure;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Code;
@@ -31,11 +34,30 @@ class UnconfirmedChangeTest {
 
   private final InMemoryTransport transport = InMemoryTransport.ofTwoRegions();
   private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
+  private final RequestExecutor executor =
+      new RequestExecutor("tests", 2, (to, m) -> replies.add(m));
 
   private void assertUnconfirmed() throws InterruptedException {
     Refused refused = assertInstanceOf(Refused.class, replies.take());
     assertEquals(Code.INVALID_ARGUMENT, refused.code());
-    assertTrue(refused.message().contains("has not confirmed the change"), refused.message());
+    assertEquals(ErrorReason.OUTCOME_UNKNOWN, refused.reason());
+  }
+
+  @Test
+  void aRunningChangeIsNotRefusedAtTheLimitOrAfterAnInternalError() throws InterruptedException {
+    var proceed = new Semaphore(0);
+    RequestExecutor.Handler<ClientMessage.RemoveProcedure> failing =
+        request -> {
+          proceed.acquireUninterruptibly();
+          throw new IllegalStateException("after the commit");
+        };
+    for (long id : new long[] {1, 2, 1, 3}) {
+      var remove = new ClientMessage.RemoveProcedure(id, "f", 0);
+      assertEquals(id == 3, executor.submit(remove, CLIENT, failing).isPresent());
+    }
+    proceed.release(2);
+    assertUnconfirmed();
+    assertUnconfirmed();
   }
 
   @Test
@@ -45,9 +67,9 @@ class UnconfirmedChangeTest {
     }
     Options options = Options.defaults().withTimeout(Duration.ofMillis(500));
     try (Database directory = Meridian.connect(transport, options);
-        var desk = new ProcedureDesk(() -> directory, () -> true, (to, m) -> replies.add(m))) {
+        var handler = new ProcedureHandler(() -> directory, () -> true)) {
       var create = new ClientMessage.CreateProcedure(1, Procedure.parse("f() { add \"a\" 1 }"));
-      assertTrue(desk.on(create, CLIENT).isEmpty());
+      assertTrue(executor.submit(create, CLIENT, handler::answer).isEmpty());
       assertUnconfirmed();
     }
   }
@@ -78,12 +100,16 @@ class UnconfirmedChangeTest {
             () -> {
               throw new AssertionError("no feature is needed");
             });
-    var desk = new MetadataDesk(store, (to, m) -> replies.add(m));
+    var handler = new MetadataHandler(store);
 
-    var _ = desk.on(new ClientMessage.RestoreMetadata(1, Step.WRITE, List.of()), CLIENT);
+    var _ =
+        executor.submit(
+            new ClientMessage.RestoreMetadata(1, Step.WRITE, List.of()), CLIENT, handler::answer);
     assertUnconfirmed();
 
-    var _ = desk.on(new ClientMessage.RestoreMetadata(2, Step.CHECK, List.of()), CLIENT);
+    var _ =
+        executor.submit(
+            new ClientMessage.RestoreMetadata(2, Step.CHECK, List.of()), CLIENT, handler::answer);
     assertEquals(Code.UNAVAILABLE, assertInstanceOf(Refused.class, replies.take()).code());
   }
 }

@@ -9,6 +9,7 @@ import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
+import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.txn.Entry;
 
@@ -82,8 +83,7 @@ final class ClusterRows implements Rows {
   }
 
   static RuntimeException explained(PermanentException why) {
-    // The client has one kind of exception for this and for a lack of rights.
-    if (!String.valueOf(why.getMessage()).contains(" is gone: ")) {
+    if (why.errorReason() != ErrorReason.SNAPSHOT_TOO_OLD) {
       return why;
     }
     return new BackupException(

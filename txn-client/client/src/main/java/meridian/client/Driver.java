@@ -133,7 +133,7 @@ final class Driver implements AutoCloseable {
   /// What the application is told of an error of the session's.
   static RuntimeException translated(RuntimeException why) {
     return switch (why) {
-      case InvalidRequest wrong -> new PermanentException(String.valueOf(wrong.getMessage()));
+      case InvalidRequest wrong -> new PermanentException(wrong);
       case AttemptOver over -> failure(over.reason(), "");
       case UnconfirmedChange change -> new UnknownOutcomeException(change);
       default -> why;

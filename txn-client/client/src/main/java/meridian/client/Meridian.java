@@ -6,6 +6,7 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -77,7 +78,8 @@ public final class Meridian {
     }
     host.close();
     if (host.notLetIn().isPresent()) {
-      throw new PermanentException("not let in: " + host.notLetIn().get());
+      throw new PermanentException(
+          ErrorReason.UNAUTHENTICATED, "not let in: " + host.notLetIn().get());
     }
     String trouble = host.lastTrouble().isEmpty() ? "" : "; " + host.lastTrouble();
     throw new RetriableException(

@@ -2,6 +2,7 @@ package meridian.client;
 
 import java.util.Optional;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.TxnId;
 
@@ -14,9 +15,17 @@ public abstract sealed class MeridianException extends RuntimeException
 
   private final transient Optional<AbortReason> reason;
 
-  MeridianException(String message, Optional<AbortReason> reason) {
+  private final ErrorReason errorReason;
+
+  MeridianException(String message, ErrorReason errorReason, Optional<AbortReason> reason) {
     super(message);
+    this.errorReason = errorReason;
     this.reason = reason;
+  }
+
+  /// Why the operation failed. Test this instead of the message, whose wording may change.
+  public ErrorReason errorReason() {
+    return errorReason;
   }
 
   /// Why the store refused it, if it was the store.

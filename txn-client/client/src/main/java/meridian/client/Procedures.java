@@ -1,7 +1,6 @@
 package meridian.client;
 
 import java.util.List;
-import java.util.Optional;
 import meridian.program.Procedure;
 import meridian.program.Signature;
 import meridian.txn.Session;
@@ -39,20 +38,12 @@ public final class Procedures {
   ///
   /// @return the same with its version
   public Procedure create(Procedure procedure) {
-    complaint(procedure)
+    ProcedureCodec.complaint(procedure)
         .ifPresent(
             what -> {
-              throw new PermanentException(what);
+              throw new PermanentException(what.reason(), what.message());
             });
     return driver.await(true, done -> stored.create(procedure, timeoutMicros, done));
-  }
-
-  private static Optional<String> complaint(Procedure procedure) {
-    try {
-      return procedure.complaint(ProcedureCodec.encode(procedure).size());
-    } catch (IllegalArgumentException tooDeep) {
-      return Optional.of(String.valueOf(tooDeep.getMessage()));
-    }
   }
 
   /// The newest under a name.

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import meridian.history.Op;
 import meridian.history.Recorder;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
@@ -58,10 +59,12 @@ final class ProgramRunner {
     try {
       bytes = ProgramCodec.encode(call).size();
     } catch (IllegalArgumentException tooDeep) {
-      throw new PermanentException(String.valueOf(tooDeep.getMessage()));
+      throw new PermanentException(
+          ErrorReason.LIMIT_EXCEEDED, String.valueOf(tooDeep.getMessage()));
     }
     if (bytes > Limits.PROGRAM_BYTES_MAX) {
       throw new PermanentException(
+          ErrorReason.LIMIT_EXCEEDED,
           "the program has "
               + bytes
               + " bytes with its arguments and keys, the limit is "

@@ -9,6 +9,6 @@ public final class RetriableException extends MeridianException {
   private static final long serialVersionUID = 1;
 
   RetriableException(String message, AbortReason reason) {
-    super(message, Optional.of(reason));
+    super(message, reason.errorReason(), Optional.of(reason));
   }
 }

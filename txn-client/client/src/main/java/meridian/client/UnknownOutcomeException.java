@@ -1,6 +1,7 @@
 package meridian.client;
 
 import java.util.Optional;
+import meridian.model.ErrorReason;
 import meridian.model.Outcome;
 import meridian.txn.UnconfirmedChange;
 
@@ -17,12 +18,13 @@ public final class UnknownOutcomeException extends MeridianException {
             + token.txn()
             + " committed; ask Database.outcome with the token "
             + Tokens.format(token),
+        ErrorReason.OUTCOME_UNKNOWN,
         Optional.empty());
     this.outcomeToken = Tokens.format(token);
   }
 
   UnknownOutcomeException(UnconfirmedChange change) {
-    super(String.valueOf(change.getMessage()), Optional.empty());
+    super(String.valueOf(change.getMessage()), ErrorReason.OUTCOME_UNKNOWN, Optional.empty());
     this.outcomeToken = "";
   }
 

@@ -8,7 +8,14 @@ import java.util.Optional;
 /// @param key where, if one key or the start of one range is to blame
 /// @param holder the transaction in the way, if one is
 /// @param detail a sentence that names the limit or the remedy; may be empty
-public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
+/// @param errorReason the reason of the resulting exception
+public record AbortReason(
+    Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail, ErrorReason errorReason) {
+  /// Uses the kind's default error reason.
+  public AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
+    this(kind, key, holder, detail, kind.defaultReason());
+  }
+
   /// What happened, and whether running the transaction again can help.
   public enum Kind {
     /// Something that it read has been overwritten since.
@@ -45,6 +52,18 @@ public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, 
       return retriable;
     }
 
+    /// The error reason of an abort that names no more specific one.
+    public ErrorReason defaultReason() {
+      return switch (this) {
+        case READ_CONFLICT, WRITE_CONFLICT, LOCK_CONFLICT, RECOVERED, PROGRAM_OVER ->
+            ErrorReason.CONFLICT;
+        case TOO_OLD -> ErrorReason.SNAPSHOT_TOO_OLD;
+        case DEADLINE, CANCELLED, CLOCK_SKEW -> ErrorReason.UNAVAILABLE;
+        case INVALID -> ErrorReason.INVALID_ARGUMENT;
+        case OVERLOADED -> ErrorReason.RESOURCE_EXHAUSTED;
+      };
+    }
+
     /// Whether others wrote what it needed while it was at it.
     public boolean isOvertaken() {
       return this == READ_CONFLICT || this == WRITE_CONFLICT;
@@ -66,6 +85,11 @@ public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, 
   /// @param program which has ended
   public static AbortReason isOver(TxnId program) {
     return new AbortReason(Kind.PROGRAM_OVER, Optional.empty(), Optional.of(program), "");
+  }
+
+  /// The same abort with a more specific error reason.
+  public AbortReason withErrorReason(ErrorReason specific) {
+    return new AbortReason(kind, key, holder, detail, specific);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package meridian.model;
 
 /// Why a request failed. Programs should test this instead of an error's message.
+///
+/// Later releases may add reasons, but only at the end: the order defines the wire format.
 public enum ErrorReason {
   /// The request is malformed, or cannot be applied to the current state.
   INVALID_ARGUMENT,
@@ -18,7 +20,7 @@ public enum ErrorReason {
   CONFLICT,
   /// The cluster is overloaded or out of space. Nothing has changed.
   RESOURCE_EXHAUSTED,
-  /// The cluster did not answer in time. Nothing has changed.
+  /// The cluster did not answer in time, or the caller stopped waiting. Nothing has changed.
   UNAVAILABLE,
   /// The change may or may not have taken effect.
   OUTCOME_UNKNOWN

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -387,8 +388,11 @@ public final class Attempt {
                   && at.isAfter(refused.clock().plusMillis(Limits.AHEAD_MILLIS_MAX));
           if (run.canReadLater() && isFuture) {
             doom(AbortReason.of(AbortReason.Kind.CLOCK_SKEW, refused.message()));
+          } else if (refused.reason() == ErrorReason.LIMIT_EXCEEDED) {
+            // The buffer has checked each key, so the read as a whole is too large.
+            fail(InvalidRequest.transactionTooLarge(refused.message()));
           } else {
-            fail(new InvalidRequest(refused.message()));
+            fail(new InvalidRequest(refused.reason(), refused.message()));
           }
         }
         case RESOURCE_EXHAUSTED ->
@@ -399,7 +403,7 @@ public final class Attempt {
           if (run.canReadLater()) {
             doom(AbortReason.of(AbortReason.Kind.TOO_OLD, refused.message()));
           } else {
-            fail(new InvalidRequest(refused.message()));
+            fail(new InvalidRequest(refused.reason(), refused.message()));
           }
         }
       }

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -333,24 +335,55 @@ public sealed interface ClientMessage extends Message {
     }
   }
 
-  /// The request was not carried out, and nothing has changed, unless it `isUnconfirmed`.
-  record Refused(long id, Code code, String message, long retryAfterMicros, Timestamp clock)
+  /// The request was not carried out and nothing has changed, unless the reason is
+  /// `OUTCOME_UNKNOWN`.
+  ///
+  /// @param code tells the session whether and where to send the request again
+  /// @param reason tells the application what went wrong
+  record Refused(
+      long id,
+      Code code,
+      String message,
+      long retryAfterMicros,
+      Timestamp clock,
+      ErrorReason reason)
       implements Reply {
-    private static final String UNCONFIRMED = "the directory has not confirmed the change";
+    /// Uses the code's default reason.
+    public Refused(long id, Code code, String message, long retryAfterMicros, Timestamp clock) {
+      this(id, code, message, retryAfterMicros, clock, code.defaultReason());
+    }
 
-    /// Answers a change that may have taken effect. Its code is one that released clients know, and
-    /// after which they do not send the request again (rule C12).
+    public static Refused of(long id, Complaint why, long retryAfterMicros, Timestamp clock) {
+      Code code =
+          switch (why.reason()) {
+            // No client sends a request again after this code (rule C12).
+            case INVALID_ARGUMENT,
+                UNAUTHENTICATED,
+                PERMISSION_DENIED,
+                NOT_FOUND,
+                LIMIT_EXCEEDED,
+                OUTCOME_UNKNOWN ->
+                Code.INVALID_ARGUMENT;
+            case SNAPSHOT_TOO_OLD -> Code.TOO_OLD;
+            case RESOURCE_EXHAUSTED -> Code.RESOURCE_EXHAUSTED;
+            case CONFLICT, UNAVAILABLE -> Code.UNAVAILABLE;
+          };
+      return new Refused(id, code, why.message(), retryAfterMicros, clock, why.reason());
+    }
+
+    /// Answers a change that may have taken effect. Released clients match this text.
     public static Refused unconfirmed(long id, String cause) {
-      String message = UNCONFIRMED + ": do it again (" + cause + ")";
-      return new Refused(id, Code.INVALID_ARGUMENT, message, 0, Timestamp.ZERO);
+      String message = "the directory has not confirmed the change: do it again (" + cause + ")";
+      return of(id, new Complaint(ErrorReason.OUTCOME_UNKNOWN, message), 0, Timestamp.ZERO);
     }
 
     boolean isUnconfirmed() {
-      return code == Code.INVALID_ARGUMENT && message.startsWith(UNCONFIRMED);
+      return reason == ErrorReason.OUTCOME_UNKNOWN;
     }
   }
 
-  /// Why a request was refused.
+  /// Why a request was refused. Released clients reject unknown codes: add an [ErrorReason]
+  /// instead.
   enum Code {
     /// The request itself is wrong: a limit, a range upside down.
     INVALID_ARGUMENT,
@@ -363,6 +396,16 @@ public sealed interface ClientMessage extends Message {
     /// The transaction id lies too far from the coordinator's clock; mint a new one from `clock`.
     CLOCK_SKEW,
     /// What was to be read is older than what is kept.
-    TOO_OLD
+    TOO_OLD;
+
+    /// The reason of a refusal that names no more specific one.
+    ErrorReason defaultReason() {
+      return switch (this) {
+        case INVALID_ARGUMENT -> ErrorReason.INVALID_ARGUMENT;
+        case RESOURCE_EXHAUSTED -> ErrorReason.RESOURCE_EXHAUSTED;
+        case UNAVAILABLE, DEADLINE_EXCEEDED, CLOCK_SKEW -> ErrorReason.UNAVAILABLE;
+        case TOO_OLD -> ErrorReason.SNAPSHOT_TOO_OLD;
+      };
+    }
   }
 }

@@ -197,6 +197,11 @@ final class Exchange {
   }
 
   private void onRefused(int endpoint, Refused refused) {
+    if (refused.isUnconfirmed() && !asker.isRepeatable()) {
+      close();
+      asker.onRefused(refused, inDoubt);
+      return;
+    }
     switch (refused.code()) {
       case UNAVAILABLE -> {
         requests.endpoints().suspect(endpoint, requests.timers().nowMicros());

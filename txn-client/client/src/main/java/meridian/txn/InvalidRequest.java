@@ -1,12 +1,40 @@
 package meridian.txn;
 
+import meridian.model.ErrorReason;
+
 /// An operation that cannot be carried out, however often it is tried: a key that is too long, a
 /// range upside down, a sum with something that is no number. The message names the thing, the
 /// limit and the remedy. Nothing has changed.
 public final class InvalidRequest extends RuntimeException {
   private static final long serialVersionUID = 1;
 
+  private final ErrorReason reason;
+  private final boolean isTransactionTooLarge;
+
   public InvalidRequest(String message) {
+    this(ErrorReason.INVALID_ARGUMENT, message);
+  }
+
+  InvalidRequest(ErrorReason reason, String message) {
+    this(reason, message, false);
+  }
+
+  private InvalidRequest(ErrorReason reason, String message, boolean isTransactionTooLarge) {
     super(message);
+    this.reason = reason;
+    this.isTransactionTooLarge = isTransactionTooLarge;
+  }
+
+  static InvalidRequest transactionTooLarge(String message) {
+    return new InvalidRequest(ErrorReason.LIMIT_EXCEEDED, message, true);
+  }
+
+  public ErrorReason reason() {
+    return reason;
+  }
+
+  /// Whether the exceeded limit applies to the whole transaction, not to one key or value.
+  public boolean isTransactionTooLarge() {
+    return isTransactionTooLarge;
   }
 }

@@ -75,7 +75,11 @@ final class Questions {
 
     @Override
     public void onReply(int endpoint, Reply reply) {
-      asked.answer(reply);
+      if (!isRepeatable() && asked.read().apply(reply).isEmpty()) {
+        fail("it was answered with " + reply, true);
+      } else {
+        asked.answer(reply);
+      }
     }
 
     @Override
@@ -83,9 +87,14 @@ final class Questions {
       if (refused.isUnconfirmed()) {
         fail(refused.message(), true);
       } else if (refused.code() == ClientMessage.Code.INVALID_ARGUMENT && !inDoubt) {
-        asked.fail(new InvalidRequest(refused.message()));
+        asked.fail(new InvalidRequest(refused.reason(), refused.message()));
+      } else if (!inDoubt) {
+        asked.fail(
+            new AttemptOver(
+                AbortReason.of(Kind.DEADLINE, refused.message())
+                    .withErrorReason(refused.reason())));
       } else {
-        fail(refused.message(), inDoubt);
+        fail(refused.message(), true);
       }
     }
 

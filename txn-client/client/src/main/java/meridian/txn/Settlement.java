@@ -186,7 +186,11 @@ final class Settlement {
   }
 
   private void abort(Kind kind, String detail) {
-    var aborted = new Outcome.Aborted(AbortReason.of(kind, detail));
+    abort(AbortReason.of(kind, detail));
+  }
+
+  private void abort(AbortReason reason) {
+    var aborted = new Outcome.Aborted(reason);
     listener.onOutcome(aborted, List.of(), Optional.empty());
   }
 
@@ -250,7 +254,9 @@ final class Settlement {
       }
       switch (refused.code()) {
         case CLOCK_SKEW -> listener.onSkew();
-        case INVALID_ARGUMENT -> abort(Kind.INVALID, refused.message());
+        case INVALID_ARGUMENT ->
+            abort(
+                AbortReason.of(Kind.INVALID, refused.message()).withErrorReason(refused.reason()));
         case RESOURCE_EXHAUSTED -> abort(Kind.OVERLOADED, refused.message());
         case UNAVAILABLE, DEADLINE_EXCEEDED -> abort(Kind.DEADLINE, refused.message());
         case TOO_OLD -> abort(Kind.TOO_OLD, refused.message());

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import meridian.model.Complaint;
 import meridian.model.Digest;
 import meridian.model.Invariant;
 import meridian.model.Key;
@@ -62,7 +63,7 @@ public final class TxnBuffer {
   ///
   /// @throws InvalidRequest if there can be no such key
   public Optional<Reading.Range> missing(Key key) {
-    require(Limits.complaintAbout(new Write.Delete(key)));
+    require(Complaint.about(new Write.Delete(key)));
     Write own = writes.get(key);
     boolean isSettledByOwn = own != null && !(own instanceof Write.Add);
     return isSettledByOwn || coverage.at(key).isPresent()
@@ -83,7 +84,7 @@ public final class TxnBuffer {
   /// @param limit how many rows, 0 for all
   /// @throws InvalidRequest if the range is upside down or the limit negative
   public Scan scan(KeyRange range, int limit, boolean reverse) {
-    require(Limits.complaintAbout(range));
+    require(Complaint.about(range));
     if (limit < 0) {
       throw new InvalidRequest("the limit is " + limit + ": use 1 or more, or 0 for no limit");
     }
@@ -99,7 +100,7 @@ public final class TxnBuffer {
     bytesOfBounds += (long) (coverage.size() - before) * boundsBytes(page.covered());
     requireRoom(0, 0);
     if (bytesRead > Limits.TXN_READ_BYTES_MAX) {
-      throw new InvalidRequest(
+      throw InvalidRequest.transactionTooLarge(
           ("the transaction has read %d bytes, the limit is %d: read in several transactions, or"
                   + " page by page outside of one")
               .formatted(bytesRead, Limits.TXN_READ_BYTES_MAX));
@@ -285,7 +286,7 @@ public final class TxnBuffer {
   }
 
   private void write(Write write) {
-    require(Limits.complaintAbout(write));
+    require(Complaint.about(write));
     Write before = writes.get(write.key());
     long bytesMore = (long) write.sizeBytes() - (before == null ? 0 : before.sizeBytes());
     requireRoom(before == null ? 1 : 0, bytesMore);
@@ -293,7 +294,7 @@ public final class TxnBuffer {
       var old = new Replaced(write.key(), Optional.ofNullable(before));
       long kept = bytesReplaced + old.sizeBytes();
       if (kept > Limits.TXN_READ_BYTES_MAX) {
-        throw new InvalidRequest(
+        throw InvalidRequest.transactionTooLarge(
             ("the transaction has written over its own writes, and keeps %d bytes to take that back,"
                     + " the limit is %d: split it")
                 .formatted(kept, Limits.TXN_READ_BYTES_MAX));
@@ -306,10 +307,14 @@ public final class TxnBuffer {
   }
 
   private void requireRoom(int keysMore, long bytesMore) {
-    require(Limits.complaintAboutSize(keysTouched() + keysMore, bytesWritten + bytesMore));
+    Optional<String> tooLarge =
+        Limits.complaintAboutSize(keysTouched() + keysMore, bytesWritten + bytesMore);
+    if (tooLarge.isPresent()) {
+      throw InvalidRequest.transactionTooLarge(tooLarge.get());
+    }
     long size = approximateSizeBytes() + (long) OVERHEAD_BYTES * keysMore + bytesMore;
     if (size > COMMIT_BYTES_MAX) {
-      throw new InvalidRequest(
+      throw InvalidRequest.transactionTooLarge(
           "what the transaction has read and written comes to %d bytes, the limit is %d: split it"
               .formatted(size, COMMIT_BYTES_MAX));
     }
@@ -319,9 +324,9 @@ public final class TxnBuffer {
     return (long) coverage.size() + writes.size();
   }
 
-  private static void require(Optional<String> complaint) {
+  private static void require(Optional<Complaint> complaint) {
     if (complaint.isPresent()) {
-      throw new InvalidRequest(complaint.get());
+      throw new InvalidRequest(complaint.get().reason(), complaint.get().message());
     }
   }
 

@@ -30,6 +30,7 @@ import meridian.txn.ClientMessage.Resolve;
 import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.ShardRead;
 import meridian.txn.ClientMessage.Welcome;
+import meridian.txn.ReleasedErrors;
 
 /// The messages of `client.proto`.
 public final class ClientCodec {
@@ -290,10 +291,19 @@ public final class ClientCodec {
     out.text(3, refused.message());
     out.number(4, refused.retryAfterMicros());
     ModelCodec.ts(out, 5, refused.clock());
+    out.choice(6, refused.reason());
   }
 
   private static Refused refused(WireReader in) throws BadMessage {
+    long id = in.number(1);
+    ClientMessage.Code code = in.choice(2, CODES);
+    String message = in.text(3);
     return new Refused(
-        in.number(1), in.choice(2, CODES), in.text(3), in.number(4), ModelCodec.ts(in, 5));
+        id,
+        code,
+        message,
+        in.number(4),
+        ModelCodec.ts(in, 5),
+        ModelCodec.errorReason(in, 6).orElseGet(() -> ReleasedErrors.infer(code, message)));
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
+import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -26,6 +27,7 @@ import meridian.txn.Reading;
 /// Also the few that are plain values there: keys, timestamps, names of shards and nodes.
 public final class ModelCodec {
   private static final AbortReason.Kind[] ABORT_KINDS = AbortReason.Kind.values();
+  private static final ErrorReason[] ERROR_REASONS = ErrorReason.values();
   private static final Isolation[] ISOLATIONS = Isolation.values();
   private static final Reading.Mode[] READ_MODES = Reading.Mode.values();
 
@@ -236,14 +238,27 @@ public final class ModelCodec {
     }
     out.optional(3, reason.holder(), ModelCodec::txnId);
     out.text(4, reason.detail());
+    if (reason.errorReason() != reason.kind().defaultReason()) {
+      out.choice(5, reason.errorReason());
+    }
   }
 
   public static AbortReason reason(WireReader in) throws BadMessage {
-    return new AbortReason(
-        in.choice(1, ABORT_KINDS),
-        in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
-        in.optional(3, ModelCodec::txnId),
-        in.text(4));
+    var abort =
+        new AbortReason(
+            in.choice(1, ABORT_KINDS),
+            in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
+            in.optional(3, ModelCodec::txnId),
+            in.text(4));
+    return errorReason(in, 5).map(abort::withErrorReason).orElse(abort);
+  }
+
+  /// Empty if the field is absent, or holds a reason of a later release.
+  static Optional<ErrorReason> errorReason(WireReader in, int field) throws BadMessage {
+    long number = in.number(field);
+    return number < 1 || number > ERROR_REASONS.length
+        ? Optional.empty()
+        : Optional.of(ERROR_REASONS[(int) number - 1]);
   }
 
   public static void token(WireWriter out, Outcome.Token token) {

@@ -1,5 +1,8 @@
 package meridian.wire;
 
+import java.util.Optional;
+import meridian.model.Complaint;
+import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.program.Parameter;
 import meridian.program.Procedure;
@@ -121,5 +124,17 @@ public final class ProcedureCodec {
 
   static ProceduresListed listed(WireReader in) throws BadMessage {
     return new ProceduresListed(in.number(1), in.list(2, ProcedureCodec::signature));
+  }
+
+  /// Why a procedure cannot be stored, if it cannot.
+  public static Optional<Complaint> complaint(Procedure procedure) {
+    try {
+      int bytes = encode(procedure).size();
+      return procedure
+          .complaint(bytes)
+          .map(bytes > Limits.PROCEDURE_BYTES_MAX ? Complaint::overLimit : Complaint::invalid);
+    } catch (IllegalArgumentException tooDeep) {
+      return Optional.of(Complaint.overLimit(String.valueOf(tooDeep.getMessage())));
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
@@ -144,6 +145,20 @@ class DirectoryChangeTest {
         .forEach(
             client -> {
               client.session.onReply(0, Refused.unconfirmed(client.sent.getFirst().id(), "slow"));
+              client.run(SECOND);
+              client.assertUnknown();
+            });
+  }
+
+  @Test
+  void aChangeThatAReleasedServerCallsUnavailableIsUnknown() {
+    String why = "the directory, where procedures are, cannot be reached: no answer";
+    ErrorReason reason = ReleasedErrors.infer(Code.UNAVAILABLE, why);
+    changes()
+        .forEach(
+            client -> {
+              long id = client.sent.getFirst().id();
+              client.session.onReply(0, new Refused(id, Code.UNAVAILABLE, why, 0, CLOCK, reason));
               client.run(SECOND);
               client.assertUnknown();
             });

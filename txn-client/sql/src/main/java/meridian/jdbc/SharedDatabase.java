@@ -11,6 +11,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
+import meridian.sql.Errors;
 
 /// The client of an address, which all connections of a process to it share: a pool of them has the
 /// streams of one.
@@ -51,7 +52,7 @@ final class SharedDatabase {
       return new Lease(shared, shared.connected());
     } catch (MeridianException | IllegalArgumentException e) {
       shared.giveBack();
-      throw new SQLException(e.getMessage(), "08001", e);
+      throw Errors.notConnected(e);
     }
   }
 

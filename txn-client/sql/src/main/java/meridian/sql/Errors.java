@@ -2,27 +2,20 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLInvalidAuthorizationSpecException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.client.MeridianException;
-import meridian.client.PermanentException;
 import meridian.client.RetriableException;
-import meridian.client.UnknownOutcomeException;
 import meridian.model.AbortReason;
-import meridian.model.Key;
+import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
+import meridian.txn.ReleasedErrors;
 
 /// What the store's errors are called in SQL.
 public final class Errors {
-  /// Servers refuse for want of a right with the code of every wrong request. Only the text tells.
-  private static final Pattern NO_RIGHT =
-      Pattern.compile("user (\\S+) may not (\\w+) (?:\\[?0x((?:\\p{XDigit}{2})+))?");
-
   private Errors() {}
 
   /// The same error for who speaks SQL.
@@ -32,26 +25,56 @@ public final class Errors {
 
   /// @param catalog to name a table in the place of its keys
   static SQLException translated(MeridianException error, Catalog catalog) {
-    Matcher refused = NO_RIGHT.matcher(String.valueOf(error.getMessage()));
-    if (error instanceof PermanentException && refused.find()) {
-      String why =
-          refused.group(3) == null
-              ? error.getMessage()
-              : Privileges.refusal(
-                  refused.group(1),
-                  refused.group(2),
-                  Key.wrap(HexFormat.of().parseHex(refused.group(3))),
-                  catalog);
-      return new SQLException(why, "42501", error);
-    }
-    return switch (error) {
-      case RetriableException overtaken ->
-          new SQLTransactionRollbackException(overtaken.getMessage(), "40001", overtaken);
-      case UnknownOutcomeException unknown ->
-          // Not class 40: frameworks repeat such transactions, and this one may have committed.
-          new SQLNonTransientConnectionException(unknown.getMessage(), "08007", unknown);
-      case PermanentException never -> new SQLException(never.getMessage(), state(never), never);
+    String state = state(error);
+    String message = message(error, catalog);
+    return switch (state) {
+      case "40001" -> new SQLTransactionRollbackException(message, state, error);
+      case "08007" -> new SQLNonTransientConnectionException(message, state, error);
+      case "28000" -> new SQLInvalidAuthorizationSpecException(message, state, error);
+      default -> new SQLException(message, state, error);
     };
+  }
+
+  /// The error for a failed attempt to connect.
+  public static SQLException notConnected(RuntimeException error) {
+    return error instanceof MeridianException refused
+            && refused.errorReason() == ErrorReason.UNAUTHENTICATED
+        ? translated(refused)
+        : new SQLException(error.getMessage(), "08001", error);
+  }
+
+  /// The error for a failed GRANT, REVOKE or SHOW GRANTS.
+  static SQLException ofGrant(MeridianException error) {
+    return error.errorReason() == ErrorReason.INVALID_ARGUMENT
+            || error.errorReason() == ErrorReason.NOT_FOUND
+        ? new SQLException(error.getMessage(), "0LP01", error)
+        : translated(error);
+  }
+
+  private static String state(MeridianException error) {
+    if (error.reason().filter(why -> why.kind() == AbortReason.Kind.CANCELLED).isPresent()) {
+      return "57014";
+    }
+    return switch (error.errorReason()) {
+      case INVALID_ARGUMENT -> "22023";
+      case UNAUTHENTICATED -> "28000";
+      case PERMISSION_DENIED -> "42501";
+      case NOT_FOUND -> "42704";
+      case LIMIT_EXCEEDED -> "54000";
+      case SNAPSHOT_TOO_OLD -> error instanceof RetriableException ? "40001" : "72000";
+      case CONFLICT, RESOURCE_EXHAUSTED, UNAVAILABLE -> "40001";
+      // Not class 40: frameworks repeat such transactions, and this one may have committed.
+      case OUTCOME_UNKNOWN -> "08007";
+    };
+  }
+
+  private static String message(MeridianException error, Catalog catalog) {
+    String message = String.valueOf(error.getMessage());
+    return error.errorReason() == ErrorReason.PERMISSION_DENIED
+        ? ReleasedErrors.denial(message)
+            .map(denied -> Privileges.refusal(denied.user(), denied.verb(), denied.key(), catalog))
+            .orElse(message)
+        : message;
   }
 
   /// The error of a statement that has changed nothing, since a step of its own got no answer.
@@ -112,12 +135,6 @@ public final class Errors {
   static SQLException readOnly() {
     return new SQLException(
         "this transaction is READ ONLY: end it, and begin another to write", "25006");
-  }
-
-  private static String state(PermanentException error) {
-    boolean isCancelled =
-        error.reason().map(AbortReason::kind).equals(Optional.of(AbortReason.Kind.CANCELLED));
-    return isCancelled ? "57014" : "54000";
   }
 
   /// The store's error that H2 has wrapped in one of its own, if that is what it is.

@@ -9,6 +9,7 @@ import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
@@ -81,9 +82,9 @@ final class GrantMoves {
     try {
       kv.changeAccess(replacement.name(), List.of());
     } catch (PermanentException refused) {
-      // Only the text tells an unconfirmed change from a cluster without users or an old server.
-      if (String.valueOf(refused.getMessage()).contains("do it again")
-          || refused.reason().isPresent()) {
+      // A cluster without users or an old server refuses for good. An interrupt or a lost login
+      // leaves the move pending.
+      if (refused.errorReason() == ErrorReason.UNAUTHENTICATED || refused.reason().isPresent()) {
         throw refused;
       }
     }

@@ -85,10 +85,7 @@ final class Privileges {
     try {
       return kv.changeAccess(name, changes);
     } catch (MeridianException failed) {
-      SQLException error = Errors.translated(failed);
-      throw error.getSQLState().equals("54000")
-          ? new SQLException(failed.getMessage(), "0LP01", failed)
-          : error;
+      throw Errors.ofGrant(failed);
     }
   }
 

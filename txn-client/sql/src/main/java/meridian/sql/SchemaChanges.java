@@ -60,7 +60,7 @@ final class SchemaChanges {
     try {
       small = withinBudget(engine.steps().rows(), Steps.BYTES, plan, work, cost);
     } catch (PermanentException failed) {
-      if (!isAboutSize(failed)) {
+      if (!failed.isTransactionTooLarge()) {
         throw failed;
       }
     }
@@ -82,7 +82,7 @@ final class SchemaChanges {
         return small.get();
       }
     } catch (PermanentException failed) {
-      if (!isAboutSize(failed)) {
+      if (!failed.isTransactionTooLarge()) {
         throw failed;
       }
     } catch (RetriableException failed) {
@@ -141,7 +141,7 @@ final class SchemaChanges {
     try {
       return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
     } catch (PermanentException tooLarge) {
-      if (!isAboutSize(tooLarge)) {
+      if (!tooLarge.isTransactionTooLarge()) {
         throw tooLarge;
       }
       throw new SQLException(
@@ -152,12 +152,6 @@ final class SchemaChanges {
           "54000",
           tooLarge);
     }
-  }
-
-  /// Whether a transaction exceeded a limit on its reads or writes. Only the text tells.
-  private static boolean isAboutSize(PermanentException failed) {
-    return failed.reason().isEmpty()
-        && String.valueOf(failed.getMessage()).startsWith("the transaction ");
   }
 
   /// The definitions that a statement would produce if all tables were empty. Leaves nothing.

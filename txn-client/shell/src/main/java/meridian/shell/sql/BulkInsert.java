@@ -59,7 +59,9 @@ final class BulkInsert implements AutoCloseable {
     String state = String.valueOf(error.getSQLState());
     return state.startsWith("4000")
         || state.startsWith("08")
+        || state.startsWith("28")
         || state.startsWith("42")
+        || state.equals("72000")
         || state.equals("57014");
   }
 

@@ -1,0 +1,116 @@
+package meridian.coordinate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeSet;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.SqlSpace;
+import meridian.model.Timestamp;
+import meridian.model.Write;
+import meridian.rights.Rights;
+import meridian.rights.User;
+import meridian.txn.ClientMessage;
+import meridian.txn.ClientMessage.Code;
+import meridian.txn.ClientMessage.Refused;
+import meridian.txn.Reading;
+import meridian.wire.BadMessage;
+import meridian.wire.ClientCodec;
+import meridian.wire.WireWriter;
+import org.junit.jupiter.api.Test;
+
+/// Released clients recognize some refusals by their text. Do not change the expected words: those
+/// clients would misreport the error.
+class RefusalCompatibilityTest {
+  private static final User ADA = new User("ada", "", false, new TreeSet<>());
+  private static final Key ROW = SqlSpace.ROOT.next();
+
+  private final CoordinatorBench bench = new CoordinatorBench();
+
+  private ClientMessage.Read read() {
+    return new ClientMessage.Read(
+        1, List.of(Reading.Range.point(ROW)), Reading.Mode.STRICT, 1_000_000);
+  }
+
+  private static void assertDenied(String start, ClientMessage.Request request) {
+    Refused refused = Refused.of(1, Rights.refusal(ADA, request).orElseThrow(), 0, Timestamp.ZERO);
+    assertEquals(Code.INVALID_ARGUMENT, refused.code());
+    assertEquals(ErrorReason.PERMISSION_DENIED, refused.reason());
+    assertTrue(refused.message().matches("user ada may not " + start + ".*"), refused.message());
+  }
+
+  @Test
+  void sqlMatchesAMissingRight() {
+    String key = "0x" + HexFormat.of().formatHex(ROW.toByteArray());
+    assertDenied("read " + key, read());
+    assertDenied("write " + key, bench.request(bench.txn(), new Write.Delete(ROW)));
+    assertDenied("\\w+ ", new ClientMessage.ChangeAccess(1, "eve", List.of()));
+    assertDenied("\\w+ ", new ClientMessage.ChangeAccess(1, SqlSpace.GRANT_MOVE, List.of()));
+  }
+
+  @Test
+  void backupMatchesASnapshotThatIsTooOld() {
+    bench.from(new NodeId(1L << 40), read());
+    var asked = bench.takeOne(ParticipantMessage.ReadRequest.class);
+    bench.from(
+        new NodeId(1), new CoordinatorMessage.ReadTooOld(asked.shard(), asked.id(), bench.clock()));
+    Refused refused = bench.takeOne(Refused.class);
+    assertEquals(ErrorReason.SNAPSHOT_TOO_OLD, refused.reason());
+    assertTrue(refused.message().contains(" is gone: "), refused.message());
+  }
+
+  @Test
+  void clientsMatchAnUnconfirmedChange() {
+    Refused refused = Refused.unconfirmed(1, "slow");
+    assertEquals(Code.INVALID_ARGUMENT, refused.code());
+    assertTrue(
+        refused.message().startsWith("the directory has not confirmed the change: do it again"));
+  }
+
+  @Test
+  void schemaChangesMatchAReadOfTooManyKeys() {
+    var ranges = Collections.nCopies(Limits.TXN_KEYS_MAX + 1, Reading.Range.point(ROW));
+    bench.from(new NodeId(1L << 40), new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 1));
+    Refused refused = bench.takeOne(Refused.class);
+    assertEquals(ErrorReason.LIMIT_EXCEEDED, refused.reason());
+    assertTrue(refused.message().startsWith("the transaction "), refused.message());
+  }
+
+  @Test
+  void anAbsentOrUnknownReasonIsInferred() throws BadMessage {
+    for (long number : new long[] {0, 99, -1}) {
+      assertEquals(
+          ErrorReason.OUTCOME_UNKNOWN,
+          decoded("the directory has not confirmed the change", number));
+      assertEquals(ErrorReason.PERMISSION_DENIED, decoded("user ada may not read a", number));
+      assertEquals(
+          ErrorReason.UNAUTHENTICATED, decoded("this cluster has users: log in again", number));
+      assertEquals(ErrorReason.NOT_FOUND, decoded("there is no procedure 'f'", number));
+      assertEquals(
+          ErrorReason.LIMIT_EXCEEDED, decoded("the key has 5000 bytes, the limit is 4096", number));
+      assertEquals(ErrorReason.INVALID_ARGUMENT, decoded("the limit is -1", number));
+    }
+    assertEquals(ErrorReason.INVALID_ARGUMENT, decoded("user ada may not read a", 1));
+  }
+
+  private static ErrorReason decoded(String message, long reason) throws BadMessage {
+    var out = new WireWriter();
+    out.message(
+        8,
+        message,
+        (fields, text) -> {
+          fields.choice(2, Code.INVALID_ARGUMENT);
+          fields.text(3, text);
+          fields.number(6, reason);
+        });
+    return ((Refused) ClientCodec.decode(out.toByteArray())).reason();
+  }
+}

@@ -1,0 +1,32 @@
+package meridian.model;
+
+import java.util.Optional;
+
+/// Why a request is rejected: a reason for programs and a message for people.
+public record Complaint(ErrorReason reason, String message) {
+  public static Complaint invalid(String message) {
+    return new Complaint(ErrorReason.INVALID_ARGUMENT, message);
+  }
+
+  public static Complaint overLimit(String message) {
+    return new Complaint(ErrorReason.LIMIT_EXCEEDED, message);
+  }
+
+  /// What is wrong with a write, if anything.
+  public static Optional<Complaint> about(Write write) {
+    return Limits.complaintAbout(write)
+        .map(write.key().isEmpty() ? Complaint::invalid : Complaint::overLimit);
+  }
+
+  /// What is wrong with a range, if anything.
+  public static Optional<Complaint> about(KeyRange range) {
+    Optional<String> complaint = Limits.complaintAbout(range);
+    if (complaint.isEmpty()) {
+      return Optional.empty();
+    }
+    return Limits.complaintAboutBound(range.start())
+        .or(() -> range.end().flatMap(Limits::complaintAboutBound))
+        .map(Complaint::overLimit)
+        .or(() -> complaint.map(Complaint::invalid));
+  }
+}
