@@ -75,7 +75,7 @@ final class Privileges {
             case READ -> "SELECT";
             case WRITE -> "ALL";
           };
-      rows.add("(%s, '%s')".formatted(ChoreThreads.literal(object), privilege));
+      rows.add("(%s, '%s')".formatted(Upkeep.literal(object), privilege));
     }
     return "SELECT * FROM (VALUES %s) AS grants(name, privilege) WHERE privilege <> ''"
         .formatted(String.join(", ", rows));

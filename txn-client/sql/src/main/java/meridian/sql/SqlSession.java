@@ -36,7 +36,7 @@ public final class SqlSession implements AutoCloseable {
   private final UserTransaction transaction;
   private final SingleStatement single;
   private final OpenQuery openQuery;
-  private final ChoreThreads choreThreads;
+  private final Upkeep upkeep;
   private Cost cost = new Cost();
 
   /// Work with H2, which can be done again.
@@ -63,7 +63,7 @@ public final class SqlSession implements AutoCloseable {
     this.transaction = new UserTransaction(kv, engine, known);
     this.single = new SingleStatement(kv, engine, known, runner);
     this.openQuery = new OpenQuery(kv, engine, known);
-    this.choreThreads = new ChoreThreads(kv, engine);
+    this.upkeep = new Upkeep(kv, engine);
     try {
       engine.install(kv.read(ReadOptions.SESSION, Catalog::read));
     } catch (MeridianException unreachable) {
@@ -83,8 +83,8 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// What looks after tables without a transaction.
-  public ChoreThreads choreThreads() {
-    return choreThreads;
+  public Upkeep upkeep() {
+    return upkeep;
   }
 
   /// The definitions that there are now.
@@ -286,9 +286,9 @@ public final class SqlSession implements AutoCloseable {
     cost = new Cost();
     switch (plan.kind()) {
       case CHECK_TABLE -> {
-        return Optional.of(choreThreads.check(Words.tablesToCheck(plan.sql())));
+        return Optional.of(upkeep.check(Words.tablesToCheck(plan.sql())));
       }
-      case REINDEX -> choreThreads.reindex(plan.sql(), transaction.isOpen());
+      case REINDEX -> upkeep.reindex(plan.sql(), transaction.isOpen());
       case GRANT -> privileges().change(Grant.parse(plan.sql()));
       case SHOW_GRANTS -> {
         return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
@@ -303,7 +303,7 @@ public final class SqlSession implements AutoCloseable {
       }
       case RESTART_SEQUENCE -> {
         refresh();
-        choreThreads.restart(plan);
+        upkeep.restart(plan);
       }
       case BEGIN -> begin();
       case BEGIN_READ_ONLY -> transaction.beginReadOnly();

@@ -167,7 +167,7 @@ class DumpTest {
     var text = new StringWriter();
     var out = new PrintWriter(text);
     c.unwrap(SqlSession.class)
-        .choreThreads()
+        .upkeep()
         .withSnapshot((then, engine) -> what.write(new Dump(engine, then, out)));
     return text.toString();
   }

@@ -70,19 +70,19 @@ class OnlineChangeTest {
 
   private Connection connect() throws SQLException {
     Connection connection = local.connect();
-    choreThreads(connection).steps().setRows(4);
+    upkeep(connection).steps().setRows(4);
     return connection;
   }
 
-  private static ChoreThreads choreThreads(Connection connection) throws SQLException {
-    return connection.unwrap(SqlSession.class).choreThreads();
+  private static Upkeep upkeep(Connection connection) throws SQLException {
+    return connection.unwrap(SqlSession.class).upkeep();
   }
 
   /// Runs an action at the nth progress report of `c`.
   private AtomicBoolean atReport(int nth, Action action) throws SQLException {
     var reports = new AtomicInteger();
     var hasRun = new AtomicBoolean();
-    choreThreads(c)
+    upkeep(c)
         .steps()
         .onProgress(
             progress -> {
@@ -366,7 +366,7 @@ class OnlineChangeTest {
         "alter table t add constraint pair unique(price, u)",
         "create index by_price on t(price)");
     var writes = new AtomicInteger();
-    choreThreads(c)
+    upkeep(c)
         .steps()
         .onProgress(
             progress -> {
@@ -640,7 +640,7 @@ class OnlineChangeTest {
     assertTrue(schema().contains("-- unfinished: CREATE INDEX i ON t(u)"), schema());
     assertTrue(rows(other, "check table t").startsWith("i is not filled"));
     var rows = new AtomicLong();
-    choreThreads(c).steps().onProgress(progress -> rows.set(progress.rows()));
+    upkeep(c).steps().onProgress(progress -> rows.set(progress.rows()));
     each(c, "create index if not exists I on t(u)");
     assertEquals(8, rows.get());
     assertTrue(schema().contains("\nCREATE INDEX i ON t(u)"), schema());
@@ -672,7 +672,7 @@ class OnlineChangeTest {
     local.database().delete(entry(101));
     each(c, "insert into t(id, u) values (21, 101)");
     String reindex = "reindex index \"" + table().indexes().getLast().name() + "\";";
-    var error = assertThrows(SQLException.class, () -> choreThreads(c).reindex(reindex, false));
+    var error = assertThrows(SQLException.class, () -> upkeep(c).reindex(reindex, false));
     assertEquals("23505", error.getSQLState());
     assertEquals(before, schema());
   }

@@ -239,7 +239,7 @@ final class Commands {
   private void dump(Optional<String> name) throws SQLException {
     shell
         .session()
-        .choreThreads()
+        .upkeep()
         .withSnapshot(
             (then, definitions) -> {
               var dump = new Dump(definitions, then, shell.out());

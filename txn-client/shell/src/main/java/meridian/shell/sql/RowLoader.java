@@ -59,7 +59,7 @@ final class RowLoader {
     session.setBulkLoad(true);
     try (var insert = new BulkInsert(connection, table.name(), columns)) {
       insert(insert, pending, failures);
-      session.choreThreads().steps().advance("loading " + table.name(), loaded);
+      session.upkeep().steps().advance("loading " + table.name(), loaded);
     } finally {
       session.setBulkLoad(false);
       pending.clear();

@@ -76,7 +76,7 @@ final class SqlShell implements AutoCloseable {
     this.err = err;
     this.isTiming = isForPeople;
     this.progress = new ProgressLine(err, isForPeople, System::nanoTime);
-    session.choreThreads().steps().onProgress(progress::report);
+    session.upkeep().steps().onProgress(progress::report);
   }
 
   // --- texts ---

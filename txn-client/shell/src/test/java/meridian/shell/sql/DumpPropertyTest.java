@@ -111,7 +111,7 @@ class DumpPropertyTest {
       List<String> relations = fill(first.shell().connection(), new Random(seed));
       first.run(".output " + file + "\n.dump\n.output");
       // Its tables are large, then: their indexes and foreign keys are added in steps.
-      second.shell().session().choreThreads().steps().setRows(5);
+      second.shell().session().upkeep().steps().setRows(5);
       second.run(".read " + file + "\n.check");
       for (String name : relations) {
         assertEquals(rows(first, name), rows(second, name), name);

@@ -23,11 +23,11 @@ import meridian.sql.h2.Steps;
 import meridian.sql.h2.TableCheck;
 
 /// What is done to tables as a whole, of any size and outside of transactions.
-public final class ChoreThreads {
+public final class Upkeep {
   private final Database kv;
   private final Engine engine;
 
-  ChoreThreads(Database kv, Engine engine) {
+  Upkeep(Database kv, Engine engine) {
     this.kv = kv;
     this.engine = engine;
   }
