@@ -48,7 +48,7 @@ class GrowingClusterIT {
 
   private static final int BEGIN_WITH = 6;
   private static final long LOOK_MILLIS = 300;
-  private static final int UNAVAILABLE = 69;
+  private static final int REFUSED = 64;
   private static final int COMMITS_LEAST = 200;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -231,7 +231,7 @@ class GrowingClusterIT {
   }
 
   private static String refusal(String at, String... arguments) {
-    return run(UNAVAILABLE, at, arguments);
+    return run(REFUSED, at, arguments);
   }
 
   private static String run(int exitCode, String at, String... arguments) {

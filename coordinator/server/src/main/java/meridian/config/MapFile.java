@@ -116,8 +116,4 @@ public final class MapFile {
     }
     return new ShardId(Integer.parseInt(name.substring(1)));
   }
-
-  public static List<JsonObject> rows(JsonObject map, String key) {
-    return map.getJsonArray(key).stream().map(JsonObject.class::cast).toList();
-  }
 }

@@ -11,8 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// What this process takes of its machine, as Prometheus reads it, under the names that its client
-/// libraries give the same.
+/// Resource usage of the process, under the names that Prometheus client libraries use.
 final class ProcessMetrics {
   private static final Path STATUS = Path.of("/proc/self/status");
   private static final String RESIDENT = "VmRSS:";
@@ -20,35 +19,29 @@ final class ProcessMetrics {
 
   private ProcessMetrics() {}
 
-  /// A line for each. What this system does not tell is left out.
+  /// Omits metrics that the operating system does not provide.
   static String toText() {
     StringBuilder text = new StringBuilder();
-    resident().ifPresent(bytes -> line(text, "process_resident_memory_bytes", bytes));
+    resident().ifPresent(bytes -> text.append(MetricCatalog.RESIDENT_MEMORY.sample(bytes)));
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      line(text, "process_open_fds", unix.getOpenFileDescriptorCount());
-      line(text, "process_max_fds", unix.getMaxFileDescriptorCount());
+      text.append(MetricCatalog.OPEN_FILES.sample(unix.getOpenFileDescriptorCount()));
+      text.append(MetricCatalog.MAX_FILES.sample(unix.getMaxFileDescriptorCount()));
     }
-    line(text, "jvm_threads_current", ManagementFactory.getThreadMXBean().getThreadCount());
+    text.append(MetricCatalog.THREADS.sample(ManagementFactory.getThreadMXBean().getThreadCount()));
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    line(text, "jvm_memory_used_bytes{area=\"heap\"}", heap.getUsed());
-    line(text, "jvm_memory_max_bytes{area=\"heap\"}", heap.getMax());
+    text.append(MetricCatalog.HEAP_USED.sample("heap", heap.getUsed()));
+    text.append(MetricCatalog.HEAP_MAX.sample("heap", heap.getMax()));
     for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-      // What was left when the pool was last collected: near what lives, unlike what is used.
+      // Usage after the last collection approximates the live data.
       MemoryUsage left = pool.getCollectionUsage();
       if (pool.getType() == MemoryType.HEAP && left != null) {
-        String name = "jvm_memory_pool_collection_used_bytes{pool=\"" + pool.getName() + "\"}";
-        line(text, name, left.getUsed());
+        text.append(MetricCatalog.HEAP_LIVE.sample(pool.getName(), left.getUsed()));
       }
     }
     for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-      String name = "jvm_buffer_pool_used_bytes{pool=\"" + pool.getName() + "\"}";
-      line(text, name, pool.getMemoryUsed());
+      text.append(MetricCatalog.BUFFERS.sample(pool.getName(), pool.getMemoryUsed()));
     }
     return text.toString();
-  }
-
-  private static void line(StringBuilder text, String name, long value) {
-    text.append(name).append(' ').append(value).append('\n');
   }
 
   private static Optional<Long> resident() {

@@ -8,49 +8,59 @@ import java.net.UnknownHostException;
 import meridian.client.MeridianException;
 import meridian.config.BadConfig;
 import meridian.identity.Dismissal;
+import meridian.model.ErrorReason;
 import meridian.storage.StoreUnusable;
 
-/// What the numbers mean with which a server ends; those of sysexits.
+/// Exit codes. Those from 64 up follow sysexits.
 public final class ExitCode {
-  /// All went well, or it was told to stop.
+  /// Success, or a requested shutdown.
   public static final int OK = 0;
 
-  /// It was called wrongly.
+  /// A concurrent change aborted this one. The shells use the same code.
+  public static final int ABORTED = 2;
+
+  /// A change may or may not have taken effect. The shells use the same code.
+  public static final int OUTCOME_UNKNOWN = 3;
+
+  /// The arguments are invalid, or the cluster refused the request.
   public static final int USAGE = 64;
 
-  /// Something that it needs is not to be had: a port that another process has, a server to talk
-  /// to.
+  /// A port is in use, or a server is unreachable.
   public static final int UNAVAILABLE = 69;
 
-  /// It was wrong about itself, and stopped before harm was done.
+  /// An invariant failed and the node stopped.
   public static final int INTERNAL = 70;
 
-  /// The data directory cannot be made, is in use, or belongs to somebody else.
+  /// The data directory cannot be created, is in use, or belongs to another node.
   public static final int CANNOT_CREATE = 73;
 
   /// The disk or the network failed.
   public static final int IO = 74;
 
+  /// The snapshot has been garbage-collected. Backup uses the same code.
+  public static final int SNAPSHOT_TOO_OLD = 75;
+
+  /// The credentials are invalid, or the user lacks a right.
+  public static final int NO_PERMISSION = 77;
+
   /// The configuration is wrong.
   public static final int CONFIG = 78;
 
   /// For the help of commands.
-  public static final String HELP_OK = "0:it was told to stop";
+  public static final String HELP_OK = "0:shutdown on request";
 
-  public static final String HELP_USAGE = "64:it was called wrongly";
-  public static final String HELP_UNAVAILABLE = "69:a port is taken, or nobody answers";
+  public static final String HELP_USAGE = "64:invalid arguments";
+  public static final String HELP_UNAVAILABLE = "69:a port is in use, or a server is unreachable";
   public static final String HELP_INTERNAL =
-      "70:it was wrong about itself, and stopped before harm was done";
+      "70:internal error: an invariant failed and the node stopped";
   public static final String HELP_CANNOT_CREATE =
-      "73:the data directory cannot be made, is in use, or belongs to another node; or the server is retired";
+      "73:the data directory cannot be created, is in use, or belongs to another node; or the server is retired";
   public static final String HELP_IO = "74:the disk or the network failed";
   public static final String HELP_CONFIG = "78:the configuration is wrong";
 
   private ExitCode() {}
 
-  /// Says what has gone wrong.
-  ///
-  /// @return the number to end with
+  /// Prints the failure and returns its exit code.
   public static int report(Exception failure, PrintWriter err) {
     switch (failure) {
       case BadConfig bad -> bad.complaints().forEach(complaint -> say(complaint, err));
@@ -70,6 +80,18 @@ public final class ExitCode {
 
   private static void say(String what, PrintWriter err) {
     err.println("meridian: " + what);
+  }
+
+  /// The exit code of a command whose request failed.
+  public static int of(ErrorReason reason) {
+    return switch (reason) {
+      case INVALID_ARGUMENT, NOT_FOUND, LIMIT_EXCEEDED -> USAGE;
+      case UNAUTHENTICATED, PERMISSION_DENIED -> NO_PERMISSION;
+      case SNAPSHOT_TOO_OLD -> SNAPSHOT_TOO_OLD;
+      case CONFLICT -> ABORTED;
+      case RESOURCE_EXHAUSTED, UNAVAILABLE -> UNAVAILABLE;
+      case OUTCOME_UNKNOWN -> OUTCOME_UNKNOWN;
+    };
   }
 
   private static int of(Exception failure) {

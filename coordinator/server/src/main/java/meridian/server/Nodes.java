@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import meridian.config.NodeConfig;
 import meridian.host.HostedNode;
-import meridian.http.Health;
+import meridian.http.HttpApi;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 
@@ -19,7 +19,7 @@ public final class Nodes {
       Vertx vertx, NodeConfig config, Wan wan, List<Service> services, NodeDriver.Fatal fatal)
       throws IOException {
     HostedNode node = HostedNode.start(vertx, config, wan, services, fatal);
-    Health.answerOperators(vertx, node);
+    HttpApi.serveOnClientPort(vertx, node);
     return node;
   }
 }

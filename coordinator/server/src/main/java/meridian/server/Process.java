@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.config.NodeConfig;
 import meridian.host.HostedNode;
 import meridian.host.NodeView;
-import meridian.http.Health;
+import meridian.http.HttpApi;
 import meridian.identity.Dismissal;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
@@ -54,12 +54,12 @@ public final class Process {
     Wan wan = new Wan();
     config.delays().ifPresent(wan::emulate);
     HostedNode node;
-    Optional<Health> health;
+    Optional<HttpApi> health;
     try {
       node = Nodes.start(vertx, config, wan, List.of(), this::fatal);
       health =
           config.health().isPresent()
-              ? Optional.of(Health.start(vertx, config.health().get(), node))
+              ? Optional.of(HttpApi.start(vertx, config.health().get(), node))
               : Optional.empty();
     } catch (IOException | RuntimeException failure) {
       vertx.close();
@@ -112,7 +112,7 @@ public final class Process {
     }
   }
 
-  private void announce(HostedNode node, Optional<Health> health) {
+  private void announce(HostedNode node, Optional<HttpApi> health) {
     out.println(
         "meridian: "
             + config.title()

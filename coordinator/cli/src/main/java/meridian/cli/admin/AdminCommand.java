@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import meridian.http.Operations;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.Routes;
 import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,10 +17,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/// `meridian admin`: tells a running cluster what its operator wants.
+/// `meridian admin`: administers a running cluster.
 @Command(
     name = "admin",
-    description = "Tells a running cluster what its operator wants, and shows its shards.",
+    description = "Administers a running cluster.",
     mixinStandardHelpOptions = true,
     subcommands = {
       StatusCommand.class,
@@ -58,21 +60,21 @@ public final class AdminCommand implements Runnable {
   private String tls = "";
 
   /// By address. A command that waits asks many times, and each TLS handshake is slow.
-  private final Map<String, OperatorCall> calls = new ConcurrentHashMap<>();
+  private final Map<String, AdminClient> clients = new ConcurrentHashMap<>();
 
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what is wanted; `meridian admin --help` lists it");
+        spec.commandLine(), "missing subcommand: see `meridian admin --help`");
   }
 
   /// `meridian admin pin-leader`.
   @Command(
       name = "pin-leader",
       description = {
-        "Has a node lead a shard whatever its load, or lets the load decide again.",
-        "Replicas forget it when their processes end; `leaders: {pin: [s1=n2]}` in the cluster file"
-            + " lasts."
+        "Pins a shard's leader to a server, or removes the pin.",
+        "The pin is lost on restart. For a permanent pin, set `leaders: {pin: [s1=n2]}` in the"
+            + " cluster file."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -83,23 +85,23 @@ public final class AdminCommand implements Runnable {
               paramLabel = "HOST:PORT",
               description = "The health address of any node.")
           String at,
-      @Parameters(paramLabel = "SHARD", description = "Such as s1.") String shard,
-      @Parameters(paramLabel = "NODE", description = "Such as n2, or none.") String node)
+      @Parameters(paramLabel = "SHARD", description = "For example, s1.") String shard,
+      @Parameters(paramLabel = "NODE", description = "For example, n2, or none.") String node)
       throws InterruptedException {
-    return call(at)
-        .post(
-            "/leaders/" + shard + "?pin=" + node,
-            "",
-            said -> shard + ": " + said,
-            "--at wants HOST:PORT, a shard is s1 and a node n2: ");
+    return Failures.report(
+        spec,
+        () -> {
+          client(at).send(Routes.PIN_LEADER, new ClusterRequest.PinLeader(shard, node));
+          spec.commandLine().getOut().println(shard + ": request sent");
+        });
   }
 
   /// `meridian admin upgrade finish`.
   @Command(
       name = "upgrade",
       description = {
-        "Has a cluster use what only this release knows, once all servers run it.",
-        "Until then old and new servers run side by side, and an old one can take its folder back."
+        "Enables this release's features, once all servers run it.",
+        "Until then, old and new servers can run together, and you can downgrade."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -110,23 +112,26 @@ public final class AdminCommand implements Runnable {
               paramLabel = "HOST:PORT",
               description = "The health address of any server.")
           String at,
-      @Parameters(paramLabel = "finish", description = "There is no way back after that.")
-          String step)
+      @Parameters(paramLabel = "finish", description = "This step is irreversible.") String step)
       throws InterruptedException {
     if (!step.equals("finish")) {
-      throw new ParameterException(spec.commandLine(), "say: meridian admin upgrade finish");
+      throw new ParameterException(spec.commandLine(), "expected: meridian admin upgrade finish");
     }
-    return call(at)
-        .post("/upgrade/finish", "", said -> "the upgrade is " + said, "--at wants HOST:PORT: ");
+    return Failures.report(
+        spec,
+        () ->
+            spec.commandLine()
+                .getOut()
+                .println("the upgrade is " + client(at).send(Routes.FINISH_UPGRADE)));
   }
 
   /// `meridian admin hot-keys`.
   @Command(
       name = "hot-keys",
       description = {
-        "Lists the keys that transactions and programs waited for, or began again because of.",
-        "A line has about how often that was within the last two minutes, and the key. Each node knows"
-            + " of its own clients alone; name several, and they are added up."
+        "Lists the keys that caused transactions and programs to wait or retry.",
+        "Counts are approximate and cover the last two minutes. Each node counts only its own"
+            + " clients; specify several nodes for a total."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -139,35 +144,26 @@ public final class AdminCommand implements Runnable {
               description = "The health addresses of nodes.")
           List<String> at)
       throws InterruptedException {
+    return Failures.report(spec, () -> printHotKeys(at));
+  }
+
+  private void printHotKeys(List<String> at) throws AdminException, InterruptedException {
     Map<String, Long> times = new TreeMap<>();
     for (String node : at) {
-      int code =
-          call(node)
-              .get(
-                  Operations.HOT_KEYS,
-                  answer ->
-                      answer
-                          .lines()
-                          .filter(line -> !line.isBlank())
-                          .map(line -> line.split(" ", 2))
-                          .forEach(
-                              line -> times.merge(line[1], Long.parseLong(line[0]), Long::sum)));
-      if (code != ExitCode.OK) {
-        return code;
-      }
+      client(node)
+          .send(Routes.HOT_KEYS)
+          .forEach(hot -> times.merge(hot.key(), hot.times(), Long::sum));
     }
     PrintWriter out = spec.commandLine().getOut();
     times.entrySet().stream()
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
         .forEach(entry -> out.printf("%8d  %s%n", entry.getValue(), entry.getKey()));
     if (times.isEmpty()) {
-      out.println("nobody has waited for a key lately");
+      out.println("no recent key contention");
     }
-    return ExitCode.OK;
   }
 
-  /// @param at the health address of a node, which has TLS if it begins with `https://`
-  OperatorCall call(String at) {
-    return calls.computeIfAbsent(at, address -> OperatorCall.to(spec, address, tls));
+  AdminClient client(String at) {
+    return clients.computeIfAbsent(at, address -> AdminClient.of(address, tls));
   }
 }

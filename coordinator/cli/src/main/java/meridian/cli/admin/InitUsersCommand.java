@@ -1,10 +1,10 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import meridian.http.UserOperations;
+import meridian.admin.Routes;
+import meridian.admin.UserRequest;
 import meridian.login.Secrets;
 import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
@@ -12,13 +12,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `meridian init-users`: makes a cluster's first administrator.
+/// `meridian init-users`: creates a cluster's first administrator.
 @Command(
     name = "init-users",
     description = {
-      "Makes the administrator root, and closes a cluster to all but its users.",
+      "Creates the administrator root and enables authentication.",
       "",
-      "It prints root's new password, unless a file has one:",
+      "Prints a generated password, unless --password-file supplies one:",
       "",
       "  export MERIDIAN_USER=root",
       "  export MERIDIAN_PASSWORD=$(meridian init-users --at localhost:8101)"
@@ -50,17 +50,18 @@ public final class InitUsersCommand implements Callable<Integer> {
     String password =
         file.map(from -> UserCommand.readPassword(spec, from)).orElseGet(Secrets::draw);
     int code =
-        OperatorCall.to(spec, at, tls)
-            .post(
-                "/users/root/init",
-                JsonObject.of(UserOperations.PASSWORD, password).encode(),
-                said -> file.isPresent() ? said : password,
-                "--at wants HOST:PORT: ");
-    if (code == ExitCode.UNAVAILABLE && file.isEmpty()) {
-      // Only the answer may be lost, and then nobody else knows the password.
-      spec.commandLine()
-          .getErr()
-          .println("if root was made after all, its password is " + password);
+        Failures.report(
+            spec,
+            () -> {
+              try (AdminClient client = AdminClient.of(at, tls)) {
+                String answer =
+                    client.send(Routes.INIT_USERS, new UserRequest.Password("root", password));
+                spec.commandLine().getOut().println(file.isPresent() ? answer : password);
+              }
+            });
+    if (code == ExitCode.OUTCOME_UNKNOWN && file.isEmpty()) {
+      // This process has the only copy of the password.
+      spec.commandLine().getErr().println("if root was created, its password is " + password);
     }
     return code;
   }

@@ -1,208 +1,73 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.admin.AdminException;
+import meridian.admin.AutomationSettings;
+import meridian.admin.ClusterEvent;
+import meridian.admin.MapView;
+import meridian.admin.RecordJson;
+import meridian.admin.Request;
+import meridian.admin.Routes;
 import meridian.config.Contents;
 import meridian.config.Section;
 import meridian.directory.Automation;
-import meridian.directory.MapRows;
-import meridian.http.MapOperations;
 import meridian.server.ExitCode;
 import meridian.storage.cells.StoredBytes;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
-/// The commands of `meridian admin` that show nodes, shards and what has happened to them, and say
-/// what a cluster does by itself. [ReplicaCommands] move replicas.
+/// The commands that list servers, shards and events, and configure automation.
 final class MapCommands {
-  private static final String AT = "Any server: its health address, or where clients connect.";
-
   private MapCommands() {}
-
-  /// What they have in common.
-  abstract static class Base implements Callable<Integer> {
-    @Spec CommandSpec spec;
-    @ParentCommand AdminCommand admin = new AdminCommand();
-
-    @Option(names = "--at", required = true, paramLabel = "HOST:PORT", description = AT)
-    String at = "";
-
-    @Option(names = "--format", paramLabel = "table|json|csv", description = "table, if not said.")
-    private String format = "table";
-
-    /// @throws IOException if the server says no, or nothing
-    JsonObject map() throws IOException, InterruptedException {
-      return new JsonObject(admin.call(at).fetch(MapOperations.MAP));
-    }
-
-    @Override
-    public final Integer call() throws InterruptedException {
-      try {
-        if (!List.of("table", "json", "csv").contains(format)) {
-          throw new IllegalArgumentException("--format wants table, json or csv");
-        }
-        return run();
-      } catch (IllegalArgumentException wrong) {
-        throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
-      } catch (IOException refused) {
-        String why = String.valueOf(refused.getMessage()).strip();
-        spec.commandLine()
-            .getErr()
-            .println("error: " + (why.isEmpty() ? "nobody answers at " + at : why));
-        return ExitCode.UNAVAILABLE;
-      }
-    }
-
-    abstract int run() throws IOException, InterruptedException;
-
-    /// What the map says of a shard, if it has it.
-    Optional<JsonObject> shard(String name) throws IOException, InterruptedException {
-      return rows(map(), "shards").stream()
-          .filter(any -> any.getString("shard").equals(name))
-          .findFirst();
-    }
-
-    /// Prints a result that is one sentence.
-    void say(String result) {
-      show(JsonObject.of("result", result).encode(), List.of(List.of(result)));
-    }
-
-    /// Whether JSON is wanted, and not a table.
-    boolean isJson() {
-      return format.equals("json");
-    }
-
-    boolean isCsv() {
-      return format.equals("csv");
-    }
-
-    /// Prints a result in the format that is wanted.
-    ///
-    /// @param table its first row has the titles
-    void show(String json, List<List<String>> table) {
-      PrintWriter out = spec.commandLine().getOut();
-      switch (format) {
-        case "json" -> out.println(json);
-        case "csv" ->
-            table.forEach(
-                row ->
-                    out.println(
-                        row.stream().map(MapCommands::cell).collect(Collectors.joining(","))));
-        default -> print(table, out);
-      }
-      out.flush();
-    }
-  }
-
-  /// One that shows something.
-  abstract static class Listing extends Base {
-
-    /// A table whose first row has the titles.
-    abstract List<List<String>> table(JsonObject map);
-
-    abstract String key();
-
-    @Override
-    int run() throws IOException, InterruptedException {
-      JsonObject map = map();
-      show(map.getJsonArray(key()).encodePrettily(), table(map));
-      return ExitCode.OK;
-    }
-  }
-
-  /// In quotes, and nothing that a spreadsheet would take for a formula.
-  private static String cell(String text) {
-    return '"' + (text.matches("(?s)[-=+@].*") ? "'" : "") + text.replace("\"", "\"\"") + '"';
-  }
 
   private static String bytes(long count) {
     return Contents.amount(new StoredBytes.Amount(count, true));
   }
 
-  private static JsonObject copies(JsonObject shard) {
-    return shard.getJsonObject("copies", new JsonObject());
-  }
-
-  private static void print(List<List<String>> rows, PrintWriter out) {
-    int columns = rows.isEmpty() ? 0 : rows.getFirst().size();
-    int[] widths =
-        IntStream.range(0, columns)
-            .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
-            .toArray();
-    for (List<String> row : rows) {
-      out.println(
-          IntStream.range(0, columns)
-              .mapToObj(i -> row.get(i) + " ".repeat(widths[i] - row.get(i).length()))
-              .collect(Collectors.joining("  "))
-              .stripTrailing());
-    }
-  }
-
-  static List<JsonObject> rows(JsonObject map, String key) {
-    return map.getJsonArray(key).stream().map(JsonObject.class::cast).toList();
-  }
-
-  static String names(JsonObject shard) {
-    return shard.getJsonArray("members").stream()
-        .map(String::valueOf)
-        .collect(Collectors.joining(" "));
-  }
-
   @Command(
       name = "nodes",
-      description =
-          "Lists the servers of a cluster: where they are, and how many replicas they have.",
+      description = "Lists servers with their regions, states and replica counts.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Nodes extends Listing {
+  static final class Nodes extends ClusterCommand {
     @Override
-    String key() {
-      return "nodes";
+    void run() throws AdminException, InterruptedException {
+      MapView map = map();
+      show(RecordJson.pretty(map.nodes()), table(map));
     }
 
-    @Override
-    List<List<String>> table(JsonObject map) {
+    static List<List<String>> table(MapView map) {
       List<List<String>> table = new ArrayList<>();
       table.add(List.of("node", "region", "address", "state", "replicas", "bytes", "copies"));
-      for (JsonObject node : rows(map, key())) {
-        String state = node.getString("state");
-        String name = node.getString("node");
+      for (MapView.Node node : map.nodes()) {
+        String state = node.state();
+        String name = node.node();
         long held =
-            rows(map, "shards").stream()
-                .filter(shard -> shard.getJsonArray("members").contains(name))
-                .mapToLong(shard -> shard.getLong("bytes", 0L))
+            map.shards().stream()
+                .filter(shard -> shard.members().contains(name))
+                .mapToLong(shard -> shard.bytes().orElse(0L))
                 .sum();
         String copying =
-            rows(map, "shards").stream()
-                .filter(shard -> copies(shard).containsKey(name))
+            map.shards().stream()
+                .filter(shard -> shard.copying().containsKey(name))
                 .map(
                     shard ->
-                        "%s: %d entries to go"
-                            .formatted(shard.getString("shard"), copies(shard).getLong(name)))
+                        "%s: %d entries to go".formatted(shard.shard(), shard.copying().get(name)))
                 .collect(Collectors.joining(", "));
-        boolean isIn = state.equals("in");
+        boolean isIn = node.isInService();
         table.add(
             List.of(
-                node.getString("node"),
-                node.getString("region"),
-                node.getString("host") + ":" + node.getInteger("port"),
-                isIn ? (node.getBoolean("up") ? "up" : "does not answer") : state,
-                String.valueOf(node.getLong("replicas")),
+                node.node(),
+                node.region(),
+                node.host() + ":" + node.port(),
+                isIn ? (node.up() ? "up" : "does not answer") : state,
+                String.valueOf(node.replicas()),
                 bytes(held),
                 copying));
       }
@@ -212,37 +77,33 @@ final class MapCommands {
 
   @Command(
       name = "shards",
-      description =
-          "Lists the shards of a cluster: which keys they have, and where their replicas are.",
+      description = "Lists shards with their key ranges, replicas and leaders.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Shards extends Listing {
+  static final class Shards extends ClusterCommand {
     @Override
-    String key() {
-      return "shards";
+    void run() throws AdminException, InterruptedException {
+      MapView map = map();
+      show(RecordJson.pretty(map.shards()), table(map));
     }
 
-    @Override
-    List<List<String>> table(JsonObject map) {
+    static List<List<String>> table(MapView map) {
       List<List<String>> table = new ArrayList<>();
       table.add(List.of("shard", "keys", "replicas", "leader", "bytes", "requests/s", "now"));
-      for (JsonObject shard : rows(map, key())) {
-        boolean isReported = shard.containsKey("leader");
-        Stream<String> copying =
-            copies(shard).fieldNames().stream().map(copy -> copy + " copies it");
+      for (MapView.Shard shard : map.shards()) {
+        Stream<String> copying = shard.copying().keySet().stream().map(copy -> copy + " copies it");
         String now =
             Stream.concat(
-                    copying,
-                    Stream.of("cession", "unmet").filter(shard::containsKey).map(shard::getString))
+                    copying, Stream.concat(shard.migration().stream(), shard.unmet().stream()))
                 .collect(Collectors.joining("; "));
         table.add(
             List.of(
-                shard.getString("shard"),
-                shard.getString("keys"),
-                names(shard),
-                shard.getString("leader", ""),
-                isReported ? bytes(shard.getLong("bytes")) : "",
-                isReported ? shard.getLong("load").toString() : "",
+                shard.shard(),
+                shard.keys(),
+                String.join(" ", shard.members()),
+                shard.leader().orElse(""),
+                shard.bytes().map(MapCommands::bytes).orElse(""),
+                shard.load().map(String::valueOf).orElse(""),
                 now));
       }
       return table;
@@ -251,76 +112,72 @@ final class MapCommands {
 
   @Command(
       name = "events",
-      description = "Lists what was done to servers and shards within a month, the newest first.",
+      description = "Lists the last month's server and shard events, newest first.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Events extends Base {
+  static final class Events extends ClusterCommand {
 
     @Override
-    int run() throws IOException, InterruptedException {
-      JsonArray events = new JsonArray(admin.call(at).fetch(MapOperations.EVENTS));
+    void run() throws AdminException, InterruptedException {
+      List<ClusterEvent> events = send(Routes.EVENTS, new Request.None());
       List<List<String>> table = new ArrayList<>(List.of(List.of("at", "what")));
-      events.stream()
-          .map(JsonObject.class::cast)
-          .forEach(event -> table.add(List.of(event.getString("at"), event.getString("what"))));
-      show(events.encodePrettily(), isCsv() ? table : table.subList(1, table.size()));
-      return ExitCode.OK;
+      events.forEach(event -> table.add(List.of(event.at(), event.what())));
+      show(RecordJson.pretty(events), isCsv() ? table : table.subList(1, table.size()));
     }
   }
 
   @Command(
       name = "auto",
       description = {
-        "Says what a cluster does to its shards and replicas by itself, or shows it.",
+        "Shows or configures automatic splitting, merging, balancing and replacement.",
         "",
         "  meridian admin auto --split 512MiB --replace-after 10m --balance on --at localhost:8101",
         "",
-        "Each takes `off`."
+        "Each option accepts `off`."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Auto extends Base {
+  static final class Auto extends ClusterCommand {
     private static final String OFF = "off";
     private static final String ON = "on";
 
     @Option(
         names = "--replace-after",
         paramLabel = "10m|off",
-        description = "A server that is silent for so long loses its replicas to others.")
+        description = "Move the replicas of a server that is unreachable for this long.")
     private Optional<String> replaceAfter = Optional.empty();
 
     @Option(
         names = "--balance",
         paramLabel = "on|off",
         description =
-            "Move replicas to servers of the same region that have less to bear, and to"
-                + " regions that lack one.")
+            "Move replicas to less loaded servers in their region, and to regions that lack one.")
     private Optional<String> balance = Optional.empty();
 
     @Option(
         names = "--split",
         paramLabel = "512MiB|off",
-        description = "Split a shard with more bytes of keys and values.")
+        description = "Split a shard whose keys and values exceed this size.")
     private Optional<String> split = Optional.empty();
 
     @Option(
         names = "--split-load",
         paramLabel = "2500|off",
-        description = "Split a shard with more requests a second.")
+        description = "Split a shard above this many requests per second.")
     private Optional<String> splitLoad = Optional.empty();
 
     @Option(
         names = "--merge-after",
         paramLabel = "10m|off",
-        description = "Undo such a split once both halves have been small and idle for so long.")
+        description = "Undo such a split once both halves have been small and idle for this long.")
     private Optional<String> mergeAfter = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Say what would be done, and do nothing.")
+    @Option(names = "--dry-run", description = DRY_RUN)
     private boolean isDry;
 
     @Override
-    int run() throws IOException, InterruptedException {
-      Automation before = MapRows.automation(map().getJsonObject("automation"));
+    void run() throws AdminException, InterruptedException {
+      Automation before = map().automation().toAutomation();
       Automation after =
           new Automation(
               replaceAfter.map(Auto::duration).orElse(before.replaceAfter()),
@@ -330,16 +187,12 @@ final class MapCommands {
                   .orElse(before.splitBytes()),
               splitLoad.map(Auto::load).orElse(before.splitLoad()),
               mergeAfter.map(Auto::duration).orElse(before.mergeAfter()));
-      JsonObject json = MapRows.encode(after);
+      AutomationSettings settings = AutomationSettings.of(after);
       if (!after.equals(before) && !isDry) {
-        String query =
-            json.stream()
-                .map(field -> field.getKey() + "=" + field.getValue())
-                .collect(Collectors.joining("&"));
-        var _ = admin.call(at).send(MapOperations.AUTOMATION + "?" + query);
+        send(Routes.AUTOMATION, settings);
       }
       show(
-          json.encodePrettily(),
+          RecordJson.pretty(settings),
           List.of(
               List.of("replace-after", shown(after.replaceAfter())),
               List.of("balance", after.balances() ? ON : OFF),
@@ -348,7 +201,6 @@ final class MapCommands {
               List.of(
                   "split-load", after.splitLoad() == 0 ? OFF : String.valueOf(after.splitLoad())),
               List.of("merge-after", shown(after.mergeAfter()))));
-      return ExitCode.OK;
     }
 
     private static String shown(Duration duration) {
@@ -358,7 +210,7 @@ final class MapCommands {
     private static long load(String text) {
       if (!text.equals(OFF) && !text.matches("\\d{1,9}")) {
         throw new IllegalArgumentException(
-            "--split-load wants requests a second or off, not '" + text + "'");
+            "--split-load expects requests per second or off, not '" + text + "'");
       }
       return text.equals(OFF) ? 0 : Long.parseLong(text);
     }
@@ -371,7 +223,7 @@ final class MapCommands {
 
     private static boolean isOn(String text) {
       if (!text.equals(ON) && !text.equals(OFF)) {
-        throw new IllegalArgumentException("--balance wants on or off, not '" + text + "'");
+        throw new IllegalArgumentException("--balance expects on or off, not '" + text + "'");
       }
       return text.equals(ON);
     }

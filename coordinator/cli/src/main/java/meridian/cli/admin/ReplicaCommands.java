@@ -1,146 +1,127 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.MapView;
+import meridian.admin.MemberOrder;
+import meridian.admin.RecordJson;
+import meridian.admin.Routes;
 import meridian.config.MapFile;
 import meridian.directory.ClusterMap.State;
-import meridian.http.MapOperations;
+import meridian.model.ErrorReason;
 import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands of `meridian admin` that say who has a replica of what. Each can be given again: it
-/// goes on from what there is.
+/// The commands that move replicas. Each is safe to repeat, and resumes from the current state.
 final class ReplicaCommands {
   private ReplicaCommands() {}
 
-  /// One that has groups change their members, one after the other.
-  abstract static class Change extends MapCommands.Base {
-    private static final long LOOK_MILLIS = 500;
+  /// A command that changes the members of shards, one shard at a time.
+  abstract static class Change extends ClusterCommand {
+    private static final long POLL_MILLIS = 500;
 
-    /// A leader that has just been elected has not heard of it.
-    private static final int LOOKS_PER_ORDER = 4;
+    /// Orders are repeated because a new leader does not know them.
+    private static final int POLLS_PER_ORDER = 4;
 
-    private static final int LOOKS_PER_LINE = 20;
+    private static final int POLLS_PER_LINE = 20;
 
-    @Option(names = "--dry-run", description = "Say what would be done, and do nothing.")
+    @Option(names = "--dry-run", description = DRY_RUN)
     private boolean isDry;
 
-    @Option(names = "--no-wait", description = "Ask for it once, and do not wait until it is done.")
-    private boolean isHurried;
+    @Option(
+        names = "--no-wait",
+        description = "Send the request once and do not wait for completion.")
+    private boolean skipsWait;
 
-    /// What is to be planned, as a query.
-    abstract String wanted();
+    /// The request for the plan.
+    abstract ClusterRequest.Plan plan();
 
-    /// Before the first group changes.
-    void begin() throws IOException, InterruptedException {}
+    /// Runs before the first order.
+    void begin() throws AdminException, InterruptedException {}
 
     /// Runs before each order is sent.
     ///
-    /// @throws IOException if another command has undone the change
-    void checkStillWanted() throws IOException, InterruptedException {}
+    /// @throws AdminException if another command has undone the change
+    void checkStillWanted() throws AdminException, InterruptedException {}
 
     @Override
-    int run() throws IOException, InterruptedException {
+    void run() throws AdminException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
-      JsonArray orders = new JsonArray(admin.call(at).send(MapOperations.PLAN + "?" + wanted()));
+      List<MemberOrder> orders = send(Routes.PLAN, plan());
       boolean isJson = isJson();
-      for (Object each : orders) {
-        JsonObject order = (JsonObject) each;
+      for (MemberOrder order : orders) {
         if (!isJson) {
           out.println(
-              order.getString("shard") + " is to have its replicas on " + MapCommands.names(order));
+              order.shard() + " will have replicas on " + String.join(" ", order.members()));
         }
       }
       if (isDry) {
         if (isJson) {
-          out.println(orders.encodePrettily());
+          out.println(RecordJson.pretty(orders));
         }
-        return ExitCode.OK;
+        return;
       }
       begin();
-      for (Object each : orders) {
-        JsonObject order = (JsonObject) each;
+      for (MemberOrder order : orders) {
         change(order);
-        if (!isHurried && !isJson) {
-          out.println(order.getString("shard") + " has them");
+        if (!skipsWait && !isJson) {
+          out.println(order.shard() + ": done");
         }
         out.flush();
       }
       if (isJson) {
-        out.println(orders.encodePrettily());
+        out.println(RecordJson.pretty(orders));
       } else if (orders.isEmpty()) {
         out.println("there is nothing to do");
       }
-      return ExitCode.OK;
     }
 
-    private void change(JsonObject order) throws IOException, InterruptedException {
-      String members =
-          order.getJsonArray("members").stream()
-              .map(String::valueOf)
-              .collect(Collectors.joining(","));
-      String path =
-          "%s?shard=%s&present=%d&members=%s"
-              .formatted(
-                  MapOperations.MEMBERS,
-                  order.getString("shard"),
-                  order.getInteger("present"),
-                  members);
-      for (int look = 0; isHurried ? look == 0 : !isDone(order); look++) {
-        if (look % LOOKS_PER_ORDER == 0) {
+    private void change(MemberOrder order) throws AdminException, InterruptedException {
+      for (int poll = 0; skipsWait ? poll == 0 : !isDone(order); poll++) {
+        if (poll % POLLS_PER_ORDER == 0) {
           checkStillWanted();
-          var _ = admin.call(at).send(look == 0 ? path + "&first" : path);
+          send(Routes.MEMBERS, order.request(poll == 0));
         }
-        if (look > 0 && look % LOOKS_PER_LINE == 0) {
-          // Not among the results: a script may read those.
+        if (poll > 0 && poll % POLLS_PER_LINE == 0) {
+          // Progress goes to standard error, because scripts read the output.
           spec.commandLine()
               .getErr()
-              .println(
-                  "%s: copying for %d s"
-                      .formatted(order.getString("shard"), look * LOOK_MILLIS / 1_000));
+              .println("%s: copying for %d s".formatted(order.shard(), poll * POLL_MILLIS / 1_000));
         }
-        Thread.sleep(isHurried ? 0 : LOOK_MILLIS);
+        Thread.sleep(skipsWait ? 0 : POLL_MILLIS);
       }
     }
 
-    /// @throws IOException if somebody else has changed it meanwhile
-    private boolean isDone(JsonObject order) throws IOException, InterruptedException {
-      Optional<JsonObject> found = shard(order.getString("shard"));
+    /// @throws AdminException if another operation has changed it meanwhile
+    private boolean isDone(MemberOrder order) throws AdminException, InterruptedException {
+      Optional<MapView.Shard> found = map().shard(order.shard());
       if (found.isEmpty()) {
         return true; // It has been dissolved.
       }
-      JsonObject shard = found.get();
-      boolean isChanged = shard.getInteger("configuration") > order.getInteger("present");
-      if (isChanged && !shard.getJsonArray("members").equals(order.getJsonArray("members"))) {
-        throw new IOException(
-            "somebody else has moved %s: its replicas are on %s now; look again"
-                .formatted(order.getString("shard"), MapCommands.names(shard)));
+      MapView.Shard shard = found.get();
+      boolean isChanged = shard.configuration() > order.present();
+      if (isChanged && !shard.members().equals(order.members())) {
+        throw new AdminException(
+            ErrorReason.CONFLICT,
+            "another operation has moved %s: its replicas are on %s now"
+                .formatted(order.shard(), String.join(" ", shard.members())));
       }
       return isChanged;
     }
-
-    void state(String node, String state) throws IOException, InterruptedException {
-      var _ =
-          admin.call(at).send("%s?node=%s&state=%s".formatted(MapOperations.STATE, node, state));
-    }
   }
 
-  /// One that says what is to become of a server.
-  abstract static class SetState extends MapCommands.Base {
+  /// A command that sets the state of a server.
+  abstract static class SetState extends ClusterCommand {
     private final State state;
 
-    @Parameters(paramLabel = "NODE", description = "Such as n2.")
+    @Parameters(paramLabel = "NODE", description = "For example, n2.")
     private String node = "";
 
     SetState(State state) {
@@ -148,65 +129,65 @@ final class ReplicaCommands {
     }
 
     @Override
-    int run() throws IOException, InterruptedException {
-      String path = "%s?node=%s&state=%s".formatted(MapOperations.STATE, MapFile.node(node), state);
-      say(admin.call(at).send(path).strip());
-      return ExitCode.OK;
+    void run() throws AdminException, InterruptedException {
+      say(
+          send(
+              Routes.STATE,
+              new ClusterRequest.NodeState(MapFile.node(node).toString(), state.name())));
     }
   }
 
   @Command(
       name = "move",
       description = {
-        "Moves a replica of a shard from one server to another, while clients work on.",
+        "Moves a replica of a shard from one server to another, online.",
         "",
         "  meridian admin move s3 n2 n4 --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Move extends Change {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "Such as s3.")
+    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
-    @Parameters(index = "1", paramLabel = "FROM", description = "The server that has it.")
+    @Parameters(index = "1", paramLabel = "FROM", description = "The source server.")
     private String from = "";
 
-    @Parameters(index = "2", paramLabel = "TO", description = "The server that is to get it.")
+    @Parameters(index = "2", paramLabel = "TO", description = "The target server.")
     private String to = "";
 
     @Override
-    String wanted() {
-      return "do=move&shard=%s&from=%s&to=%s"
-          .formatted(MapFile.shard(shard), MapFile.node(from), MapFile.node(to));
+    ClusterRequest.Plan plan() {
+      return ClusterRequest.Plan.move(MapFile.shard(shard), MapFile.node(from), MapFile.node(to));
     }
   }
 
   @Command(
       name = "replace",
       description = {
-        "Gives another server all replicas of one that is dead, or is to go.",
-        "If a dead one comes back later, it erases what it had."
+        "Moves all replicas of a failed or departing server to another.",
+        "If the failed server returns, it erases its replicas."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Replace extends Change {
-    @Parameters(index = "0", paramLabel = "GONE", description = "Such as n3.")
+    @Parameters(index = "0", paramLabel = "GONE", description = "For example, n3.")
     private String gone = "";
 
-    @Parameters(index = "1", paramLabel = "BY", description = "Such as n5.")
+    @Parameters(index = "1", paramLabel = "BY", description = "For example, n5.")
     private String by = "";
 
     @Override
-    String wanted() {
-      return "do=replace&from=%s&to=%s".formatted(MapFile.node(gone), MapFile.node(by));
+    ClusterRequest.Plan plan() {
+      return ClusterRequest.Plan.replace(MapFile.node(gone), MapFile.node(by));
     }
   }
 
   @Command(
       name = "drain",
       description = {
-        "Moves all replicas of a server to others, each to where there are fewest.",
-        "It gets no more from then on. `retire` ends it, and `undrain` takes it back.",
+        "Moves all replicas of a server to the servers with the fewest replicas.",
+        "The server receives no new replicas. Finish with `retire`, or revert with `undrain`.",
         "",
         "  meridian admin drain n2 --at localhost:8101",
         "  meridian admin drain --region belgium --at localhost:8101"
@@ -214,7 +195,7 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Drain extends Change {
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "Such as n2.")
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "For example, n2.")
     private Optional<String> node = Optional.empty();
 
     @Option(names = "--region", paramLabel = "NAME", description = "All servers of a region.")
@@ -224,46 +205,47 @@ final class ReplicaCommands {
     private final Set<String> seenDraining = new HashSet<>();
 
     @Override
-    String wanted() {
+    ClusterRequest.Plan plan() {
       if (node.isPresent() == region.isPresent()) {
-        throw new IllegalArgumentException("want a server, such as n2, or --region");
+        throw new IllegalArgumentException("expected a server, such as n2, or --region");
       }
       return node.isPresent()
-          ? "do=drain&from=" + MapFile.node(node.get())
-          : "do=drain-region&region="
-              + URLEncoder.encode(region.orElseThrow(), StandardCharsets.UTF_8);
+          ? ClusterRequest.Plan.drain(MapFile.node(node.get()))
+          : ClusterRequest.Plan.drainRegion(region.orElseThrow());
     }
 
     @Override
-    void begin() throws IOException, InterruptedException {
-      for (JsonObject server : servers()) {
-        if (server.getString("state").equals("in")) {
-          state(server.getString("node"), "DRAINING");
+    void begin() throws AdminException, InterruptedException {
+      seenDraining.clear();
+      for (MapView.Node server : servers()) {
+        if (server.isInService()) {
+          send(Routes.STATE, new ClusterRequest.NodeState(server.node(), State.DRAINING.name()));
         }
       }
     }
 
     @Override
-    void checkStillWanted() throws IOException, InterruptedException {
-      for (JsonObject server : servers()) {
-        String name = server.getString("node");
-        if (!server.getString("state").equals("in")) {
+    void checkStillWanted() throws AdminException, InterruptedException {
+      for (MapView.Node server : servers()) {
+        String name = server.node();
+        if (!server.isInService()) {
           seenDraining.add(name);
         } else if (seenDraining.contains(name)) {
-          throw new IOException(
+          throw new AdminException(
+              ErrorReason.CONFLICT,
               "the drain of %s was undone: a move that has begun may still finish".formatted(name));
         }
       }
     }
 
-    private List<JsonObject> servers() throws IOException, InterruptedException {
-      return MapCommands.rows(map(), "nodes").stream().filter(this::isSelected).toList();
+    private List<MapView.Node> servers() throws AdminException, InterruptedException {
+      return map().nodes().stream().filter(this::isSelected).toList();
     }
 
-    private boolean isSelected(JsonObject server) {
+    private boolean isSelected(MapView.Node server) {
       return node.isPresent()
-          ? MapFile.node(server.getString("node")).equals(MapFile.node(node.get()))
-          : server.getString("region").equals(region.orElseThrow());
+          ? MapFile.node(server.node()).equals(MapFile.node(node.get()))
+          : server.region().equals(region.orElseThrow());
     }
   }
 
@@ -286,58 +268,48 @@ final class ReplicaCommands {
   @Command(
       name = "cancel",
       description = {
-        "Has a shard stay where it is: whoever copies it, and is no member yet, erases his copy.",
+        "Cancels a replica move. The target server erases its incomplete copy.",
         "",
         "  meridian admin cancel s3 --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Cancel extends MapCommands.Base {
-    @Parameters(paramLabel = "SHARD", description = "Such as s3.")
+  static final class Cancel extends ClusterCommand {
+    @Parameters(paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
     @Override
-    int run() throws IOException, InterruptedException {
+    void run() throws AdminException, InterruptedException {
       String name = MapFile.shard(shard).toString();
-      JsonObject now =
-          shard(name).orElseThrow(() -> new IllegalArgumentException("there is no " + name));
-      var _ =
-          admin
-              .call(at)
-              .send(
-                  "%s?first&shard=%s&present=%d&members=%s"
-                      .formatted(
-                          MapOperations.MEMBERS,
-                          name,
-                          now.getInteger("configuration"),
-                          MapCommands.names(now).replace(' ', ',')));
-      say(name + " stays on " + MapCommands.names(now));
-      return ExitCode.OK;
+      MapView.Shard now =
+          map().shard(name).orElseThrow(() -> new IllegalArgumentException("there is no " + name));
+      send(Routes.MEMBERS, new MemberOrder(name, now.configuration(), now.members()).request(true));
+      say(name + " stays on " + String.join(" ", now.members()));
     }
   }
 
   @Command(
       name = "replicas",
-      description = "Says how many replicas a shard has: an odd number, such as 5.",
+      description = "Sets a shard's replica count: an odd number, such as 5.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Replicas extends Change {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "Such as s3.")
+    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
     @Parameters(index = "1", paramLabel = "COUNT")
     private int count;
 
     @Override
-    String wanted() {
-      return "do=replicas&shard=%s&count=%d".formatted(MapFile.shard(shard), count);
+    ClusterRequest.Plan plan() {
+      return ClusterRequest.Plan.replicas(MapFile.shard(shard), count);
     }
   }
 
   @Command(
       name = "retire",
       description = {
-        "Says that a server without replicas has gone for good.",
+        "Permanently removes a server that has no replicas.",
         "Stop its process, too. Its number is never used again."
       },
       mixinStandardHelpOptions = true,

@@ -1,16 +1,16 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.rights.Right;
+import meridian.admin.RecordJson;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.admin.UserRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,8 +19,8 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/// What `meridian admin user`, `role` and `token` share.
-abstract class RightsCommand implements Runnable {
+/// The base of `meridian admin user`, `role` and `token`.
+abstract class RightsCommand<E> implements Runnable {
   /// The rights that a command gives.
   static final class GrantOptions {
     @Option(names = "--read", paramLabel = "PREFIX", description = "May read these keys.")
@@ -32,14 +32,11 @@ abstract class RightsCommand implements Runnable {
     @Option(
         names = "--admin-of",
         paramLabel = "PREFIX",
-        description = "May read and write these, and give or take others' rights to them.")
+        description = "May read and write these, and grant or revoke rights to them.")
     private List<String> adminOf = new ArrayList<>();
 
-    JsonObject toJson() {
-      return new JsonObject()
-          .put(Right.READ.label(), new JsonArray(read))
-          .put(Right.WRITE.label(), new JsonArray(write))
-          .put(Right.ADMIN.label(), new JsonArray(adminOf));
+    UserRequest.Allow request(String name, List<String> roles) {
+      return new UserRequest.Allow(name, read, write, adminOf, roles);
     }
   }
 
@@ -66,57 +63,53 @@ abstract class RightsCommand implements Runnable {
       description = "Print version information and exit.")
   boolean wantsVersion;
 
-  private final String path;
+  private final Route<Request.None, List<E>> listing;
   private final String whenEmpty;
 
-  /// @param path of the list, see `UserOperations`
   /// @param whenEmpty printed in place of an empty table
-  RightsCommand(String path, String whenEmpty) {
-    this.path = path;
+  RightsCommand(Route<Request.None, List<E>> listing, String whenEmpty) {
+    this.listing = listing;
     this.whenEmpty = whenEmpty;
   }
 
-  /// What the table says of an entry, after its name.
-  abstract String describe(JsonObject entry);
+  abstract String name(E entry);
+
+  /// The text that follows the entry's name in a table.
+  abstract String describe(E entry);
 
   @Override
   public void run() {
-    throw usage("say what is wanted: " + String.join(", ", spec.subcommands().keySet()));
+    throw usage("missing subcommand: " + String.join(", ", spec.subcommands().keySet()));
   }
 
-  @Command(name = "list", description = "Lists them.")
+  @Command(name = "list", description = "Lists all entries.")
   int list(
       @Option(
               names = "--format",
               paramLabel = "table|json|csv",
               defaultValue = "table",
-              description = "table, if not said.")
+              description = "Default: table.")
           String format)
       throws InterruptedException {
-    UnaryOperator<String> shown =
+    Function<List<E>, String> shown =
         switch (format) {
-          case "table" -> said -> table(entries(said));
-          case "json" -> said -> said;
-          case "csv" -> said -> csv(entries(said));
-          default -> throw usage("--format wants table, json or csv");
+          case "table" -> this::table;
+          case "json" -> RecordJson::pretty;
+          case "csv" -> entries -> csv(entries.stream().map(RecordJson::write).toList());
+          default -> throw usage("--format expects table, json or csv");
         };
-    return call()
-        .get(path, said -> shown.apply(said).lines().forEach(spec.commandLine().getOut()::println));
+    return print(listing, new Request.None(), shown);
   }
 
-  private static List<JsonObject> entries(String said) {
-    return new JsonArray(said).stream().map(JsonObject.class::cast).toList();
-  }
-
-  private String table(List<JsonObject> entries) {
+  private String table(List<E> entries) {
     return entries.isEmpty()
         ? whenEmpty
         : entries.stream()
-            .map(entry -> "%-20s %s".formatted(entry.getString("name"), describe(entry)))
+            .map(entry -> "%-20s %s".formatted(name(entry), describe(entry)))
             .collect(Collectors.joining("\n"));
   }
 
-  /// A list stands in its cell as JSON, since a prefix may hold any separator.
+  /// A list is written as JSON, since a prefix may hold any separator.
   private static String csv(List<JsonObject> entries) {
     Stream<String> titles =
         entries.stream().limit(1).map(first -> String.join(",", first.fieldNames()));
@@ -131,43 +124,48 @@ abstract class RightsCommand implements Runnable {
   }
 
   /// The rights of a user or a role, for a table.
-  static String rights(JsonObject entry) {
-    List<String> parts = new ArrayList<>();
-    for (String field : List.of("read", "write", "admin-of", "roles")) {
-      List<String> texts =
-          entry.getJsonArray(field, new JsonArray()).stream()
-              .map(text -> text.equals("") ? "''" : (String) text)
-              .toList();
-      if (!texts.isEmpty()) {
-        parts.add(field + " " + String.join(",", texts));
-      } else if (field.equals("read") || field.equals("write")) {
-        parts.add(field + " -");
-      }
-    }
-    return String.join("  ", parts);
+  static String rights(
+      List<String> read, List<String> write, List<String> adminOf, List<String> roles) {
+    return "read "
+        + joined(read)
+        + "  write "
+        + joined(write)
+        + (adminOf.isEmpty() ? "" : "  admin-of " + joined(adminOf))
+        + (roles.isEmpty() ? "" : "  roles " + joined(roles));
   }
 
-  /// An option that was not given is null to picocli.
-  static JsonArray array(List<String> given) {
-    return given == null ? new JsonArray() : new JsonArray(given);
+  private static String joined(List<String> texts) {
+    return texts.isEmpty()
+        ? "-"
+        : texts.stream().map(text -> text.isEmpty() ? "''" : text).collect(Collectors.joining(","));
   }
 
-  int change(String name, String verb, JsonObject body) throws InterruptedException {
-    return change(name, verb, body, said -> said);
+  /// Picocli passes null for an absent list option.
+  static List<String> orEmpty(List<String> given) {
+    return given == null ? List.of() : given;
   }
 
-  int change(String name, String verb, JsonObject body, UnaryOperator<String> shown)
+  <Q extends Request> int change(Route<Q, String> route, Q request) throws InterruptedException {
+    return print(route, request, answer -> answer);
+  }
+
+  <Q extends Request, A> int print(Route<Q, A> route, Q request, Function<A, String> shown)
       throws InterruptedException {
-    String whole = path + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/" + verb;
-    return call().post(whole, body.encode(), shown, "--at wants HOST:PORT: ");
+    return Failures.report(
+        spec,
+        () ->
+            shown
+                .apply(client().send(route, request))
+                .lines()
+                .forEach(spec.commandLine().getOut()::println));
   }
 
   ParameterException usage(String what) {
     return new ParameterException(spec.commandLine(), what);
   }
 
-  private OperatorCall call() {
-    return admin.call(
+  private AdminClient client() {
+    return admin.client(
         at.orElseThrow(() -> usage("--at is missing: the health address of any node")));
   }
 }

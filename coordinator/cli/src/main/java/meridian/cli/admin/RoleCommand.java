@@ -1,7 +1,9 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonObject;
 import java.util.List;
+import meridian.admin.RoleInfo;
+import meridian.admin.Routes;
+import meridian.admin.UserRequest;
 import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "role",
     description = {
-      "Names rights that several users share.",
+      "Manages roles, which are named sets of rights.",
       "",
       "  meridian admin role add clerk --write cart/ --at localhost:8101",
       "  meridian admin user allow ada --role clerk --at localhost:8101",
@@ -19,38 +21,43 @@ import picocli.CommandLine.Parameters;
       "A change of a role reaches its users on all nodes within a second."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
-final class RoleCommand extends RightsCommand {
+final class RoleCommand extends RightsCommand<RoleInfo> {
   RoleCommand() {
-    super("/roles", "there are no roles");
+    super(Routes.ROLES, "there are no roles");
   }
 
   @Override
-  String describe(JsonObject role) {
-    return rights(role);
+  String name(RoleInfo role) {
+    return role.name();
+  }
+
+  @Override
+  String describe(RoleInfo role) {
+    return rights(role.read(), role.write(), role.adminOf(), List.of());
   }
 
   @Command(name = "add", description = "Adds a role.")
   int add(@Parameters(paramLabel = "ROLE") String name, @Mixin GrantOptions grants)
       throws InterruptedException {
-    return change(name, "add", grants.toJson());
+    return change(Routes.ADD_ROLE, grants.request(name, List.of()));
   }
 
   @Command(name = "allow", description = "Lets a role's users read or write more keys.")
   int allow(@Parameters(paramLabel = "ROLE") String name, @Mixin GrantOptions grants)
       throws InterruptedException {
-    return change(name, "allow", grants.toJson());
+    return change(Routes.ALLOW_ROLE, grants.request(name, List.of()));
   }
 
-  @Command(name = "forbid", description = "Takes back all rights that were given for prefixes.")
+  @Command(name = "forbid", description = "Revokes all rights that were given for prefixes.")
   int forbid(
       @Parameters(paramLabel = "ROLE", index = "0") String name,
       @Parameters(paramLabel = "PREFIX", index = "1..*", arity = "1..*") List<String> prefixes)
       throws InterruptedException {
-    return change(name, "forbid", JsonObject.of("prefixes", array(prefixes)));
+    return change(Routes.FORBID_ROLE, new UserRequest.Forbid(name, prefixes, List.of()));
   }
 
   @Command(name = "remove", description = "Removes a role; its users lose it.")
   int remove(@Parameters(paramLabel = "ROLE") String name) throws InterruptedException {
-    return change(name, "remove", new JsonObject());
+    return change(Routes.REMOVE_ROLE, new UserRequest.Remove(name));
   }
 }

@@ -1,22 +1,23 @@
 package meridian.cli.admin;
 
 import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterRequest;
+import meridian.admin.MapView;
+import meridian.admin.MigrationPlan;
+import meridian.admin.RebuildPlan;
+import meridian.admin.RecordJson;
+import meridian.admin.Routes;
 import meridian.config.LiveClocks;
 import meridian.config.MapFile;
 import meridian.directory.MapJson;
-import meridian.directory.Policy;
-import meridian.http.MapOperations;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
-import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.server.ExitCode;
@@ -25,266 +26,239 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands of `meridian admin` that say which shards there are, and what they keep to. Each
-/// can be given again.
+/// The commands that split, merge, place and rebuild shards. Each is safe to repeat.
 final class ShardCommands {
   private static final String KEY =
       "A text, 0x and hexadecimal digits, or a tuple such as (\"order\", 42).";
 
   private ShardCommands() {}
 
-  /// One that the cluster carries out by itself once it has been told.
-  abstract static class Wish extends MapCommands.Base {
-    private static final long LOOK_MILLIS = 200;
-    private static final int LOOKS_PER_LINE = 50;
+  /// A command whose change the cluster completes in the background.
+  abstract static class BackgroundChange extends ClusterCommand {
+    private static final long POLL_MILLIS = 200;
+    private static final int POLLS_PER_LINE = 50;
 
-    @Option(names = "--dry-run", description = "Say what would be done, and do nothing.")
+    @Option(names = "--dry-run", description = DRY_RUN)
     boolean isDry;
 
-    @Option(names = "--no-wait", description = "Do not wait until it is done.")
-    private boolean isHurried;
+    @Option(names = "--no-wait", description = "Do not wait for completion.")
+    private boolean skipsWait;
 
-    String send(String pathAndQuery) throws IOException, InterruptedException {
-      return admin.call(at).send(isDry ? pathAndQuery + "&" + MapOperations.DRY : pathAndQuery);
-    }
-
-    /// Waits until the map shows something, unless that is not wanted; returns whether it has
-    /// waited.
-    boolean await(String what, Predicate<JsonObject> isDone)
-        throws IOException, InterruptedException {
+    /// Polls the map until the condition holds. Returns false if the options disable waiting.
+    boolean await(String what, Predicate<MapView> isDone)
+        throws AdminException, InterruptedException {
       return until(what, () -> isDone.test(map()));
     }
 
     interface Condition {
-      boolean holds() throws IOException, InterruptedException;
+      boolean holds() throws AdminException, InterruptedException;
     }
 
-    /// The same for something that the map does not tell.
-    boolean until(String what, Condition isDone) throws IOException, InterruptedException {
-      if (isDry || isHurried) {
+    /// Like [#await], for a condition outside the map.
+    boolean until(String what, Condition isDone) throws AdminException, InterruptedException {
+      if (isDry || skipsWait) {
         return false;
       }
-      for (int look = 1; !isDone.holds(); look++) {
-        if (look % LOOKS_PER_LINE == 0) {
+      for (int poll = 1; !isDone.holds(); poll++) {
+        if (poll % POLLS_PER_LINE == 0) {
           spec.commandLine()
               .getErr()
-              .println("%s: under way for %d s".formatted(what, look * LOOK_MILLIS / 1_000));
+              .println("%s: under way for %d s".formatted(what, poll * POLL_MILLIS / 1_000));
         }
-        Thread.sleep(LOOK_MILLIS);
+        Thread.sleep(POLL_MILLIS);
       }
       return true;
     }
 
-    int cut(String pathAndQuery) throws IOException, InterruptedException {
-      JsonObject said = new JsonObject(send(pathAndQuery));
-      String planned = said.getString("planned");
-      boolean isDone = awaitMigration(said);
-      if (isDone && isWithdrawn(said) && !planned.equals(MapOperations.NOTHING)) {
-        throw new IOException(
+    void migrate(MigrationPlan answer) throws AdminException, InterruptedException {
+      String planned = answer.planned();
+      boolean isDone = awaitMigration(answer);
+      if (isDone && isWithdrawn(answer) && !planned.equals(MigrationPlan.NOTHING)) {
+        throw new AdminException(
+            ErrorReason.CONFLICT,
             planned
                 + ": withdrawn, because an operator cancelled it or the copy stalled."
                 + " `meridian admin events` shows which; check the disks before you try again");
       }
       say(isDone ? planned + ": done" : planned);
-      return ExitCode.OK;
     }
 
     /// Waits for the end of the migration that a server has announced.
-    boolean awaitMigration(JsonObject said) throws IOException, InterruptedException {
+    boolean awaitMigration(MigrationPlan answer) throws AdminException, InterruptedException {
       return await(
-          said.getString("planned"),
-          map ->
-              map.getInteger("cessions") >= said.getInteger("cessions")
-                  && !map.getBoolean("isMerging"));
+          answer.planned(), map -> map.migrations() >= answer.number() && !map.isMerging());
     }
 
-    boolean isWithdrawn(JsonObject said) throws IOException, InterruptedException {
-      return map()
-          .getJsonArray("withdrawals", new JsonArray())
-          .contains(said.getInteger("cessions"));
-    }
-
-    static String encoded(String text) {
-      return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    boolean isWithdrawn(MigrationPlan answer) throws AdminException, InterruptedException {
+      return map().withdrawals().contains(answer.number());
     }
   }
 
   @Command(
       name = "split",
       description = {
-        "Gives the keys of a shard from one on to a new shard, while clients work on.",
+        "Splits a shard at a key, online.",
         "",
         "  meridian admin split s3 m --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Split extends Wish {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "Such as s3.")
+  static final class Split extends BackgroundChange {
+    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
     @Parameters(index = "1", paramLabel = "KEY", description = KEY)
     private String key = "";
 
     @Override
-    int run() throws IOException, InterruptedException {
-      return cut(
-          "%s?shard=%s&at=%s"
-              .formatted(
-                  MapOperations.SPLIT, MapFile.shard(shard), MapJson.hex(KeyText.parse(key))));
+    void run() throws AdminException, InterruptedException {
+      migrate(
+          send(
+              Routes.SPLIT,
+              new ClusterRequest.Split(
+                  MapFile.shard(shard).toString(), MapJson.hex(KeyText.parse(key)), isDry)));
     }
   }
 
   @Command(
       name = "cancel-split",
       description = {
-        "Withdraws the split or merge that is under way: the keys stay, and the copy is erased.",
-        "It fails if the keys have passed already.",
+        "Cancels the current split or merge. The keys stay on their shard, and the copy is erased.",
+        "It fails if the keys have already moved.",
         "",
         "  meridian admin cancel-split --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class CancelSplit extends Wish {
+  static final class CancelSplit extends BackgroundChange {
     @Override
-    int run() throws IOException, InterruptedException {
-      JsonObject said = new JsonObject(send(MapOperations.CANCEL_SPLIT + "?"));
-      String planned = said.getString("planned");
-      boolean hasEnded = awaitMigration(said);
-      if (hasEnded && !isWithdrawn(said)) {
-        throw new IOException(planned + ": done before it could be cancelled");
+    void run() throws AdminException, InterruptedException {
+      MigrationPlan answer = send(Routes.CANCEL_SPLIT, new ClusterRequest.CancelSplit(isDry));
+      String planned = answer.planned();
+      boolean hasEnded = awaitMigration(answer);
+      if (hasEnded && !isWithdrawn(answer)) {
+        throw new AdminException(
+            ErrorReason.CONFLICT, planned + ": done before it could be cancelled");
       }
       say(planned + (hasEnded ? ": cancelled" : ": to be cancelled"));
-      return ExitCode.OK;
     }
   }
 
   @Command(
       name = "merge",
       description = {
-        "Makes one shard of two neighbours, while clients work on. It may get a new number.",
+        "Merges two adjacent shards, online. The result may have a new number.",
         "",
         "  meridian admin merge s3 s9 --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Merge extends Wish {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "Such as s3.")
+  static final class Merge extends BackgroundChange {
+    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
     @Parameters(index = "1", paramLabel = "NEIGHBOUR")
     private String other = "";
 
     @Override
-    int run() throws IOException, InterruptedException {
-      return cut(
-          "%s?shard=%s&other=%s"
-              .formatted(MapOperations.MERGE, MapFile.shard(shard), MapFile.shard(other)));
+    void run() throws AdminException, InterruptedException {
+      migrate(
+          send(
+              Routes.MERGE,
+              new ClusterRequest.Merge(
+                  MapFile.shard(shard).toString(), MapFile.shard(other).toString(), isDry)));
     }
   }
 
   @Command(
       name = "policy",
       description = {
-        "Says where the keys with a prefix have their replicas, or lists the policies.",
-        "The longest prefix counts; '' stands for all keys and the directory.",
+        "Sets the placement policy of a key prefix, or lists the policies.",
+        "The longest prefix applies; '' stands for all keys and the directory.",
         "",
         "  meridian admin policy eu/ --regions belgium,frankfurt,london --survive region"
             + " --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Policies extends Wish {
+  static final class Policies extends BackgroundChange {
     private static final String REGION = "region";
     private static final String NODE = "node";
 
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KEY)
     private Optional<String> prefix = Optional.empty();
 
-    @Option(
-        names = "--regions",
-        split = ",",
-        paramLabel = "NAME",
-        description = "Any, if not said.")
+    @Option(names = "--regions", split = ",", paramLabel = "NAME", description = "Default: any.")
     private List<String> regions = new ArrayList<>();
 
-    @Option(names = "--replicas", paramLabel = "N", description = "3, if not said.")
+    @Option(names = "--replicas", paramLabel = "N", description = "Default: 3.")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
         names = "--survive",
         paramLabel = "node|region",
-        description = "Whose loss; a node's, if not said.")
+        description = "The failure to survive. Default: node.")
     private Optional<String> survive = Optional.empty();
 
-    @Option(names = "--remove", description = "The replicas stay where they are.")
+    @Option(names = "--remove", description = "Remove the policy without moving replicas.")
     private boolean removes;
 
     @Override
-    int run() throws IOException, InterruptedException {
+    void run() throws AdminException, InterruptedException {
       boolean sets = !regions.isEmpty() || replicas.isPresent() || survive.isPresent();
       if (prefix.isEmpty() && !sets && !removes) {
-        return list();
+        list();
+        return;
       }
       if (prefix.isEmpty() || sets == removes) {
         throw new IllegalArgumentException(
-            "want a prefix, and either --remove or some of --regions, --replicas and --survive");
+            "expected a prefix, and either --remove or some of --regions, --replicas and --survive");
       }
       if (!List.of(NODE, REGION).contains(survive.orElse(NODE))) {
-        throw new IllegalArgumentException("--survive wants node or region");
+        throw new IllegalArgumentException("--survive expects node or region");
       }
       Key key = KeyText.parse(prefix.get());
-      String wanted =
-          "&replicas=%d&survivesRegion=%s"
-                  .formatted(replicas.orElse(3), survive.equals(Optional.of(REGION)))
-              + regions.stream()
-                  .map(region -> "&region=" + encoded(region))
-                  .collect(Collectors.joining());
-      var _ =
-          send(
-              MapOperations.POLICY
-                  + "?prefix="
-                  + MapJson.hex(key)
-                  + (removes ? "&remove" : wanted));
+      send(
+          Routes.POLICY,
+          new ClusterRequest.SetPolicy(
+              MapJson.hex(key),
+              regions,
+              Optional.of(replicas.orElse(3)),
+              Optional.of(survive.equals(Optional.of(REGION))),
+              removes,
+              isDry));
       String what = "the policy for " + (key.size() == 0 ? "all keys" : key);
-      boolean isMet =
-          sets && await(what, map -> !map.getJsonArray("unmetPolicies").contains(MapJson.hex(key)));
+      boolean isMet = sets && await(what, map -> !map.unmetPolicies().contains(MapJson.hex(key)));
       say(
           what
               + (isDry ? " can be " : " is ")
               + (removes ? "removed" : isMet || isDry ? "met" : "set"));
-      return ExitCode.OK;
     }
 
-    private int list() throws IOException, InterruptedException {
-      JsonObject map = map();
+    private void list() throws AdminException, InterruptedException {
+      MapView map = map();
       List<List<String>> table =
           new ArrayList<>(List.of(List.of("prefix", "regions", "replicas", "survives", "met")));
-      for (JsonObject json : MapCommands.rows(map, "policies")) {
-        Policy policy = MapJson.policy(json);
-        boolean isMet = !map.getJsonArray("unmetPolicies").contains(json.getString("prefix"));
-        json.put("met", isMet);
+      JsonArray json = new JsonArray();
+      for (MapView.Placement policy : map.policies()) {
+        boolean isMet = !map.unmetPolicies().contains(policy.prefix());
+        json.add(RecordJson.write(policy).put("met", isMet));
         table.add(
             List.of(
-                policy.prefix().toString(),
-                policy.regions().isEmpty()
-                    ? "any"
-                    : policy.regions().stream()
-                        .map(RegionId::name)
-                        .collect(Collectors.joining(" ")),
+                MapJson.key(policy.prefix()).toString(),
+                policy.regions().isEmpty() ? "any" : String.join(" ", policy.regions()),
                 String.valueOf(policy.replicas()),
                 policy.survivesRegion() ? REGION : NODE,
                 isMet ? "yes" : "not yet"));
       }
-      show(map.getJsonArray("policies").encodePrettily(), table);
-      return ExitCode.OK;
+      show(json.encodePrettily(), table);
     }
   }
 
   @Command(
       name = "settings",
       description = {
-        "Changes what the cluster file says of leaders and clocks, for good, and shows what is in"
-            + " force.",
+        "Shows or permanently overrides the cluster file's leader and clock settings.",
         "",
         "  meridian admin settings leaders.follow-load=true leaders.pin.s1=n2 --at localhost:8101",
         "  meridian admin settings clocks.bound=10ms clocks.prefer=reads --at localhost:8101",
@@ -292,62 +266,52 @@ final class ShardCommands {
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Settings extends Wish {
+  static final class Settings extends BackgroundChange {
     @Parameters(paramLabel = "NAME=VALUE")
     private List<String> settings = new ArrayList<>();
 
     @Override
-    int run() throws IOException, InterruptedException {
-      JsonObject said =
-          new JsonObject(
-              send(
-                  MapOperations.SETTINGS
-                      + "?"
-                      + settings.stream()
-                          .map(one -> "set=" + encoded(one))
-                          .collect(Collectors.joining("&"))));
+    void run() throws AdminException, InterruptedException {
+      SortedMap<String, String> answer =
+          send(Routes.SETTINGS, new ClusterRequest.Settings(settings, isDry));
       boolean hasWaited =
           !settings.isEmpty()
-              && said.containsKey(LiveClocks.CHANGING)
+              && answer.containsKey(LiveClocks.CHANGING)
               && until(
-                  "telling every server of the clocks",
-                  () -> !inForce().containsKey(LiveClocks.CHANGING));
-      JsonObject all = hasWaited ? inForce() : said;
+                  "applying the clock settings", () -> !inForce().containsKey(LiveClocks.CHANGING));
+      SortedMap<String, String> all = hasWaited ? inForce() : answer;
       show(
-          all.encodePrettily(),
-          all.fieldNames().stream().map(name -> List.of(name, all.getString(name))).toList());
-      return ExitCode.OK;
+          RecordJson.pretty(all),
+          all.entrySet().stream().map(each -> List.of(each.getKey(), each.getValue())).toList());
     }
 
-    private JsonObject inForce() throws IOException, InterruptedException {
-      return new JsonObject(send(MapOperations.SETTINGS));
+    private SortedMap<String, String> inForce() throws AdminException, InterruptedException {
+      return send(Routes.SETTINGS, new ClusterRequest.Settings(List.of(), false));
     }
   }
 
   @Command(
       name = "rebuild",
       description = {
-        "Has a shard whose majority is lost for good go on from the replicas that are left.",
-        "Without --force-data-loss it only says what may be lost.",
+        "Rebuilds a shard from its surviving replicas after the permanent loss of a majority.",
+        "Without --force-data-loss it only shows what may be lost.",
         "",
         "  meridian admin rebuild s3 --force-data-loss --at localhost:8101"
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
-  static final class Rebuild extends Wish {
-    @Parameters(paramLabel = "SHARD", description = "Such as s3.")
+  static final class Rebuild extends BackgroundChange {
+    @Parameters(paramLabel = "SHARD", description = "For example, s3.")
     private String shard = "";
 
-    @Option(names = "--force-data-loss", description = "Give up what only the lost replicas had.")
+    @Option(names = "--force-data-loss", description = "Discard data that only lost replicas had.")
     private boolean isForced;
 
     @Override
-    int run() throws IOException, InterruptedException {
+    void run() throws AdminException, InterruptedException {
       String name = MapFile.shard(shard).toString();
-      String path = MapOperations.REBUILD + "?shard=" + name;
-      String forced = isForced && !isDry ? "&" + MapOperations.FORCED : "";
-      JsonObject plan =
-          new JsonObject(admin.call(at).send(path + "&" + MapOperations.DRY + forced));
+      RebuildPlan plan =
+          send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, isForced && !isDry));
       checkSurvivors(name, plan);
       if (!MapFile.shard(shard).equals(ShardId.DIRECTORY)) {
         warn(
@@ -356,11 +320,12 @@ final class ShardCommands {
       }
       String loss = loss(name, plan);
       if (!isForced && !isDry) {
-        throw new IOException(loss + ". To go on all the same, add --force-data-loss");
+        throw new AdminException(
+            ErrorReason.INVALID_ARGUMENT, loss + ". To proceed, add --force-data-loss");
       }
       spec.commandLine().getErr().println(loss);
       // A server may have stopped or started since the first census.
-      JsonObject done = new JsonObject(send(path));
+      RebuildPlan done = send(Routes.REBUILD, new ClusterRequest.Rebuild(name, isDry, false));
       if (!loss(name, done).equals(loss)) {
         warn("the servers have changed meanwhile: " + loss(name, done));
       }
@@ -368,48 +333,45 @@ final class ShardCommands {
           await(
               "rebuilding " + name,
               map ->
-                  MapCommands.rows(map, "shards").stream()
-                      .anyMatch(
-                          any ->
-                              any.getString("shard").equals(name)
-                                  && any.getInteger("configuration")
-                                      >= done.getInteger("configuration")
-                                  && any.getBoolean("isLed", true)));
+                  map.shard(name)
+                      .filter(
+                          now ->
+                              now.configuration() >= done.configuration()
+                                  && now.isLed().orElse(true))
+                      .isPresent());
       say(
           "%s %s on %s alone: give it more replicas with `meridian admin replicas`"
-              .formatted(name, isDone ? "goes on" : "is to go on", done.getString("left")));
-      return ExitCode.OK;
+              .formatted(name, isDone ? "now runs" : "will run", done.left()));
     }
 
-    private static String loss(String name, JsonObject plan) {
-      String shard = "%s (%s)".formatted(name, plan.getString("keys"));
+    private static String loss(String name, RebuildPlan plan) {
+      String shard = "%s (%s)".formatted(name, plan.keys());
       String others =
-          "Only the replicas on %s are kept, and any others are erased"
-              .formatted(plan.getString("left"));
-      return plan.getString("lost").isEmpty()
+          "Only the replicas on %s are kept, and any others are erased".formatted(plan.left());
+      return plan.lost().isEmpty()
           ? "%s loses the commits that only damaged replicas had, and so may show half of a transaction. %s"
               .formatted(shard, others)
           : ("%s loses the commits that only %s had, and so may show half of a"
                   + " transaction. Those servers must never start with their disks again. %s")
-              .formatted(shard, plan.getString("lost"), others);
+              .formatted(shard, plan.lost(), others);
     }
 
     /// Only a survivor knows the state of its replica, and a rebuild cannot be undone.
-    private void checkSurvivors(String name, JsonObject plan)
-        throws IOException, InterruptedException {
-      List<String> survivors = List.of(plan.getString("left").split("[, ]+", -1));
-      List<JsonObject> answers = new ArrayList<>(List.of(plan));
-      for (JsonObject node : MapCommands.rows(map(), "nodes")) {
-        if (survivors.contains(node.getString("node"))) {
+    private void checkSurvivors(String name, RebuildPlan plan)
+        throws AdminException, InterruptedException {
+      List<String> survivors = List.of(plan.left().split("[, ]+", -1));
+      List<RebuildPlan> answers = new ArrayList<>(List.of(plan));
+      for (MapView.Node node : map().nodes()) {
+        if (survivors.contains(node.node())) {
           askSurvivor(name, node).ifPresent(answers::add);
         }
       }
-      for (JsonObject answer : answers) {
-        if (answer.containsKey("obstacle")) {
-          throw new IOException(answer.getString("obstacle"));
+      for (RebuildPlan answer : answers) {
+        if (answer.obstacle().isPresent()) {
+          throw new AdminException(ErrorReason.INVALID_ARGUMENT, answer.obstacle().get());
         }
       }
-      if (answers.stream().anyMatch(answer -> answer.getBoolean("lacksInheritance", false))) {
+      if (answers.stream().anyMatch(RebuildPlan::lacksMigratedKeys)) {
         warn(
             name
                 + " got keys in a split or merge that a survivor had not finished copying."
@@ -417,18 +379,20 @@ final class ShardCommands {
       }
     }
 
-    private Optional<JsonObject> askSurvivor(String name, JsonObject node)
+    private Optional<RebuildPlan> askSurvivor(String name, MapView.Node node)
         throws InterruptedException {
       String address =
-          (at.startsWith(OperatorCall.SECURE) ? OperatorCall.SECURE : "")
-              + new HostPort(node.getString("host"), node.getInteger("port"));
-      String path = "%s?shard=%s&%s".formatted(MapOperations.REBUILD, name, MapOperations.DRY);
+          (at.startsWith(AdminClient.HTTPS) ? AdminClient.HTTPS : "")
+              + new HostPort(node.host(), node.port());
       try {
-        return Optional.of(new JsonObject(admin.call(address).send(path)));
-      } catch (IOException unanswered) {
+        return Optional.of(
+            admin
+                .client(address)
+                .send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, false)));
+      } catch (AdminException unanswered) {
         warn(
-            "%s could not be asked at %s whether its replica is usable: give this command --at that server"
-                .formatted(node.getString("node"), address));
+            "%s could not be asked at %s whether its replica is usable: run this command with --at set to that server"
+                .formatted(node.node(), address));
         return Optional.empty();
       }
     }

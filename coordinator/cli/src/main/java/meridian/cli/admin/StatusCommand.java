@@ -1,19 +1,14 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import meridian.admin.NodeShards;
+import meridian.admin.ReplicaStatus;
+import meridian.admin.Routes;
 import meridian.config.Contents;
-import meridian.http.Health;
 import meridian.server.ExitCode;
 import meridian.storage.cells.StoredBytes;
 import picocli.CommandLine.Command;
@@ -22,13 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/// `meridian admin status`: which keys each shard has, how much lies there, and who leads it.
+/// `meridian admin status`: the key range, size, leader and replica lag of each shard.
 @Command(
     name = "status",
     description = {
-      "Shows which keys each shard has, how much lies there, who leads it, and how many log entries"
-          + " each replica is behind.",
-      "A server tells of the shards that it has; name several to see all of a large cluster."
+      "Shows each shard's key range, size, leader and replica lag in log entries.",
+      "A server reports only its own shards; specify several to cover a large cluster."
     },
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -47,28 +41,32 @@ final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @ParentCommand private AdminCommand admin = new AdminCommand();
 
-  /// What the servers say of one shard.
+  /// The servers' reports on one shard.
   private static final class Shard {
     private String keys = "";
     private String stored = "";
     private String leader = "none";
     private final List<String> replicas = new ArrayList<>();
 
-    /// Who leads has all; of the others one is as good as the next.
-    void add(String node, JsonObject said) {
-      keys = said.getString("keys");
-      if (stored.isEmpty() || said.getBoolean("leads")) {
+    /// Prefers the leader's size, which is the most recent.
+    void add(String node, ReplicaStatus replica) {
+      keys = replica.keys().orElse("");
+      if (stored.isEmpty() || replica.leads()) {
         stored =
-            Contents.amount(
-                new StoredBytes.Amount(
-                    said.getLong("storedBytes"), said.getBoolean("isAllCounted")));
+            replica
+                .storedBytes()
+                .map(
+                    bytes ->
+                        Contents.amount(
+                            new StoredBytes.Amount(bytes, replica.isAllCounted().orElse(true))))
+                .orElse(stored);
       }
-      if (said.getBoolean("leads")) {
+      if (replica.leads()) {
         leader = node;
-      } else if (leader.equals("none") && said.getBoolean("leaderReached")) {
-        leader = "n" + said.getLong("leader");
+      } else if (leader.equals("none") && replica.leaderReached()) {
+        leader = "n" + replica.leader();
       }
-      replicas.add(node + ":" + said.getLong("lag"));
+      replicas.add(node + ":" + replica.lag());
     }
 
     List<String> row(int number) {
@@ -78,31 +76,21 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
     SortedMap<Integer, Shard> shards = new TreeMap<>();
     int code = ExitCode.OK;
     for (String address : addresses) {
-      try {
-        JsonObject said = new JsonObject(admin.call(address).fetch(Health.SHARDS));
-        for (Object shard : said.getJsonArray("shards")) {
-          JsonObject one = (JsonObject) shard;
-          shards
-              .computeIfAbsent(one.getInteger("shard"), number -> new Shard())
-              .add(said.getString("node"), one);
-        }
-      } catch (IllegalArgumentException wrong) {
-        err.println("error: --at wants HOST:PORT: " + wrong.getMessage());
-        return ExitCode.USAGE;
-      } catch (OperatorCall.NoAnswer failure) {
-        err.println("error: " + failure.getMessage());
-        code = ExitCode.UNAVAILABLE;
-      } catch (IOException | DecodeException nobody) {
-        err.println(
-            "error: no server of this release answers at "
-                + address
-                + ": is it the health address of one?");
-        code = ExitCode.UNAVAILABLE;
-      }
+      int result =
+          Failures.report(
+              spec,
+              () -> {
+                NodeShards node = admin.client(address).send(Routes.SHARDS);
+                for (ReplicaStatus replica : node.shards()) {
+                  shards
+                      .computeIfAbsent(replica.shard(), _ -> new Shard())
+                      .add(node.node(), replica);
+                }
+              });
+      code = Math.max(code, result);
     }
     if (!shards.isEmpty()) {
       print(shards);
@@ -113,15 +101,6 @@ final class StatusCommand implements Callable<Integer> {
   private void print(SortedMap<Integer, Shard> shards) {
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
     shards.forEach((number, shard) -> rows.add(shard.row(number)));
-    int[] widths = new int[TITLES.size()];
-    rows.forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
-    PrintWriter out = spec.commandLine().getOut();
-    for (List<String> row : rows) {
-      out.println(
-          IntStream.range(0, widths.length)
-              .mapToObj(i -> row.get(i) + " ".repeat(widths[i] - row.get(i).length()))
-              .collect(Collectors.joining("  "))
-              .stripTrailing());
-    }
+    ClusterCommand.print(rows, spec.commandLine().getOut());
   }
 }

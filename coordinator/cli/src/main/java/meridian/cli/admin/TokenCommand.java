@@ -1,8 +1,10 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import meridian.admin.Routes;
+import meridian.admin.TokenInfo;
+import meridian.admin.UserRequest;
 import meridian.config.Section;
 import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
@@ -10,46 +12,49 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/// `meridian admin token`: secrets that stand for a password until they expire.
+/// `meridian admin token`: expiring substitutes for a password.
 @Command(
     name = "token",
     description = {
-      "Makes secrets that stand for a user's password until they expire.",
+      "Manages tokens, which substitute for a user's password until they expire.",
       "",
       "  token=$(meridian admin token add ada --for 8h --at localhost:8101)",
       "  MERIDIAN_USER=ada MERIDIAN_PASSWORD=$token meridian shell",
       "",
-      "Users manage their own tokens, and administrators those of all."
+      "Users manage their own tokens, and administrators all tokens."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
-final class TokenCommand extends RightsCommand {
+final class TokenCommand extends RightsCommand<TokenInfo> {
   TokenCommand() {
-    super("/tokens", "there are no tokens");
+    super(Routes.TOKENS, "there are no tokens");
   }
 
   @Override
-  String describe(JsonObject token) {
-    return token.getString("id") + "  expires " + token.getString("expires");
+  String name(TokenInfo token) {
+    return token.name();
   }
 
-  @Command(name = "add", description = "Prints a new token. The cluster keeps only its hash.")
+  @Override
+  String describe(TokenInfo token) {
+    return token.id() + "  expires " + token.expires();
+  }
+
+  @Command(name = "add", description = "Prints a new token. The cluster stores only its hash.")
   int add(
       @Parameters(paramLabel = "USER") String name,
       @Option(
               names = "--for",
               paramLabel = "TIME",
               defaultValue = "1h",
-              description = "How long it lasts: 15m, 8h, up to 366d (${DEFAULT-VALUE}).")
+              description = "Lifetime: 15m, 8h, up to 366d (${DEFAULT-VALUE}).")
           String life)
       throws InterruptedException {
-    return change(
-        name,
-        "add",
-        JsonObject.of("millis", millis(life)),
-        said -> {
-          JsonObject token = new JsonObject(said);
+    return print(
+        Routes.ADD_TOKEN,
+        new UserRequest.AddToken(name, millis(life)),
+        token -> {
           spec.commandLine().getErr().println("token " + describe(token));
-          return token.getString("token");
+          return token.token().orElseThrow();
         });
   }
 
@@ -63,11 +68,11 @@ final class TokenCommand extends RightsCommand {
     }
   }
 
-  @Command(name = "revoke", description = "Ends a token, for open connections too.")
+  @Command(name = "revoke", description = "Revokes a token, for open connections too.")
   int revoke(
       @Parameters(paramLabel = "USER", index = "0") String name,
-      @Parameters(paramLabel = "ID", index = "1", description = "As list shows it.") String id)
+      @Parameters(paramLabel = "ID", index = "1", description = "The ID from `list`.") String id)
       throws InterruptedException {
-    return change(name, "revoke", JsonObject.of("id", id));
+    return change(Routes.REVOKE_TOKEN, new UserRequest.RevokeToken(name, id));
   }
 }

@@ -1,6 +1,5 @@
 package meridian.cli.admin;
 
-import io.vertx.core.json.JsonObject;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import meridian.admin.Routes;
+import meridian.admin.UserInfo;
+import meridian.admin.UserRequest;
 import meridian.login.Secrets;
 import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
@@ -18,43 +20,50 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/// `meridian admin user`: who may use a cluster, and for what.
+/// `meridian admin user`: manages users and their rights.
 @Command(
     name = "user",
     description = {
-      "Says who may use a cluster, and for what.",
+      "Manages users and their rights.",
       "",
-      "A new cluster has no users, and everybody who reaches it may do everything. The first user is"
-          + " an administrator; from then on everybody needs a name and a password:",
+      "A new cluster has no users and allows every request. Creating the first user, an"
+          + " administrator, enables authentication:",
       "",
       "  meridian init-users --at localhost:8101",
       "  export MERIDIAN_USER=root MERIDIAN_PASSWORD=...",
       "  meridian admin user add ada --write cart/ --read price/ --at localhost:8101",
       "  meridian shell --connect meridian://ada:PASSWORD@localhost:7101",
       "",
-      "A PREFIX is the beginning of keys, as text or as 0x and hexadecimal digits; '' is that of all"
-          + " keys. Whoever may write may read, too. A change has effect on all nodes within a second."
+      "A PREFIX is text, or 0x and hexadecimal digits; '' matches all keys. Write access"
+          + " includes read access. Changes reach all nodes within a second."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
-final class UserCommand extends RightsCommand {
-  static final String PASSWORD_FILE = "Has the password in its first line; '-' is standard input.";
+final class UserCommand extends RightsCommand<UserInfo> {
+  static final String PASSWORD_FILE =
+      "Read the password from this file's first line; '-' is standard input.";
 
   UserCommand() {
-    super("/users", "there are no users: everybody who reaches the cluster may do everything");
+    super(Routes.USERS, "there are no users: authentication is disabled");
   }
 
   @Override
-  String describe(JsonObject user) {
-    return user.getBoolean("admin") ? "administrator" : rights(user);
+  String name(UserInfo user) {
+    return user.name();
   }
 
-  @Command(name = "add", description = "Adds a user. The password is asked for.")
+  @Override
+  String describe(UserInfo user) {
+    return user.admin()
+        ? "administrator"
+        : rights(user.read(), user.write(), user.adminOf(), user.roles());
+  }
+
+  @Command(name = "add", description = "Adds a user, and prompts for the password.")
   int add(
       @Parameters(paramLabel = "NAME") String name,
-      @Option(names = "--admin", description = "May do everything, and say what others may.")
-          boolean isAdmin,
+      @Option(names = "--admin", description = "Make the user an administrator.") boolean isAdmin,
       @Mixin GrantOptions grants,
-      @Option(names = "--role", paramLabel = "ROLE", description = "Has the rights of this role.")
+      @Option(names = "--role", paramLabel = "ROLE", description = "Grant this role.")
           List<String> roles,
       @Option(names = "--no-password", description = "Logs in by certificate or token only.")
           boolean hasNoPassword,
@@ -62,37 +71,44 @@ final class UserCommand extends RightsCommand {
           Optional<Path> file)
       throws InterruptedException {
     if (hasNoPassword && file.isPresent()) {
-      throw usage("say --no-password or --password-file, not both");
+      throw usage("specify --no-password or --password-file, not both");
     }
     String password = hasNoPassword ? Secrets.draw() : askPassword(name, file);
+    UserRequest.Allow rights = grants.request(name, orEmpty(roles));
     return change(
-        name,
-        "add",
-        grants.toJson().put("roles", array(roles)).put("admin", isAdmin).put("password", password));
+        Routes.ADD_USER,
+        new UserRequest.AddUser(
+            name,
+            password,
+            isAdmin,
+            rights.read(),
+            rights.write(),
+            rights.adminOf(),
+            rights.roles()));
   }
 
   @Command(name = "allow", description = "Lets a user read or write more keys.")
   int allow(
       @Parameters(paramLabel = "NAME") String name,
       @Mixin GrantOptions grants,
-      @Option(names = "--role", paramLabel = "ROLE", description = "Has the rights of this role.")
+      @Option(names = "--role", paramLabel = "ROLE", description = "Grant this role.")
           List<String> roles)
       throws InterruptedException {
-    return change(name, "allow", grants.toJson().put("roles", array(roles)));
+    return change(Routes.ALLOW_USER, grants.request(name, orEmpty(roles)));
   }
 
-  @Command(name = "forbid", description = "Takes back roles, and all rights given for prefixes.")
+  @Command(name = "forbid", description = "Revokes roles, and all rights given for prefixes.")
   int forbid(
       @Parameters(paramLabel = "NAME", index = "0") String name,
       @Parameters(paramLabel = "PREFIX", index = "1..*", arity = "0..*") List<String> prefixes,
-      @Option(names = "--role", paramLabel = "ROLE", description = "Loses this role.")
+      @Option(names = "--role", paramLabel = "ROLE", description = "Revoke this role.")
           List<String> roles)
       throws InterruptedException {
-    if (array(prefixes).isEmpty() && array(roles).isEmpty()) {
-      throw usage("name a PREFIX or a --role to take back");
+    if (orEmpty(prefixes).isEmpty() && orEmpty(roles).isEmpty()) {
+      throw usage("name a PREFIX or a --role to revoke");
     }
     return change(
-        name, "forbid", JsonObject.of("prefixes", array(prefixes), "roles", array(roles)));
+        Routes.FORBID_USER, new UserRequest.Forbid(name, orEmpty(prefixes), orEmpty(roles)));
   }
 
   @Command(
@@ -103,12 +119,12 @@ final class UserCommand extends RightsCommand {
       @Option(names = "--password-file", paramLabel = "FILE", description = PASSWORD_FILE)
           Optional<Path> file)
       throws InterruptedException {
-    return change(name, "password", new JsonObject().put("password", askPassword(name, file)));
+    return change(Routes.SET_PASSWORD, new UserRequest.Password(name, askPassword(name, file)));
   }
 
   @Command(name = "remove", description = "Removes a user.")
   int remove(@Parameters(paramLabel = "NAME") String name) throws InterruptedException {
-    return change(name, "remove", new JsonObject());
+    return change(Routes.REMOVE_USER, new UserRequest.Remove(name));
   }
 
   /// The first line of a file, or of standard input for `-`.
@@ -131,9 +147,9 @@ final class UserCommand extends RightsCommand {
           spec.commandLine(), "there is no terminal to ask for the password: use --password-file");
     }
     char[] once = console.readPassword("password of %s: ", name);
-    char[] again = console.readPassword("once more: ");
+    char[] again = console.readPassword("repeat the password: ");
     if (!Arrays.equals(once, again)) {
-      throw new ParameterException(spec.commandLine(), "these were two different passwords");
+      throw new ParameterException(spec.commandLine(), "the passwords do not match");
     }
     return new String(once);
   }

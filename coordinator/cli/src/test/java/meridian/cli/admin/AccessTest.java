@@ -44,7 +44,7 @@ import meridian.client.PermanentException;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.host.HostedNode;
-import meridian.http.Health;
+import meridian.http.HttpApi;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -98,6 +98,11 @@ class AccessTest {
       return out.strip();
     }
 
+    void denied(String why) {
+      assertEquals(ExitCode.NO_PERMISSION, code, out + err);
+      assertTrue(err.contains(why), err);
+    }
+
     void refused(String why) {
       assertEquals(ExitCode.USAGE, code, out + err);
       assertTrue(err.contains(why), err);
@@ -127,10 +132,10 @@ class AccessTest {
     NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
     vertx = NodeServer.vertx(1);
     node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
-    at = "https://127.0.0.1:" + Health.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+    at = "https://127.0.0.1:" + HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
     var context = Certificates.open(TlsFiles.parse("app", folder)).current().context();
     app = HttpClient.newBuilder().sslContext(context).build();
-    run(new CommandLine(new InitUsersCommand()), "app", "").refused("wants its token");
+    run(new CommandLine(new InitUsersCommand()), "app", "").denied("MERIDIAN_HEALTH_TOKEN");
     assertEquals(
         200,
         http("/users/root/init", "Bearer " + HEALTH_TOKEN, "{\"password\": \"correct horse\"}")
@@ -202,7 +207,7 @@ class AccessTest {
       put(ada, "stock/1");
       admin("root", "role forbid clerk stock/").ok();
       refused("may not write", () -> put(ada, "stock/1"));
-      assertTrue(admin("root", "user forbid ada cart/").ok().contains("still reaches cart/"));
+      assertTrue(admin("root", "user forbid ada cart/").ok().contains("can still access cart/"));
       admin("root", "user forbid ada --role clerk").ok();
       refused("may not write", () -> put(ada, "cart/1"));
       admin("root", "user allow ada --role clerk").ok();
@@ -222,7 +227,7 @@ class AccessTest {
     admin("bea", "user allow cyd --write team/a").ok();
     try (Database cyd = connect("cyd", "")) {
       put(cyd, "team/a1");
-      admin("cyd", "user allow bea --read team/a").refused("not an administrator");
+      admin("cyd", "user allow bea --read team/a").denied("not an administrator");
       admin("bea", "user forbid cyd team/a").ok();
       refused("may not write", () -> put(cyd, "team/a1"));
     }
@@ -234,7 +239,7 @@ class AccessTest {
             "user remove cyd",
             "token add root",
             "user list")) {
-      admin("bea", other).refused("not an administrator");
+      admin("bea", other).denied("not an administrator");
     }
   }
 

@@ -10,7 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import meridian.http.MapOperations;
+import meridian.admin.Routes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -20,10 +20,10 @@ class CancelSplitCommandTest {
   @ParameterizedTest
   @CsvSource({
     "split s1 m, 2, 0, its keys: done",
-    "split s1 m, 3, 69, its keys: withdrawn",
-    "merge s2 s1, 3, 69, its keys: withdrawn",
+    "split s1 m, 3, 2, its keys: withdrawn",
+    "merge s2 s1, 3, 2, its keys: withdrawn",
     "cancel-split, 3, 0, its keys: cancelled",
-    "cancel-split, 2, 69, done before it could be cancelled",
+    "cancel-split, 2, 2, done before it could be cancelled",
   })
   void theThirdMigrationHasEnded(String command, int withdrawn, int code, String says)
       throws IOException {
@@ -32,7 +32,7 @@ class CancelSplitCommandTest {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     server.createContext(
-        MapOperations.MAP,
+        Routes.MAP.path(),
         exchange -> {
           byte[] body = (exchange.getRequestMethod().equals("GET") ? map : plan).getBytes(UTF_8);
           exchange.sendResponseHeaders(200, body.length);

@@ -11,7 +11,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
-import meridian.http.MapOperations;
+import meridian.admin.Routes;
 import meridian.server.ExitCode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +34,7 @@ class DrainCommandTest {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     server.createContext(
-        MapOperations.MAP,
+        Routes.MAP.path(),
         exchange -> {
           byte[] body = answer(exchange.getRequestURI().getPath()).getBytes(UTF_8);
           exchange.sendResponseHeaders(200, body.length);
@@ -53,7 +53,7 @@ class DrainCommandTest {
                   selection,
                   "--no-wait",
                   "--at=127.0.0.1:" + server.getAddress().getPort());
-      assertEquals(ExitCode.UNAVAILABLE, exit);
+      assertEquals(ExitCode.ABORTED, exit);
       assertTrue(output.toString().contains("the drain of n2 was undone"), output::toString);
       assertEquals(1, orders.get());
     } finally {
@@ -62,13 +62,13 @@ class DrainCommandTest {
   }
 
   private String answer(String path) {
-    if (path.equals(MapOperations.STATE)) {
+    if (path.equals(Routes.STATE.path())) {
       state = "draining";
-    } else if (path.equals(MapOperations.MEMBERS)) {
+    } else if (path.equals(Routes.MEMBERS.path())) {
       orders.incrementAndGet();
       state = "in";
     }
-    return path.equals(MapOperations.PLAN)
+    return path.equals(Routes.PLAN.path())
         ? PLAN
         : "{\"nodes\": [{\"node\": \"n2\", \"region\": \"belgium\", \"state\": \""
             + state

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.host.HostedNode;
-import meridian.http.Health;
+import meridian.http.HttpApi;
 import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
@@ -45,7 +45,7 @@ class HealthTest {
   private final Vertx vertx = NodeServer.vertx(1);
   private final HttpClient client = HttpClient.newHttpClient();
   private HostedNode node;
-  private Health health;
+  private HttpApi health;
 
   @BeforeEach
   void start() throws Exception {
@@ -59,7 +59,7 @@ class HealthTest {
         shards: {count: 2}
         """);
     node = startCoordinator(cluster, ANY);
-    health = Health.start(vertx, ANY, node);
+    health = HttpApi.start(vertx, ANY, node);
   }
 
   private HostedNode startCoordinator(Path cluster, HostPort listen) throws Exception {
@@ -103,7 +103,7 @@ class HealthTest {
     var out = new StringWriter();
     var admin = new CommandLine(new AdminCommand()).setOut(new PrintWriter(out, true));
     assertEquals(0, admin.execute("hot-keys", "--at", "127.0.0.1:" + health.port()));
-    assertEquals("nobody has waited for a key lately", out.toString().strip());
+    assertEquals("no recent key contention", out.toString().strip());
     assertEquals(0, admin.execute("hot-keys", "--at", "http://127.0.0.1:" + health.port()));
     assertEquals(ExitCode.UNAVAILABLE, admin.execute("hot-keys", "--at", "127.0.0.1:1"));
   }
@@ -127,11 +127,11 @@ class HealthTest {
             "listen", ANY.toString());
     NodeConfig config = NodeConfig.server(new Overlay(Optional.empty(), told, Map.of()));
     node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
-    health = Health.start(vertx, ANY, node);
+    health = HttpApi.start(vertx, ANY, node);
     awaitHealth(200);
 
     node.server().driver().pause();
-    assertTrue(awaitHealth(503).contains("it stands still"));
+    assertTrue(awaitHealth(503).contains("it is stalled"));
     node.server().driver().resume();
     awaitHealth(200);
   }
@@ -152,7 +152,7 @@ class HealthTest {
         """);
     NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
     node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
-    health = Health.start(vertx, ANY, node);
+    health = HttpApi.start(vertx, ANY, node);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (!ask("GET", "/metrics").body().contains("meridian_disk_full 1\n")) {
       assertTrue(System.nanoTime() < end, "it does not notice");
@@ -190,7 +190,7 @@ class HealthTest {
         assertThrows(
             BindException.class, () -> startCoordinator(folder.resolve("cluster.yaml"), taken));
     BindException ofHealth =
-        assertThrows(BindException.class, () -> Health.start(vertx, taken, node));
+        assertThrows(BindException.class, () -> HttpApi.start(vertx, taken, node));
     for (BindException refusal : List.of(ofNode, ofHealth)) {
       String message = String.valueOf(refusal.getMessage());
       assertTrue(message.startsWith("cannot listen on " + taken + " ("), message);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import meridian.admin.RecordJson;
 import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
@@ -33,7 +34,8 @@ import meridian.client.PermanentException;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.host.HostedNode;
-import meridian.http.Health;
+import meridian.http.HealthRoutes;
+import meridian.http.HttpApi;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
@@ -64,7 +66,7 @@ class UsersTest {
   private final Vertx vertx = NodeServer.vertx(1);
   private final HttpClient http = HttpClient.newHttpClient();
   private HostedNode node;
-  private Health health;
+  private HttpApi health;
 
   @BeforeEach
   void start() throws Exception {
@@ -87,7 +89,7 @@ class UsersTest {
             "listen", ANY.toString());
     NodeConfig config = NodeConfig.server(new Overlay(Optional.of(own), told, Map.of()));
     node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
-    health = Health.start(vertx, ANY, node);
+    health = HttpApi.start(vertx, ANY, node);
   }
 
   @AfterEach
@@ -297,11 +299,15 @@ class UsersTest {
 
   @Test
   void healthTellsWhenTheUsersWereLastHeardOf() throws Exception {
-    JsonObject before = Health.describe(node);
+    JsonObject before = RecordJson.write(HealthRoutes.report(node));
     assertTrue(!before.containsKey("usersHeardMillisAgo"));
     addUsers();
-    await(() -> Health.describe(node).getLong("usersHeardMillisAgo", Long.MAX_VALUE) < 5_000);
-    assertTrue(!Health.describe(node).containsKey("trouble"));
+    await(
+        () ->
+            RecordJson.write(HealthRoutes.report(node))
+                    .getLong("usersHeardMillisAgo", Long.MAX_VALUE)
+                < 5_000);
+    assertTrue(!RecordJson.write(HealthRoutes.report(node)).containsKey("trouble"));
   }
 
   @Test
@@ -312,7 +318,7 @@ class UsersTest {
     HttpResponse<String> answer = ask(Optional.of(ROOT), "GET", "/users", new JsonObject());
     assertEquals(503, answer.statusCode());
     assertTrue(answer.body().contains("not heard lately"), answer::body);
-    assertTrue(!Health.describe(node).getBoolean("fit"));
+    assertTrue(!RecordJson.write(HealthRoutes.report(node)).getBoolean("fit"));
     node.server().driver().resume();
     await(() -> !node.directory().logins().isStale());
     try (Database ada = connect(ADA)) {

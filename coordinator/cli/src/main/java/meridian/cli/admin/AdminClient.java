@@ -1,0 +1,167 @@
+package meridian.cli.admin;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
+import meridian.admin.AdminException;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.client.Login;
+import meridian.config.HealthToken;
+import meridian.model.ErrorReason;
+import meridian.net.HostPort;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+import meridian.tls.Handshakes;
+import meridian.tls.TlsFiles;
+
+/// A client of one node's admin API.
+final class AdminClient implements AutoCloseable {
+  static final String HTTPS = "https://";
+
+  /// Long enough for a directory commit, or for measuring shards on disk.
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final HostPort address;
+  private final Optional<Credentials> certificates;
+  private final Optional<Login> login;
+  private final Duration timeout;
+  private final HttpClient http;
+
+  /// @param certificates present for TLS
+  AdminClient(
+      HostPort address,
+      Optional<Credentials> certificates,
+      Optional<Login> login,
+      Duration timeout) {
+    this.address = address;
+    this.certificates = certificates;
+    this.login = login;
+    this.timeout = timeout;
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(timeout);
+    certificates.ifPresent(ours -> builder.sslContext(ours.context()));
+    this.http = builder.build();
+  }
+
+  /// A client for the options `--at` and `--tls`, with the login from the environment. An address
+  /// without a scheme uses TLS if there are certificates and it does not answer in plain text.
+  ///
+  /// @throws IllegalArgumentException if an option is invalid
+  static AdminClient of(String at, String tls) {
+    HostPort address = address(at);
+    boolean isSecure =
+        at.startsWith(HTTPS)
+            || (!tls.isBlank() && !at.contains("://") && refusesPlainText(address));
+    return new AdminClient(
+        address,
+        isSecure ? Optional.of(credentials(tls)) : Optional.empty(),
+        Login.ofEnvironment(),
+        TIMEOUT);
+  }
+
+  private static HostPort address(String at) {
+    try {
+      return HostPort.parse(at.replaceFirst("^https?://", ""));
+    } catch (IllegalArgumentException invalid) {
+      throw new IllegalArgumentException(
+          "--at expects HOST:PORT: " + invalid.getMessage(), invalid);
+    }
+  }
+
+  /// The probe carries no credentials.
+  private static boolean refusesPlainText(HostPort address) {
+    try (var probe = new AdminClient(address, Optional.empty(), Optional.empty(), TIMEOUT)) {
+      probe.http.send(
+          probe.request(Routes.HEALTH.path()).build(), HttpResponse.BodyHandlers.discarding());
+      return false;
+    } catch (IOException unanswered) {
+      return true;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
+  private static Credentials credentials(String tls) {
+    TlsFiles files = TlsFiles.parse(tls, Path.of(""));
+    if (files.isNone()) {
+      throw new IllegalArgumentException("TLS requires certificates: specify them with --tls");
+    }
+    return Certificates.open(files).current();
+  }
+
+  <A> A send(Route<Request.None, A> route) throws AdminException, InterruptedException {
+    return send(route, new Request.None());
+  }
+
+  <Q extends Request, A> A send(Route<Q, A> route, Q parameters)
+      throws AdminException, InterruptedException {
+    HttpRequest.Builder request =
+        request(route.uri(parameters))
+            .method(route.method(), HttpRequest.BodyPublishers.ofString(route.body(parameters)));
+    login.ifPresent(user -> request.header("authorization", user.authorization()));
+    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
+        .ifPresent(token -> request.header(HealthToken.HEADER, token.strip()));
+    boolean isChange = route.isChange(parameters);
+    HttpResponse<String> response = exchange(request.build(), isChange);
+    if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+      throw AdminException.ofResponse(
+          response.statusCode(),
+          response.headers().firstValue(AdminException.HEADER),
+          response.body(),
+          isChange);
+    }
+    try {
+      return route.answer().reader().apply(response.body());
+    } catch (IllegalArgumentException malformed) {
+      throw AdminException.unconfirmed(
+          isChange, "unexpected response from " + address + ": " + malformed.getMessage());
+    }
+  }
+
+  private HttpRequest.Builder request(String uri) {
+    String scheme = certificates.isPresent() ? HTTPS : "http://";
+    return HttpRequest.newBuilder(URI.create(scheme + address + uri)).timeout(timeout);
+  }
+
+  private HttpResponse<String> exchange(HttpRequest request, boolean isChange)
+      throws AdminException, InterruptedException {
+    try {
+      return http.send(request, HttpResponse.BodyHandlers.ofString());
+    } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException unsent) {
+      throw new AdminException(ErrorReason.UNAVAILABLE, explain(unsent), unsent);
+    } catch (IOException lost) {
+      throw AdminException.unconfirmed(isChange, explain(lost));
+    }
+  }
+
+  private String explain(IOException failure) {
+    if (failure instanceof ConnectException || failure instanceof HttpTimeoutException) {
+      return "no response from " + address + ": check that it is the health address of a node";
+    }
+    String closed = "it closed the connection without an answer";
+    return address
+        + ": "
+        + certificates
+            .map(
+                ours ->
+                    Handshakes.explain(failure, ours).orElse(closed + ": " + failure.getMessage()))
+            .orElse(closed + "; if it uses TLS, specify certificates with --tls");
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}

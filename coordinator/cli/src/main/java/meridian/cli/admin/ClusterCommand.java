@@ -1,0 +1,120 @@
+package meridian.cli.admin;
+
+import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.admin.AdminException;
+import meridian.admin.MapView;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.model.ErrorReason;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/// The base of the commands that show or change the cluster map.
+abstract class ClusterCommand implements Callable<Integer> {
+  static final String DRY_RUN = "Show the plan without changing anything.";
+
+  @Spec CommandSpec spec;
+  @ParentCommand AdminCommand admin = new AdminCommand();
+
+  @Option(
+      names = "--at",
+      required = true,
+      paramLabel = "HOST:PORT",
+      description = "The health or client address of any server.")
+  String at = "";
+
+  @Option(names = "--format", paramLabel = "table|json|csv", description = "Default: table.")
+  private String format = "table";
+
+  /// Whether the cluster has accepted a change from this run.
+  private boolean hasChanged;
+
+  abstract void run() throws AdminException, InterruptedException;
+
+  @Override
+  public final Integer call() throws InterruptedException {
+    if (!List.of("table", "json", "csv").contains(format)) {
+      throw new ParameterException(spec.commandLine(), "--format expects table, json or csv");
+    }
+    hasChanged = false;
+    return Failures.report(spec, this::run);
+  }
+
+  /// An accepted change continues without this command, so any later error leaves its outcome
+  /// unknown.
+  <Q extends Request, A> A send(Route<Q, A> route, Q request)
+      throws AdminException, InterruptedException {
+    try {
+      A answer = admin.client(at).send(route, request);
+      hasChanged |= route.isChange(request);
+      return answer;
+    } catch (AdminException failure) {
+      throw hasChanged && failure.reason() != ErrorReason.OUTCOME_UNKNOWN
+          ? AdminException.unconfirmed(true, failure.getMessage())
+          : failure;
+    }
+  }
+
+  MapView map() throws AdminException, InterruptedException {
+    return send(Routes.MAP, new Request.None());
+  }
+
+  /// Prints a one-sentence result.
+  void say(String result) {
+    show(JsonObject.of("result", result).encode(), List.of(List.of(result)));
+  }
+
+  boolean isJson() {
+    return format.equals("json");
+  }
+
+  boolean isCsv() {
+    return format.equals("csv");
+  }
+
+  /// Prints a result in the selected format.
+  ///
+  /// @param table its first row has the titles
+  void show(String json, List<List<String>> table) {
+    PrintWriter out = spec.commandLine().getOut();
+    switch (format) {
+      case "json" -> out.println(json);
+      case "csv" ->
+          table.forEach(
+              row ->
+                  out.println(
+                      row.stream().map(ClusterCommand::cell).collect(Collectors.joining(","))));
+      default -> print(table, out);
+    }
+    out.flush();
+  }
+
+  /// Quotes a cell, and prevents a spreadsheet from reading it as a formula.
+  private static String cell(String text) {
+    return '"' + (text.matches("(?s)[-=+@].*") ? "'" : "") + text.replace("\"", "\"\"") + '"';
+  }
+
+  static void print(List<List<String>> rows, PrintWriter out) {
+    int columns = rows.isEmpty() ? 0 : rows.getFirst().size();
+    int[] widths =
+        IntStream.range(0, columns)
+            .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
+            .toArray();
+    for (List<String> row : rows) {
+      out.println(
+          IntStream.range(0, columns)
+              .mapToObj(i -> row.get(i) + " ".repeat(widths[i] - row.get(i).length()))
+              .collect(Collectors.joining("  "))
+              .stripTrailing());
+    }
+  }
+}

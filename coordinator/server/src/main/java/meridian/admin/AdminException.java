@@ -1,0 +1,75 @@
+package meridian.admin;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.model.ErrorReason;
+
+/// A failed admin request. The reason travels in [#HEADER], and the message in the body.
+public final class AdminException extends Exception {
+  public static final String HEADER = "meridian-error-reason";
+  private static final long serialVersionUID = 1;
+
+  private final ErrorReason reason;
+
+  public AdminException(ErrorReason reason, String message) {
+    super(message);
+    this.reason = reason;
+  }
+
+  public AdminException(ErrorReason reason, String message, Throwable cause) {
+    super(message, cause);
+    this.reason = reason;
+  }
+
+  /// A failure that does not show whether the request was executed (rule C12).
+  public static AdminException unconfirmed(boolean isChange, String message) {
+    return isChange
+        ? new AdminException(
+            ErrorReason.OUTCOME_UNKNOWN,
+            message + ". The change may still take effect: check the result before you retry")
+        : new AdminException(ErrorReason.UNAVAILABLE, message);
+  }
+
+  /// Decodes an error response. Proxies and 0.1.0 servers send no reason, so the status decides.
+  public static AdminException ofResponse(
+      int status, Optional<String> header, String body, boolean isChange) {
+    String message = body.isBlank() ? "HTTP " + status : body.strip();
+    return Stream.of(ErrorReason.values())
+        .filter(known -> header.equals(Optional.of(known.name())))
+        .findFirst()
+        .or(() -> reasonOf(status))
+        .map(known -> new AdminException(known, message))
+        .orElseGet(() -> unconfirmed(isChange, message));
+  }
+
+  private static Optional<ErrorReason> reasonOf(int status) {
+    return switch (status) {
+      case 401 -> Optional.of(ErrorReason.UNAUTHENTICATED);
+      case 403 -> Optional.of(ErrorReason.PERMISSION_DENIED);
+      case 404 -> Optional.of(ErrorReason.NOT_FOUND);
+      default -> status / 100 == 4 ? Optional.of(ErrorReason.INVALID_ARGUMENT) : Optional.empty();
+    };
+  }
+
+  public ErrorReason reason() {
+    return reason;
+  }
+
+  /// The HTTP status. Commands of 0.1.0 treat only 503 as a possible success.
+  public int status() {
+    return switch (reason) {
+      case INVALID_ARGUMENT, LIMIT_EXCEEDED -> 400;
+      case UNAUTHENTICATED -> 401;
+      case PERMISSION_DENIED -> 403;
+      case NOT_FOUND -> 404;
+      case CONFLICT -> 409;
+      case SNAPSHOT_TOO_OLD -> 410;
+      case RESOURCE_EXHAUSTED, UNAVAILABLE, OUTCOME_UNKNOWN -> 503;
+    };
+  }
+
+  @Override
+  public String getMessage() {
+    return String.valueOf(super.getMessage());
+  }
+}

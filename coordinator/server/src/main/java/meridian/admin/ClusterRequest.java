@@ -1,0 +1,99 @@
+package meridian.admin;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Requests about shards and servers. Their names are like `s1` and `n2`, and keys are hexadecimal.
+public sealed interface ClusterRequest extends Request {
+  /// Whether to validate and plan only.
+  default boolean dry() {
+    return false;
+  }
+
+  @Override
+  default boolean isReadOnly() {
+    return dry();
+  }
+
+  /// @param pin a server, or `none`
+  record PinLeader(String shard, String pin) implements ClusterRequest {}
+
+  /// Asks which membership changes an action needs.
+  record Plan(
+      @WireName("do") String action,
+      Optional<String> shard,
+      Optional<String> from,
+      Optional<String> to,
+      Optional<String> region,
+      Optional<Integer> count)
+      implements ClusterRequest {
+    private static final Optional<String> NONE = Optional.empty();
+
+    public static Plan move(ShardId shard, NodeId from, NodeId to) {
+      return new Plan("move", name(shard), name(from), name(to), NONE, Optional.empty());
+    }
+
+    public static Plan replace(NodeId from, NodeId to) {
+      return new Plan("replace", NONE, name(from), name(to), NONE, Optional.empty());
+    }
+
+    public static Plan drain(NodeId from) {
+      return new Plan("drain", NONE, name(from), NONE, NONE, Optional.empty());
+    }
+
+    public static Plan drainRegion(String region) {
+      return new Plan("drain-region", NONE, NONE, NONE, Optional.of(region), Optional.empty());
+    }
+
+    public static Plan replicas(ShardId shard, int count) {
+      return new Plan("replicas", name(shard), NONE, NONE, NONE, Optional.of(count));
+    }
+
+    private static Optional<String> name(Object id) {
+      return Optional.of(id.toString());
+    }
+  }
+
+  /// Sends a [MemberOrder]. Repeat it until the map shows the result.
+  ///
+  /// @param members separated by commas
+  /// @param first whether to record an event
+  record Members(String shard, int present, String members, @Query.Flag boolean first)
+      implements ClusterRequest {}
+
+  /// @param state `IN`, `DRAINING` or `RETIRED`
+  record NodeState(String node, String state) implements ClusterRequest {}
+
+  /// @param forced whether this dry run is the first step of a real rebuild
+  record Rebuild(String shard, @Query.Flag boolean dry, @Query.Flag boolean forced)
+      implements ClusterRequest {}
+
+  /// @param at the first key of the new shard
+  record Split(String shard, String at, @Query.Flag boolean dry) implements ClusterRequest {}
+
+  /// Merges two adjacent shards.
+  record Merge(String shard, String other, @Query.Flag boolean dry) implements ClusterRequest {}
+
+  /// Cancels the current split or merge.
+  record CancelSplit(@Query.Flag boolean dry) implements ClusterRequest {}
+
+  /// Requires either `remove`, or `replicas` and `survivesRegion`.
+  record SetPolicy(
+      String prefix,
+      @WireName("region") List<String> regions,
+      Optional<Integer> replicas,
+      Optional<Boolean> survivesRegion,
+      @Query.Flag boolean remove,
+      @Query.Flag boolean dry)
+      implements ClusterRequest {}
+
+  /// @param set assignments of the form `NAME=VALUE`; none to read the settings
+  record Settings(List<String> set, @Query.Flag boolean dry) implements ClusterRequest {
+    @Override
+    public boolean isReadOnly() {
+      return dry || set.isEmpty();
+    }
+  }
+}

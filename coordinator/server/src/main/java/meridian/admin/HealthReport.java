@@ -1,0 +1,40 @@
+package meridian.admin;
+
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+
+/// The health of a node. A caller without the configured health token gets only `healthy`.
+public record HealthReport(
+    @WireName("fit") boolean healthy,
+    Optional<String> trouble,
+    Optional<Tls> tls,
+    Optional<String> warning,
+    Optional<Long> usersHeardMillisAgo,
+    Optional<String> node,
+    Optional<String> region,
+    Optional<String> cluster,
+    Optional<List<String>> featuresInUse,
+    Optional<Integer> inFlight,
+    Optional<List<ReplicaStatus>> shards,
+    Optional<List<Peer>> peers) {
+  /// The loaded certificates, which show an operator the progress of a rotation.
+  public record Tls(
+      Optional<String> signedBy,
+      Optional<String> expires,
+      List<String> trusts,
+      long revoked,
+      long revokedButUnlisted) {}
+
+  /// The connection to another node.
+  public record Peer(
+      String node,
+      String region,
+      boolean connected,
+      Optional<Long> rttMicros,
+      Optional<String> trouble) {}
+
+  public HealthReport withoutDetails() {
+    return RecordJson.read(HealthReport.class, JsonObject.of("fit", healthy));
+  }
+}

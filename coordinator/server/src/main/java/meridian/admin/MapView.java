@@ -1,0 +1,71 @@
+package meridian.admin;
+
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The cluster map as one node knows it.
+///
+/// @param cuts the encoded shard boundaries, once they have changed
+/// @param migrations how many migrations have ended
+/// @param withdrawals the numbers of cancelled migrations
+/// @param unmetPolicies their hexadecimal prefixes
+public record MapView(
+    long changes,
+    List<Node> nodes,
+    List<Shard> shards,
+    AutomationSettings automation,
+    List<Placement> policies,
+    SortedMap<String, String> settings,
+    Optional<JsonObject> cuts,
+    @WireName("cessions") int migrations,
+    List<Integer> withdrawals,
+    boolean isMerging,
+    List<String> unmetPolicies) {
+  /// A server.
+  public record Node(
+      Optional<Long> replaces,
+      String node,
+      String region,
+      String host,
+      int port,
+      long disk,
+      String state,
+      long replicas,
+      boolean up) {
+    public boolean isInService() {
+      return state.equals("in");
+    }
+  }
+
+  /// A shard. Leader, bytes, load and copies are absent until its leader reports.
+  ///
+  /// @param copies for each future member, the log entries that it still lacks
+  /// @param isLed whether this configuration has a leader; absent in 0.1.0
+  public record Shard(
+      String shard,
+      String keys,
+      int configuration,
+      List<String> members,
+      Optional<String> leader,
+      Optional<Long> bytes,
+      Optional<Long> load,
+      Optional<SortedMap<String, Long>> copies,
+      Optional<Boolean> isLed,
+      Optional<String> unmet,
+      @WireName("cession") Optional<String> migration) {
+    public SortedMap<String, Long> copying() {
+      return copies.orElseGet(TreeMap::new);
+    }
+  }
+
+  /// The placement policy of a hexadecimal prefix.
+  public record Placement(
+      String prefix, List<String> regions, int replicas, boolean survivesRegion) {}
+
+  public Optional<Shard> shard(String name) {
+    return shards.stream().filter(any -> any.shard().equals(name)).findFirst();
+  }
+}

@@ -1,0 +1,9 @@
+package meridian.admin;
+
+/// A planned split or merge.
+///
+/// @param number the map's count of migrations once this one has ended
+public record MigrationPlan(String planned, @WireName("cessions") int number) {
+  /// The value of `planned` if no migration is needed. Released commands compare this text.
+  public static final String NOTHING = "there is nothing to do";
+}

@@ -1,0 +1,17 @@
+package meridian.admin;
+
+/// The parameters of a [Route], as a record.
+public sealed interface Request
+    permits Request.None, ClusterRequest, UserRequest, AutomationSettings {
+  /// The request of a route without parameters.
+  record None() implements Request {}
+
+  /// Whether this request changes nothing, although its route can.
+  default boolean isReadOnly() {
+    return false;
+  }
+
+  static IllegalArgumentException missing(String parameter) {
+    return new IllegalArgumentException("'" + parameter + "' is missing");
+  }
+}

@@ -1,0 +1,12 @@
+package meridian.admin;
+
+import java.util.List;
+
+/// A user and the rights granted to it.
+public record UserInfo(
+    String name,
+    List<String> read,
+    List<String> write,
+    @WireName("admin-of") List<String> adminOf,
+    boolean admin,
+    List<String> roles) {}

@@ -1,0 +1,89 @@
+package meridian.http;
+
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import java.lang.System.Logger.Level;
+import java.util.function.Supplier;
+import meridian.admin.AdminException;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.client.MeridianException;
+import meridian.client.UnknownOutcomeException;
+import meridian.directory.Refused;
+import meridian.login.Audit;
+import meridian.login.Caller;
+import meridian.model.ErrorReason;
+
+/// Authorizes an authenticated request, runs its handler and audits the outcome.
+final class Dispatcher {
+  private static final System.Logger LOG = System.getLogger("meridian.http");
+
+  private final Audit audit;
+
+  Dispatcher(Audit audit) {
+    this.audit = audit;
+  }
+
+  /// @throws IllegalArgumentException if the request is malformed
+  <Q extends Request, A> Future<A> dispatch(
+      Handlers.Bound<Q, A> bound, Caller caller, HttpServerRequest http, String body) {
+    Route<Q, A> route = bound.route();
+    Supplier<Q> decoded = () -> route.parse(http.path(), http.params(), body);
+    if (!Permissions.allows(route.access(), caller.user(), decoded)) {
+      String why = caller.user().name() + " is not an administrator";
+      note("refused", caller, http, JsonObject.of("why", why));
+      return Future.failedFuture(new AdminException(ErrorReason.PERMISSION_DENIED, why));
+    }
+    Q request = decoded.get();
+    boolean isChange = route.isChange(request);
+    JsonObject fields = route.parseBody(body);
+    fields.remove("password");
+    return Future.succeededFuture(request)
+        .compose(sent -> bound.handler().apply(caller, sent))
+        .transform(
+            result -> {
+              if (result.succeeded()) {
+                if (isChange) {
+                  note("change", caller, http, JsonObject.of("with", fields));
+                }
+                return Future.succeededFuture(result.result());
+              }
+              AdminException failure = classify(result.cause(), isChange);
+              if (failure.reason() == ErrorReason.OUTCOME_UNKNOWN) {
+                note("change-unknown", caller, http, JsonObject.of("with", fields));
+              } else if (failure.reason() == ErrorReason.PERMISSION_DENIED) {
+                note("refused", caller, http, JsonObject.of("why", failure.getMessage()));
+              }
+              return Future.failedFuture(failure);
+            });
+  }
+
+  /// Gives a failure its reason. An unexpected one may have followed the commit (rule C12).
+  static AdminException classify(Throwable failure, boolean isChange) {
+    String message = String.valueOf(failure.getMessage());
+    return switch (failure) {
+      case AdminException classified -> classified;
+      case Refused refused -> new AdminException(ErrorReason.INVALID_ARGUMENT, message, refused);
+      case IllegalArgumentException invalid ->
+          new AdminException(ErrorReason.INVALID_ARGUMENT, message, invalid);
+      case UnknownOutcomeException unknown ->
+          AdminException.unconfirmed(isChange, "the directory cannot be reached");
+      case MeridianException failed ->
+          new AdminException(
+              ErrorReason.UNAVAILABLE, "the directory cannot be reached: " + message, failed);
+      default -> {
+        LOG.log(Level.WARNING, "an HTTP request failed", failure);
+        yield AdminException.unconfirmed(isChange, "internal error: " + failure);
+      }
+    };
+  }
+
+  private void note(String event, Caller caller, HttpServerRequest http, JsonObject details) {
+    audit.note(
+        event,
+        caller.user().name(),
+        http.remoteAddress().hostAddress(),
+        JsonObject.of("request", http.uri()).mergeIn(details));
+  }
+}

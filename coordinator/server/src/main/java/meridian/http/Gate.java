@@ -1,0 +1,138 @@
+package meridian.http;
+
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.Access;
+import meridian.admin.AdminException;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.config.HealthToken;
+import meridian.host.HostedNode;
+import meridian.login.Caller;
+import meridian.model.ErrorReason;
+import meridian.rights.User;
+import meridian.runtime.Authenticator;
+import meridian.runtime.grpc.TlsPort;
+
+/// Authenticates the requests of one port by health token, client certificate and login.
+final class Gate {
+  /// The ports that serve the API.
+  enum Port {
+    HEALTH,
+    CLIENT;
+
+    List<Route<?, ?>> routes() {
+      return Routes.all().stream()
+          .filter(route -> this == HEALTH || route.access().isOnClientPort())
+          .toList();
+    }
+  }
+
+  private static final Caller UNRESTRICTED =
+      new Caller(User.ANYBODY, Optional.empty(), Long.MAX_VALUE);
+  private static final Caller ANONYMOUS = new Caller(User.NOBODY, Optional.empty(), Long.MAX_VALUE);
+
+  private final HostedNode node;
+  private final Port port;
+
+  Gate(HostedNode node, Port port) {
+    this.node = node;
+    this.port = port;
+  }
+
+  /// Identifies the caller, or fails with an [AdminException].
+  Future<Caller> admit(Access access, HttpServerRequest request) {
+    boolean lacksToken = lacksToken(request);
+    if (access != Access.PUBLIC && lacksToken && !hasUsers()) {
+      request.response().putHeader("www-authenticate", "Bearer");
+      return refuse(ErrorReason.UNAUTHENTICATED, HealthToken.WANTED);
+    }
+    return switch (access) {
+      case PUBLIC -> Future.succeededFuture(lacksToken ? ANONYMOUS : UNRESTRICTED);
+      case MONITOR -> lacksToken ? login(request) : Future.succeededFuture(ANONYMOUS);
+      case STATUS -> lacksToken ? login(request) : viewer(request);
+      case USER, OWNER, PREFIX_ADMIN, ADMIN ->
+          certificateError(request)
+              .map(error -> refuse(ErrorReason.PERMISSION_DENIED, error))
+              .orElseGet(() -> login(request));
+    };
+  }
+
+  /// Whether a health token is configured and the request does not carry it.
+  boolean lacksToken(HttpServerRequest request) {
+    return node.config()
+        .rights()
+        .healthToken()
+        .filter(token -> !token.isShownBy(request))
+        .isPresent();
+  }
+
+  /// The caller whose rights decide which keys are shown. The health token shows all keys.
+  private Future<Caller> viewer(HttpServerRequest request) {
+    boolean hasToken = node.config().rights().healthToken().isPresent();
+    if (port == Port.CLIENT) {
+      return login(request)
+          .map(
+              caller ->
+                  hasToken
+                      ? UNRESTRICTED
+                      : certificateError(request).isEmpty() ? caller : ANONYMOUS);
+    }
+    if (hasToken) {
+      return Future.succeededFuture(UNRESTRICTED);
+    }
+    boolean hasCredentials = request.isSSL() || request.headers().contains("authorization");
+    return certificateError(request).isPresent() || (!hasCredentials && hasUsers())
+        ? Future.succeededFuture(ANONYMOUS)
+        : identify(request).otherwise(ANONYMOUS);
+  }
+
+  private Future<Caller> login(HttpServerRequest request) {
+    return identify(request)
+        .recover(
+            failure -> {
+              request.response().putHeader("www-authenticate", "Basic realm=\"meridian\"");
+              return refuse(
+                  failure instanceof Authenticator.NotLetIn
+                      ? ErrorReason.UNAUTHENTICATED
+                      : ErrorReason.UNAVAILABLE,
+                  String.valueOf(failure.getMessage()));
+            });
+  }
+
+  private Future<Caller> identify(HttpServerRequest request) {
+    return node.directory()
+        .logins()
+        .caller(
+            Optional.ofNullable(request.getHeader("authorization")),
+            TlsPort.shownOn(request.connection()).filter(_ -> certificateError(request).isEmpty()),
+            request.remoteAddress().hostAddress());
+  }
+
+  /// Why a TLS client does not belong to the cluster.
+  private Optional<String> certificateError(HttpServerRequest request) {
+    if (!request.isSSL()) {
+      return Optional.empty();
+    }
+    Optional<X509Certificate> shown = TlsPort.shownOn(request.connection());
+    if (shown.isEmpty()) {
+      return Optional.of("admin requests require a client certificate of this cluster");
+    }
+    return node.config()
+        .tls()
+        .certificates()
+        .flatMap(ours -> ours.membership().complaintAboutClient(shown.get()))
+        .map(error -> "your certificate " + error);
+  }
+
+  private boolean hasUsers() {
+    return node.directory().store().areThereUsers();
+  }
+
+  private static Future<Caller> refuse(ErrorReason reason, String message) {
+    return Future.failedFuture(new AdminException(reason, message));
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.http;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.ext.web.Router;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import meridian.admin.Route;
+import meridian.config.TlsConfig;
+import meridian.host.HostedNode;
+import meridian.net.HostPort;
+import meridian.runtime.grpc.PortGuard;
+import meridian.runtime.grpc.TlsPort;
+
+/// Serves the [Routes] on a node's health address and client port.
+public final class HttpApi {
+  private final HttpServer server;
+
+  private HttpApi(HttpServer server) {
+    this.server = server;
+  }
+
+  /// Listens on the health address.
+  ///
+  /// @throws IOException if the address is unavailable
+  public static HttpApi start(Vertx vertx, HostPort address, HostedNode node) throws IOException {
+    Router router = ApiRouter.create(vertx, node, Gate.Port.HEALTH);
+    TlsConfig config = node.config().tls();
+    String name = "the health address of " + node.server().self();
+    Optional<TlsPort> tls =
+        config
+            .certificates()
+            .filter(ours -> config.health())
+            .map(ours -> new TlsPort(ours, ClientAuth.REQUEST, name, () -> {}));
+    HttpServerOptions plain = new HttpServerOptions();
+    HttpServer server =
+        new PortGuard(PortGuard.Bounds.OF_HEALTH, name, () -> {})
+            .server(vertx, tls.map(port -> port.secured(plain)).orElse(plain), router);
+    try {
+      server
+          .listen(address.port(), address.host())
+          .toCompletionStage()
+          .toCompletableFuture()
+          .join();
+    } catch (CompletionException failed) {
+      throw HostedNode.cannotListen(address, failed);
+    }
+    tls.ifPresent(port -> port.follow(vertx, server));
+    return new HttpApi(server);
+  }
+
+  /// Serves the admin routes on the client port, except to web pages. gRPC gets all other requests.
+  public static void serveOnClientPort(Vertx vertx, HostedNode node) {
+    Router router = ApiRouter.create(vertx, node, Gate.Port.CLIENT);
+    Pattern paths =
+        Pattern.compile(
+            Gate.Port.CLIENT.routes().stream()
+                .map(Route::pathRegex)
+                .collect(Collectors.joining("|")));
+    node.server()
+        .operators(
+            request -> {
+              boolean isAdmin =
+                  !request.headers().contains("origin")
+                      && paths.matcher(String.valueOf(request.path())).matches();
+              if (isAdmin) {
+                router.handle(request);
+              }
+              return isAdmin;
+            });
+  }
+
+  public int port() {
+    return server.actualPort();
+  }
+}

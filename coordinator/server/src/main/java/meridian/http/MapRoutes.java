@@ -1,0 +1,116 @@
+package meridian.http;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.admin.AutomationSettings;
+import meridian.admin.ClusterEvent;
+import meridian.admin.MapView;
+import meridian.admin.Routes;
+import meridian.config.Contents;
+import meridian.directory.ClusterMap;
+import meridian.directory.Cuts;
+import meridian.directory.MapJson;
+import meridian.directory.Planner;
+import meridian.directory.Policy;
+import meridian.directory.Reports;
+import meridian.host.MapKeeper;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+
+/// Shows the cluster map and its event log.
+final class MapRoutes {
+  private static final int EVENTS_MAX = 100;
+
+  private final MapKeeper keeper;
+
+  MapRoutes(MapKeeper keeper) {
+    this.keeper = keeper;
+  }
+
+  void register(Handlers handlers) {
+    handlers.blocking(Routes.MAP, (_, _) -> view());
+    handlers.blocking(Routes.EVENTS, (_, _) -> events());
+  }
+
+  private List<ClusterEvent> events() {
+    return keeper.events(EVENTS_MAX).stream()
+        .map(event -> new ClusterEvent(event.at().toString(), event.by().toString(), event.what()))
+        .toList();
+  }
+
+  private MapView view() {
+    ClusterMap map = keeper.map();
+    Reports reports = keeper.reports();
+    Planner planner = new Planner(map, keeper::isUp);
+    return new MapView(
+        map.changes(),
+        map.nodes().values().stream().map(node -> node(map, node)).toList(),
+        map.shards().values().stream().map(shard -> shard(map, shard, reports, planner)).toList(),
+        AutomationSettings.of(map.automation()),
+        map.wishes().policies().values().stream().map(MapRoutes::placement).toList(),
+        new TreeMap<>(map.wishes().settings()),
+        map.cuts().equals(Cuts.FIRST) ? Optional.empty() : Optional.of(MapJson.cuts(map)),
+        map.cuts().migrations().count(),
+        map.cuts().withdrawals(),
+        map.cuts().merging().isPresent(),
+        map.wishes().policies().values().stream()
+            .filter(policy -> !planner.isMet(policy))
+            .map(policy -> MapJson.hex(policy.prefix()))
+            .toList());
+  }
+
+  private MapView.Node node(ClusterMap map, ClusterMap.Node node) {
+    return new MapView.Node(
+        Optional.of(node.replaces()).filter(NodeId::isServer).map(NodeId::number),
+        node.id().toString(),
+        node.region().name(),
+        node.address().host(),
+        node.address().port(),
+        node.disk(),
+        node.state().name().toLowerCase(Locale.ROOT),
+        map.replicasOf(node.id()),
+        keeper.isUp(node.id()));
+  }
+
+  private static MapView.Shard shard(
+      ClusterMap map, ClusterMap.Shard shard, Reports reports, Planner planner) {
+    ShardId id = shard.shard().id();
+    Optional<Reports.Shard> report = reports.of(shard.shard());
+    boolean isLed =
+        report.filter(last -> last.ballot().configuration() >= shard.configuration()).isPresent();
+    return new MapView.Shard(
+        id.toString(),
+        id.equals(ShardId.DIRECTORY) ? "directory" : Contents.keys(shard.shard().range()),
+        shard.configuration(),
+        shard.members().stream().map(NodeId::toString).toList(),
+        report.map(last -> last.ballot().leader().toString()),
+        report.map(last -> last.bytes().total()),
+        report.map(last -> last.load().total()),
+        report.map(MapRoutes::copies),
+        Optional.of(isLed),
+        planner.unmet(shard).map(what -> "its policy " + what),
+        map.cuts()
+            .migrations()
+            .plan()
+            .filter(plan -> plan.from().equals(id))
+            .map(Contents::migration));
+  }
+
+  private static SortedMap<String, Long> copies(Reports.Shard report) {
+    SortedMap<String, Long> copies = new TreeMap<>();
+    report.copies().forEach((node, entries) -> copies.put(node.toString(), entries));
+    return copies;
+  }
+
+  private static MapView.Placement placement(Policy policy) {
+    return new MapView.Placement(
+        MapJson.hex(policy.prefix()),
+        policy.regions().stream().map(RegionId::name).toList(),
+        policy.replicas(),
+        policy.survivesRegion());
+  }
+}

@@ -1,0 +1,40 @@
+package meridian.http;
+
+import java.util.List;
+import java.util.function.Supplier;
+import meridian.admin.Access;
+import meridian.admin.Request;
+import meridian.admin.UserRequest;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.rights.User;
+
+/// Checks the right that a route requires of an authenticated user.
+final class Permissions {
+  private Permissions() {}
+
+  /// @param request decoded only if the decision depends on it
+  static boolean allows(Access access, User user, Supplier<? extends Request> request) {
+    return user.isAdmin()
+        || switch (access) {
+          case PUBLIC, MONITOR, STATUS, USER -> true;
+          case OWNER -> request.get() instanceof UserRequest own && own.name().equals(user.name());
+          case PREFIX_ADMIN -> administers(user, request.get());
+          case ADMIN -> false;
+        };
+  }
+
+  private static boolean administers(User user, Request request) {
+    List<Key> prefixes =
+        switch (request) {
+          case UserRequest.Allow allow when allow.roles().isEmpty() ->
+              Prefixes.granted(allow).stream().map(Grant::prefix).toList();
+          case UserRequest.Forbid forbid when forbid.roles().isEmpty() -> Prefixes.revoked(forbid);
+          default -> List.of();
+        };
+    return !prefixes.isEmpty()
+        && prefixes.stream().allMatch(prefix -> user.may(Right.ADMIN, KeyRange.prefix(prefix)));
+  }
+}

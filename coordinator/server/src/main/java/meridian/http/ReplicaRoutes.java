@@ -1,0 +1,119 @@
+package meridian.http;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.admin.ClusterRequest;
+import meridian.admin.MemberOrder;
+import meridian.admin.RebuildPlan;
+import meridian.admin.Request;
+import meridian.admin.Routes;
+import meridian.config.Contents;
+import meridian.config.MapFile;
+import meridian.control.Admin;
+import meridian.directory.ClusterMap;
+import meridian.directory.Planner;
+import meridian.directory.Refused;
+import meridian.host.MapKeeper;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Admin routes that decide which servers hold a shard's replicas.
+final class ReplicaRoutes {
+  private final MapKeeper keeper;
+
+  ReplicaRoutes(MapKeeper keeper) {
+    this.keeper = keeper;
+  }
+
+  void register(Handlers handlers) {
+    handlers.blocking(Routes.PLAN, (_, request) -> plan(request));
+    handlers.blocking(Routes.MEMBERS, (_, request) -> members(request));
+    handlers.blocking(Routes.STATE, (_, request) -> state(request));
+    handlers.blocking(Routes.REBUILD, (_, request) -> rebuild(request));
+  }
+
+  private List<MemberOrder> plan(ClusterRequest.Plan request) throws Refused {
+    Planner planner = keeper.planner();
+    List<Planner.Order> orders =
+        switch (request.action()) {
+          case "move" -> planner.move(shard(request), from(request), to(request));
+          case "replace" -> planner.replace(from(request), to(request));
+          case "drain" -> planner.drain(List.of(from(request)));
+          case "drain-region" ->
+              planner.drain(
+                  serversIn(
+                      keeper.map(), request.region().orElseThrow(() -> Request.missing("region"))));
+          case "replicas" ->
+              planner.replicas(
+                  shard(request), request.count().orElseThrow(() -> Request.missing("count")));
+          default -> throw new Refused("unknown action '" + request.action() + "'");
+        };
+    return orders.stream()
+        .map(
+            order ->
+                new MemberOrder(
+                    order.shard().toString(),
+                    order.present(),
+                    order.members().stream().map(NodeId::toString).toList()))
+        .toList();
+  }
+
+  private static List<NodeId> serversIn(ClusterMap map, String region) throws Refused {
+    List<NodeId> nodes =
+        map.nodes().values().stream()
+            .filter(any -> any.region().name().equals(region))
+            .filter(any -> any.state() != ClusterMap.State.RETIRED)
+            .map(ClusterMap.Node::id)
+            .toList();
+    if (nodes.isEmpty()) {
+      throw new Refused("no server is in '" + region + "': `meridian admin nodes` lists regions");
+    }
+    return nodes;
+  }
+
+  private String members(ClusterRequest.Members request) throws Refused {
+    List<NodeId> members = Stream.of(request.members().split(",", -1)).map(MapFile::node).toList();
+    var order = new Planner.Order(MapFile.shard(request.shard()), request.present(), members);
+    keeper.admin().order(order, request.first());
+    return Handlers.ACCEPTED;
+  }
+
+  private String state(ClusterRequest.NodeState request) throws Refused {
+    return keeper
+        .admin()
+        .set(MapFile.node(request.node()), ClusterMap.State.valueOf(request.state()));
+  }
+
+  private RebuildPlan rebuild(ClusterRequest.Rebuild request) throws Refused {
+    ShardId id = MapFile.shard(request.shard());
+    Admin admin = keeper.admin();
+    Admin.Rebuild rebuild;
+    if (request.dry()) {
+      rebuild = request.forced() ? admin.planForcedRebuild(id) : admin.planRebuild(id);
+    } else {
+      rebuild = admin.rebuild(id);
+    }
+    ClusterMap.Shard next = rebuild.shard();
+    return new RebuildPlan(
+        admin.obstacleToRebuild(next),
+        admin.lacksInheritance(next),
+        next.configuration(),
+        MapKeeper.names(next.members()),
+        MapKeeper.names(rebuild.lost()),
+        id.equals(ShardId.DIRECTORY)
+            ? "users, procedures and the map"
+            : "keys: " + Contents.keys(next.shard().range()));
+  }
+
+  private static ShardId shard(ClusterRequest.Plan request) {
+    return MapFile.shard(request.shard().orElseThrow(() -> Request.missing("shard")));
+  }
+
+  private static NodeId from(ClusterRequest.Plan request) {
+    return MapFile.node(request.from().orElseThrow(() -> Request.missing("from")));
+  }
+
+  private static NodeId to(ClusterRequest.Plan request) {
+    return MapFile.node(request.to().orElseThrow(() -> Request.missing("to")));
+  }
+}

@@ -1,0 +1,139 @@
+package meridian.http;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.admin.AutomationSettings;
+import meridian.admin.ClusterRequest;
+import meridian.admin.MigrationPlan;
+import meridian.admin.Request;
+import meridian.admin.Routes;
+import meridian.config.Contents;
+import meridian.config.LiveClocks;
+import meridian.config.LiveSettings;
+import meridian.config.MapFile;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap;
+import meridian.directory.MapJson;
+import meridian.directory.Policy;
+import meridian.directory.Refused;
+import meridian.directory.Watched;
+import meridian.host.HostedNode;
+import meridian.host.MapKeeper;
+import meridian.model.Key;
+import meridian.model.Migrations;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.storage.Feature;
+
+/// Admin routes for splits, merges, placement policies and settings.
+final class ShardRoutes {
+  private final HostedNode node;
+  private final MapKeeper keeper;
+
+  ShardRoutes(HostedNode node) {
+    this.node = node;
+    this.keeper = node.map();
+  }
+
+  void register(Handlers handlers) {
+    handlers.blocking(Routes.SPLIT, (_, request) -> split(request));
+    handlers.blocking(Routes.MERGE, (_, request) -> merge(request));
+    handlers.blocking(
+        Routes.CANCEL_SPLIT, (_, request) -> plan(keeper.admin().cancelSplit(request.dry())));
+    handlers.blocking(Routes.POLICY, (_, request) -> policy(request));
+    handlers.blocking(Routes.SETTINGS, (_, request) -> settings(request));
+    handlers.blocking(Routes.AUTOMATION, (_, request) -> automation(request));
+  }
+
+  private MigrationPlan split(ClusterRequest.Split request) throws Refused {
+    ShardId shard = MapFile.shard(request.shard());
+    Key at = MapJson.key(request.at());
+    return plan(change(request, map -> keeper.splitPlanner(map).split(shard, at)));
+  }
+
+  private MigrationPlan merge(ClusterRequest.Merge request) throws Refused {
+    ShardId shard = MapFile.shard(request.shard());
+    ShardId other = MapFile.shard(request.other());
+    return plan(change(request, map -> keeper.splitPlanner(map).merge(shard, other)));
+  }
+
+  private static MigrationPlan plan(ClusterMap map) {
+    Migrations migrations = map.cuts().migrations();
+    return new MigrationPlan(
+        migrations.plan().map(Contents::migration).orElse(MigrationPlan.NOTHING),
+        migrations.count() + (migrations.plan().isPresent() ? 1 : 0));
+  }
+
+  /// Tries a change on the local map first, so that an invalid request does not enable a feature
+  /// that older releases lack.
+  private ClusterMap change(ClusterRequest request, Watched.Change<ClusterMap, Refused> change)
+      throws Refused {
+    if (request.dry() || !node.server().features().isInUse(Feature.MIGRATIONS)) {
+      ClusterMap known = keeper.map();
+      ClusterMap tried = change.apply(known);
+      if (request.dry() || tried.equals(known)) {
+        return tried;
+      }
+    }
+    keeper.use(Feature.MIGRATIONS);
+    return keeper.cut("requested by an operator", change);
+  }
+
+  private String policy(ClusterRequest.SetPolicy request) throws Refused {
+    Key prefix = MapJson.key(request.prefix());
+    Optional<Policy> wanted =
+        request.remove()
+            ? Optional.empty()
+            : Optional.of(
+                new Policy(
+                    prefix,
+                    request.regions().stream().map(RegionId::new).toList(),
+                    request.replicas().orElseThrow(() -> Request.missing("replicas")),
+                    request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion"))));
+    if (wanted.isPresent()) {
+      keeper.planner().check(wanted.get());
+    }
+    change(request, map -> map.with(map.wishes().with(prefix, wanted)));
+    if (!request.dry()) {
+      keeper.note(
+          "an operator has %s the policy for %s"
+              .formatted(
+                  wanted.isPresent() ? "set" : "removed",
+                  prefix.size() == 0 ? "all keys" : prefix));
+    }
+    return Handlers.ACCEPTED;
+  }
+
+  private SortedMap<String, String> settings(ClusterRequest.Settings request) throws Refused {
+    SortedMap<String, String> wanted = new TreeMap<>();
+    for (String setting : request.set()) {
+      String[] parts = setting.split("=", 2);
+      if (parts.length < 2) {
+        throw new Refused("'" + setting + "' has no value: expected NAME=VALUE");
+      }
+      LiveSettings.check(parts[0], parts[1], keeper.map());
+      wanted.put(parts[0], parts[1]);
+    }
+    if (!request.dry()
+        && wanted.keySet().stream().anyMatch(name -> name.startsWith(LiveClocks.PREFIX))) {
+      keeper.use(Feature.CLOCK_RULES);
+    }
+    ClusterMap after =
+        wanted.isEmpty()
+            ? keeper.map()
+            : change(request, map -> map.with(map.wishes().with(wanted)));
+    if (!wanted.isEmpty() && !request.dry()) {
+      keeper.note("an operator has set " + wanted);
+    }
+
+    return new TreeMap<>(LiveSettings.inForce(node.config().cluster(), after));
+  }
+
+  private String automation(AutomationSettings request) throws Refused {
+    Automation wanted = request.applyTo(keeper.map().automation());
+    keeper.use(wanted.cuts() ? Feature.MIGRATIONS : Feature.CONFIGURATIONS);
+    keeper.change(map -> map.with(wanted));
+    return Handlers.ACCEPTED;
+  }
+}

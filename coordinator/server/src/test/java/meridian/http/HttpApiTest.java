@@ -1,0 +1,178 @@
+package meridian.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import meridian.admin.AdminException;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
+import meridian.client.Login;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.host.HostedNode;
+import meridian.login.Audit;
+import meridian.login.Caller;
+import meridian.net.HostPort;
+import meridian.rights.User;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.Nodes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The route table and the metric catalog, against a running server.
+class HttpApiTest {
+  @TempDir private Path folder;
+
+  private final Vertx vertx = NodeServer.vertx(1);
+  private final HttpClient http = HttpClient.newHttpClient();
+  private HostedNode node;
+
+  private int start(String extra) throws Exception {
+    String yaml =
+        """
+        cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: 1}]}
+        node: 1
+        data: data
+        listen: 127.0.0.1:0
+        rights: {audit: audit.log}
+        """;
+    Path file = Files.writeString(folder.resolve("node.yaml"), yaml + extra);
+    NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
+    node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    return HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+  }
+
+  @AfterEach
+  void stop() {
+    http.shutdownNow();
+    if (node != null) {
+      node.crash();
+    }
+    vertx.close().await();
+  }
+
+  private static HttpRequest.Builder request(int port, String method, String uri, String body) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + uri))
+        .timeout(Duration.ofSeconds(20))
+        .method(method, HttpRequest.BodyPublishers.ofString(body));
+  }
+
+  private HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private List<String> audited() throws IOException {
+    return Files.readAllLines(folder.resolve("audit.log")).stream()
+        .map(JsonObject::new)
+        .map(line -> line.getString("event") + " " + line.getString("request"))
+        .toList();
+  }
+
+  @Test
+  void aServerServesExactlyTheCatalog() throws Exception {
+    Validity day = Validity.ofDays(1);
+    Authority.create(folder, "shop", day)
+        .signNode("node1", "oregon", Optional.of(1L), List.of(), day);
+    String served = send(request(start("tls: node1"), "GET", "/metrics", "")).body();
+    var expected = new TreeSet<>(MetricCatalog.all().stream().map(Metric::name).toList());
+    if (Files.notExists(Path.of("/proc/self/status"))) {
+      expected.remove(MetricCatalog.RESIDENT_MEMORY.name());
+    }
+    assertEquals(
+        expected, new TreeSet<>(served.lines().map(line -> line.split("[ {]", 2)[0]).toList()));
+  }
+
+  @Test
+  void everyAdminRouteChecksItsRightOnBothPorts() throws Exception {
+    int health = start("");
+    int client = node.server().port();
+    assertEquals(200, send(request(client, "GET", "/map", "")).statusCode());
+    assertNotEquals(
+        200, send(request(client, "GET", "/map", "").header("origin", "null")).statusCode());
+    assertNotEquals(200, send(request(client, "GET", "/metrics", "")).statusCode());
+    assertEquals(405, send(request(health, "GET", "/upgrade/finish", "")).statusCode());
+    String password = "{\"password\": \"long enough\"}";
+    send(request(health, "POST", "/users/root/init", password));
+    send(
+        request(health, "POST", "/users/ada/add", password)
+            .header("authorization", new Login("root", "long enough").authorization()));
+    assertEquals(401, send(request(client, "GET", "/shards", "")).statusCode());
+    for (int port : List.of(health, client)) {
+      for (Route<?, ?> route : Routes.all()) {
+        if (!route.access().isMonitoring()) {
+          var request =
+              request(
+                  port,
+                  route.method(),
+                  route.path().replace(":name", "root"),
+                  "{\"name\": \"ada\"}");
+          assertEquals(
+              Optional.of("UNAUTHENTICATED"),
+              send(request).headers().firstValue(AdminException.HEADER),
+              route.path());
+          request.header("authorization", new Login("ada", "long enough").authorization());
+          assertEquals(
+              route.path().equals("/tokens") ? 200 : 403, send(request).statusCode(), route.path());
+        }
+      }
+    }
+  }
+
+  @Test
+  void readsAndDryRunsAreNotAudited() throws Exception {
+    int port = start("");
+    for (String uri :
+        List.of(
+            "/map/settings",
+            "/map/policy?prefix=61&remove&dry",
+            "/map/plan?do=replicas&shard=s1&count=1",
+            "/leaders/s1?pin=none")) {
+      var response = send(request(port, "POST", uri, ""));
+      assertEquals(200, response.statusCode(), response.body());
+    }
+    node.crash(); // flushes the audit log
+    assertEquals(List.of("change /leaders/s1?pin=none"), audited());
+  }
+
+  @Test
+  void anUnconfirmedChangeIsAuditedAsUnknown() throws Exception {
+    try (Audit audit = new Audit(Optional.of(folder.resolve("audit.log")))) {
+      var bound =
+          new Handlers.Bound<>(
+              Routes.FINISH_UPGRADE,
+              (_, _) -> Future.failedFuture(AdminException.unconfirmed(true, "timeout")));
+      var caller = new Caller(User.ANYBODY, Optional.empty(), Long.MAX_VALUE);
+      HttpServer server = vertx.createHttpServer();
+      server.requestHandler(
+          request ->
+              new Dispatcher(audit)
+                  .dispatch(bound, caller, request, "")
+                  .onFailure(_ -> request.response().end()));
+      send(
+          request(
+              server.listen(0, "127.0.0.1").await().actualPort(), "POST", "/upgrade/finish", ""));
+    }
+    assertEquals(List.of("change-unknown /upgrade/finish"), audited());
+  }
+}
