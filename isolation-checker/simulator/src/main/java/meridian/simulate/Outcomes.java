@@ -226,7 +226,7 @@ public final class Outcomes implements Observer {
       case Command.OnePhase onePhase -> Optional.of(onePhase.part().txn());
       case Command.Fence fence -> Optional.of(fence.txn());
       case Command.Decide decide -> Optional.of(decide.txn());
-      case Command.OfGroup choreThreads -> Optional.empty();
+      case Command.OfGroup upkeep -> Optional.empty();
     };
   }
 

@@ -67,7 +67,7 @@ final class SqlClient {
     try {
       if (connection.isEmpty()) {
         connection = Optional.of(MeridianDriver.connect(Meridian.over(thread, Options.defaults())));
-        connection.get().unwrap(SqlSession.class).choreThreads().steps().setRows(STEP_ROWS);
+        connection.get().unwrap(SqlSession.class).upkeep().steps().setRows(STEP_ROWS);
       }
       script.run(this);
       return End.COMMITTED;

@@ -79,7 +79,7 @@ final class Versions {
         }
       }
       case Command.Fence fence -> {}
-      case Command.OfGroup choreThreads -> {}
+      case Command.OfGroup upkeep -> {}
     }
   }
 
