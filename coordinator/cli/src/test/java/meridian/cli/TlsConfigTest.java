@@ -22,16 +22,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import meridian.admin.RecordJson;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
 import meridian.cli.admin.AdminCommand;
-import meridian.cli.admin.OperatorCall;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.host.HostedNode;
-import meridian.http.Health;
+import meridian.http.HealthRoutes;
+import meridian.http.HttpApi;
 import meridian.net.HostPort;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
@@ -161,7 +162,7 @@ class TlsConfigTest {
     Vertx vertx = NodeServer.vertx(1);
     HostedNode node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
     try {
-      int port = Health.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+      int port = HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
       TlsFiles stranger =
           new TlsFiles(
               Optional.of(folder.resolve("certs/ca.crt")), Optional.empty(), Optional.empty());
@@ -177,7 +178,7 @@ class TlsConfigTest {
       assertEquals(403, ask(stranger, "POST", port, "/leaders/s1?pin=none").statusCode());
       TlsFiles ana = TlsFiles.parse("certs/ana", folder);
       assertEquals(200, ask(ana, "POST", port, "/leaders/s1?pin=none").statusCode());
-      assertTrue(call(port).fetch("/metrics").contains("meridian_certificate_expires"));
+      assertEquals(ExitCode.OK, hotKeys(port));
       everyAdminCommandExplainsAFailedHandshake("127.0.0.1:" + port);
     } finally {
       node.crash();
@@ -196,11 +197,9 @@ class TlsConfigTest {
   }
 
   /// An operator's call with certificates, to an address without a scheme.
-  private static OperatorCall call(int port) {
-    return OperatorCall.to(
-        new CommandLine(new AdminCommand()).getCommandSpec(),
-        "127.0.0.1:" + port,
-        folder.resolve("certs/ana").toString());
+  private static int hotKeys(int port) {
+    return new CommandLine(new AdminCommand())
+        .execute("hot-keys", "--at=127.0.0.1:" + port, "--tls=" + folder.resolve("certs/ana"));
   }
 
   @Test
@@ -210,11 +209,11 @@ class TlsConfigTest {
       int port =
           vertx
               .createHttpServer()
-              .requestHandler(request -> request.response().end("plain"))
+              .requestHandler(request -> request.response().end("1 key"))
               .listen(0, "127.0.0.1")
               .await()
               .actualPort();
-      assertEquals("plain", call(port).fetch("/metrics"));
+      assertEquals(ExitCode.OK, hotKeys(port));
     } finally {
       vertx.close().await();
     }
@@ -229,7 +228,7 @@ class TlsConfigTest {
     Vertx vertx = NodeServer.vertx(1);
     HostedNode node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
     try {
-      int port = Health.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+      int port = HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
       assertFalse(await(node, health -> health.getBoolean("fit")).containsKey("warning"));
       TlsFiles stranger = TlsFiles.parse("ca=ca.crt", own);
       assertFalse(ask(stranger, "GET", port, "/shards").body().contains("below"));
@@ -298,11 +297,11 @@ class TlsConfigTest {
   private static JsonObject await(HostedNode node, Predicate<JsonObject> wanted)
       throws InterruptedException {
     Instant end = Instant.now().plusSeconds(30);
-    JsonObject health = Health.describe(node);
+    JsonObject health = RecordJson.write(HealthRoutes.report(node));
     while (!wanted.test(health)) {
       assertTrue(Instant.now().isBefore(end), health.encode());
       Thread.sleep(50);
-      health = Health.describe(node);
+      health = RecordJson.write(HealthRoutes.report(node));
     }
     return health;
   }

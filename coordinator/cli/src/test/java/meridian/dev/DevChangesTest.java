@@ -115,7 +115,7 @@ class DevChangesTest {
       says("n4", shell(cluster, "\\move", "s2", "n1", "n4"));
       admin(cluster, 0, "merge s2 s3");
       admin(cluster, 0, "settings leaders.pin.s4=n4");
-      says("1ms to 250ms", admin(cluster, ExitCode.UNAVAILABLE, "settings clocks.bound=1s"));
+      says("1ms to 250ms", admin(cluster, ExitCode.USAGE, "settings clocks.bound=1s"));
       assertThrows(PermanentException.class, () -> db.get(KEY, ReadOptions.NOW));
       assertFalse(admin(cluster, 0, "settings clocks.bound=10ms").contains("changing"));
       assertEquals(2, db.add(KEY, 1));
