@@ -19,7 +19,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import meridian.cert.Authority;
 import meridian.cli.CertCommand;
 import meridian.client.Database;
@@ -87,18 +86,10 @@ class CertificateRotationIT {
   }
 
   private static List<String> stepsOfTheManual() throws IOException {
-    Path page =
-        Stream.of("../../docs", "docs")
-            .map(place -> Path.of(place, "operate/certificates.md"))
-            .filter(Files::exists)
-            .findFirst()
-            .orElseThrow();
-    String command = "./meridian cert ";
-    return Files.readAllLines(page).stream()
-        .map(String::strip)
-        .filter(line -> line.startsWith(command + "rotate"))
-        .map(line -> line.substring(command.length()))
-        .toList();
+    return new Page("operate/certificates.md")
+        .takeSection("Replace the authority").stream()
+            .map(line -> line.replace("./meridian cert ", ""))
+            .toList();
   }
 
   private void start(Processes processes) throws Exception {

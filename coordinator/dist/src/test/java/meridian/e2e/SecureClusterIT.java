@@ -1,116 +1,210 @@
 package meridian.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.Options;
 import meridian.harness.cluster.Processes;
 import meridian.model.Key;
 import meridian.model.Value;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Does what the page says of a secured cluster, word for word but for the ports.
-@Timeout(120)
+/// Runs the pages of `docs/operate` on one cluster with TLS and users. It fails if any page there
+/// has a command that is neither run nor skipped with a reason.
+@Timeout(400)
 class SecureClusterIT {
-  private static final Path PAGE = Path.of("../../docs/operate/deploy.md");
-  private static final String COMMAND = "    ./meridian ";
-  private static final String ADDRESS = "    meridian://";
   private static final int UNAVAILABLE = 69;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
+  private final Map<String, Page> pages = new TreeMap<>();
   private Processes processes;
+  private PageRunner runner;
+
+  @BeforeEach
+  void readPages() throws IOException {
+    processes = new Processes(folder);
+    runner = new PageRunner(folder, processes);
+    try (Stream<Path> files = Files.walk(Page.DOCS.resolve("operate"))) {
+      for (Path file : files.filter(any -> any.toString().endsWith(".md")).toList()) {
+        String name = Page.DOCS.relativize(file).toString();
+        pages.put(name, new Page(name));
+      }
+    }
+    pages.remove(RecoveryIT.PAGE);
+  }
 
   @AfterEach
-  void endWhatRuns() {
+  void stopProcesses() {
     processes.close();
   }
 
   @Test
-  void thePageLeadsToASecuredCluster() throws Exception {
-    processes = new Processes(folder);
-    String page = Files.readString(PAGE);
-    List<Integer> ports = Processes.freePorts(3);
-    for (int node = 0; node < ports.size(); node++) {
-      page = page.replace("710" + (node + 1), String.valueOf(ports.get(node)));
-    }
-    Files.writeString(folder.resolve("cluster.yaml"), between(page, "```yaml\n", "```"));
-    String section = between(page, "## Secure a cluster\n", "\n## ");
-    List<String[]> commands =
-        section
-            .lines()
-            .filter(line -> line.startsWith(COMMAND))
-            .map(line -> line.substring(COMMAND.length()).split(" "))
-            .toList();
-    assertEquals(
-        List.of("cert", "cert", "cert", "server", "server", "server", "shell"), names(commands));
+  void theCommandsOfTheOperationsPagesWork() throws Exception {
+    deploy(page("deploy"));
+    secure(page("security"));
+    monitor(page("monitoring")); // It names n2, which the next page retires.
+    scale(page("scaling"));
+    backUp(page("backup"));
+    runner.run(page("upgrades").takeRest());
+    replaceDisk(page("failures"));
+    revoke(page("certificates"));
+    pages.values().forEach(Page::assertCovered);
+  }
 
-    for (String[] cert : commands.subList(0, 3)) {
-      String name = cert[0] + cert[1];
-      processes.start(name, cert);
-      assertEquals(0, processes.exitCode(name), () -> said(name));
+  private void deploy(Page page) throws Exception {
+    runner.save("cluster.yaml", page.blocks("yaml").getFirst());
+    runner.run(page.takeThrough("--node 3"));
+    for (int node = 1; node <= 3; node++) {
+      processes.awaitSaid("n" + node, "with TLS as CN=node" + node);
     }
-    List<String[]> servers = commands.subList(3, 6);
-    for (String[] server : servers) {
-      processes.start(server[4], server);
-    }
-    for (String[] server : servers) {
-      processes.awaitSaid(server[4], "with TLS as CN=node" + server[4]);
-    }
-    processes.startWithInput("shell", List.of("put alice 50", "get alice"), commands.getLast());
-    assertEquals(0, processes.exitCode("shell"), () -> said("shell"));
-    assertTrue(processes.said("shell").contains("50"), processes.said("shell"));
-
-    String address =
-        section.lines().filter(line -> line.startsWith(ADDRESS)).findFirst().orElseThrow();
+    awaitHealth(health -> health.getBoolean("fit"), 8101, 8102, 8103);
+    String shell = page.take("shell --connect 127.0.0.1:7101");
+    assertEquals("ok\n50\n", runner.output(shell, "put alice 50", "get alice"));
+    String address = runner.onFreePorts(page.take("meridian://"));
+    Options patient =
+        Options.defaults().withConnectTimeout(Duration.ofSeconds(PageRunner.TIMEOUT_SECONDS));
     try (Database db =
-        Meridian.connect(address.strip().replace("certs/", folder.resolve("certs") + "/"))) {
+        Meridian.connect(address.replace("certs/", folder.resolve("certs") + "/"), patient)) {
       assertEquals(Optional.of(Value.utf8("50")), db.get(Key.utf8("alice")));
     }
-    othersCommandsConnectToo("127.0.0.1:" + ports.getFirst());
+    otherClientsNeedTlsToo();
+
+    runner.run(page.takeThrough("meridian coordinator"));
+    assertEquals("50\n", runner.output(page.take("shell --connect"), "get alice"));
+    page.skip("dev --secure", "part of `meridian quick-start`, which the build runs");
+    page.skip("quick-start", "the build runs it before the integration tests");
   }
 
-  private void othersCommandsConnectToo(String address) throws Exception {
-    Map<String, String> ana = Map.of("MERIDIAN_TLS", "certs/ana", "MERIDIAN_CONNECT", address);
-    processes.start("backup", ana, "backup", "--to", "monday");
-    assertEquals(0, processes.exitCode("backup"), () -> said("backup"));
-    processes.start(
-        "sql", ana, "sql", "-c", "create table city(id int primary key)", "-c", "\\nodes");
-    assertEquals(0, processes.exitCode("sql"), () -> said("sql"));
-    assertTrue(said("sql").contains(address), said("sql"));
-
-    processes.start("stranger", "shell", "--connect", address, "--timeout", "1", "-e", "get alice");
-    assertEquals(UNAVAILABLE, processes.exitCode("stranger"), () -> said("stranger"));
-    assertTrue(said("stranger").contains("it may want TLS"), said("stranger"));
+  private void otherClientsNeedTlsToo() throws Exception {
+    String nodes =
+        runner.output(
+            "env MERIDIAN_TLS=certs/ana MERIDIAN_CONNECT=127.0.0.1:7101 ./meridian sql"
+                + " -c 'create table city(id int primary key)' -c '\\nodes'");
+    assertTrue(nodes.contains(runner.onFreePorts("127.0.0.1:7101")), nodes);
+    // On a busy machine, a short timeout expires before the server has refused the connection.
+    String shell = "./meridian shell --connect 127.0.0.1:7101 --timeout ";
+    String hint = "it may want TLS";
+    var quick = runner.attempt(shell + 1, "get alice");
+    var plain = quick.err().contains(hint) ? quick : runner.attempt(shell + 15, "get alice");
+    assertEquals(UNAVAILABLE, plain.exitCode(), plain::err);
+    assertTrue(plain.err().contains(hint), plain::err);
   }
 
-  private String said(String name) {
-    try {
-      return processes.said(name);
-    } catch (IOException e) {
-      throw new AssertionError(e);
+  private void secure(Page page) throws Exception {
+    runner.run(page.takeSection("Enable authentication"));
+    awaitHealth(health -> health.containsKey("usersHeardMillisAgo"), 8101, 8102, 8103);
+    runner.run(page.takeThrough("cert user"));
+    var ada = runner.attempt(page.take("--tls certs/ada"), "put cart/1 pear", "get alice");
+    assertEquals("ok\n", ada.out(), ada::err);
+    assertNotEquals(0, ada.exitCode(), "ada has no right to read alice");
+  }
+
+  private void monitor(Page page) throws Exception {
+    runner.enter(
+        page.take("hot-keys").replace("HOST:PORT,HOST:PORT", "127.0.0.1:8101,127.0.0.1:8102"));
+    runner.run(page.takeRest());
+  }
+
+  private void scale(Page page) throws Exception {
+    runner.run(page.takeSection("Add a server"));
+    awaitNode("n4 .* up ");
+    runner.run(page.takeRest());
+    assertTrue(processes.endsWithin("n2", PageRunner.TIMEOUT_SECONDS), "a retired server exits");
+  }
+
+  private void backUp(Page page) throws Exception {
+    runner.save(
+        "spare.yaml",
+        """
+        cluster: shop
+        nodes:
+          - {id: 1, region: oregon, host: 127.0.0.1, port: 7201}
+        shards: {spread: 1, replicas: 1}
+        """);
+    runner.enter(
+        "./meridian server --cluster spare.yaml --node 1 --data ./spare --tls certs/node1"
+            + " --health 127.0.0.1:8201");
+    awaitHealth(health -> health.getBoolean("fit"), 8201);
+    runner.save("orders.csv", "key,value\norder/1,pear\n");
+    runner.run(page.takeRest());
+    assertTrue(Files.readString(folder.resolve("all.jsonl")).contains("alice"));
+    assertEquals("50\n", runner.output("./meridian shell --connect 127.0.0.1:7201", "get alice"));
+    processes.kill("spare");
+  }
+
+  private void replaceDisk(Page page) throws Exception {
+    processes.kill("n3");
+    Files.move(folder.resolve("n3"), folder.resolve("lost"));
+    runner.enter(
+        page.take("cert node")
+            .replace("REGION", "taiwan")
+            .replace("HOST", "127.0.0.1")
+            .replace("NAME", "replacement"));
+    String asBefore = new Page("operate/deploy.md").take("--node 3");
+    runner.enter(asBefore.replace("certs/node3", "certs/replacement") + " --replaces auto");
+    awaitNode("n3 .* retired");
+    assertEquals(
+        "pear\n", runner.output("./meridian shell --connect 127.0.0.1:7103", "get order/1"));
+  }
+
+  private void revoke(Page page) throws Exception {
+    for (String step : List.of("begin", "renew", "finish")) {
+      page.skip("cert rotate " + step, "CertificateRotationIT runs it under load");
     }
+    runner.run(page.takeRest());
+    // The certificate of ada, and the two that node1 has superseded.
+    awaitHealth(
+        health ->
+            health.getBoolean("fit") && health.getJsonObject("tls").getInteger("revoked") == 3,
+        8101);
   }
 
-  private static List<String> names(List<String[]> commands) {
-    return commands.stream().map(command -> Arrays.asList(command).getFirst()).toList();
+  private Page page(String name) {
+    return Objects.requireNonNull(pages.get("operate/" + name + ".md"), name);
   }
 
-  private static String between(String text, String start, String end) {
-    int from = text.indexOf(start) + start.length();
-    return text.substring(from, text.indexOf(end, from));
+  private void awaitNode(String row) throws Exception {
+    Predicate<String> hasRow = Pattern.compile(row).asPredicate();
+    Look.await(
+        row, () -> hasRow.test(runner.attempt("./meridian admin nodes --at 127.0.0.1:8101").out()));
+  }
+
+  private void awaitHealth(Predicate<JsonObject> condition, int... ports) throws Exception {
+    runner.awaitStarted();
+    for (int port : ports) {
+      Look.await(
+          "the expected /healthz at " + port,
+          () -> {
+            try {
+              return condition.test(new JsonObject(Look.page(runner.port(port), "/healthz")));
+            } catch (ConnectException notListeningYet) {
+              return false;
+            }
+          });
+    }
   }
 }

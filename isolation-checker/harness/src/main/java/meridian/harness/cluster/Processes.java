@@ -31,6 +31,7 @@ public final class Processes implements AutoCloseable {
           "-Xmx256m");
 
   private static final String JVM_OPTIONS = "MERIDIAN_JAVA_OPTS";
+  private static final File NO_INPUT = new File("/dev/null");
 
   private final Path folder;
   private final Map<String, Process> running = new ConcurrentSkipListMap<>();
@@ -51,7 +52,7 @@ public final class Processes implements AutoCloseable {
   /// `MERIDIAN_JAVA_OPTS` win over ours, as they do over those of the launcher.
   public void start(String name, Map<String, String> environment, String... arguments)
       throws IOException {
-    start(name, environment, new File("/dev/null"), arguments);
+    start(name, environment, NO_INPUT, arguments);
   }
 
   /// Starts a command and gives it a script to read, a line a command.
@@ -64,15 +65,31 @@ public final class Processes implements AutoCloseable {
 
   private void start(String name, Map<String, String> environment, File input, String... arguments)
       throws IOException {
+    List<String> command = new ArrayList<>(launcher(environment.getOrDefault(JVM_OPTIONS, "")));
+    command.addAll(List.of(arguments));
+    spawn(name, environment, input, command);
+  }
+
+  /// Starts a script of `sh`. Signals reach only a command that it starts with `exec`.
+  public void startScript(String name, Map<String, String> environment, String script)
+      throws IOException {
+    spawn(name, environment, NO_INPUT, List.of("sh", "-c", script));
+  }
+
+  /// The command line that starts `meridian`, with additional options for its JVM.
+  public static List<String> launcher(String options) {
     List<String> command = new ArrayList<>(List.of(java()));
     command.addAll(JVM);
     command.addAll(Libraries.options());
-    String options = environment.getOrDefault(JVM_OPTIONS, "");
     if (!options.isBlank()) {
       command.addAll(List.of(options.strip().split("\\s+", -1)));
     }
     command.add("meridian.Main");
-    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private void spawn(String name, Map<String, String> environment, File input, List<String> command)
+      throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())
