@@ -1,9 +1,11 @@
 package meridian.host;
 
 import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import meridian.client.MeridianException;
 import meridian.directory.Refused;
@@ -27,11 +29,16 @@ public final class RequestExecutor {
 
   private static final System.Logger LOG = System.getLogger("meridian.directory");
   private static final long RETRY_MICROS = 100_000;
+  private static final int FINISHED_MAX = 256;
 
   private final String subject;
   private final int limit;
   private final BiConsumer<NodeId, Reply> replies;
-  private final Set<Call> running = ConcurrentHashMap.newKeySet();
+  private final Set<Call> running = new HashSet<>();
+
+  /// The replies to the latest changes. Released clients repeat a change whose reply is late or
+  /// lost, and a second run could fail because of the first, or undo a later change.
+  private final SequencedMap<Call, Reply> finished = new LinkedHashMap<>();
 
   /// @param subject what the requests are about, for messages
   /// @param limit of concurrent requests
@@ -44,10 +51,14 @@ public final class RequestExecutor {
 
   /// Starts an authorized request. Only the node's thread calls this.
   ///
-  /// @return a refusal at the limit; otherwise the reply is sent later
-  public <R extends OfDirectory> Optional<Reply> submit(
+  /// @return a refusal at the limit, or a finished change's reply; otherwise it is sent later
+  public synchronized <R extends OfDirectory> Optional<Reply> submit(
       R request, NodeId client, Handler<R> handler) {
     var call = new Call(client, request.id());
+    Reply earlier = finished.get(call);
+    if (earlier != null) {
+      return Optional.of(earlier);
+    }
     // Clients repeat slow requests. Refusing the copy would claim that nothing has changed.
     if (running.contains(call)) {
       return Optional.empty();
@@ -60,12 +71,27 @@ public final class RequestExecutor {
     Thread.startVirtualThread(
         () -> {
           try {
-            replies.accept(client, answer(request, handler));
+            Reply reply = answer(request, handler);
+            remember(call, request, reply);
+            replies.accept(client, reply);
           } finally {
-            running.remove(call);
+            release(call);
           }
         });
     return Optional.empty();
+  }
+
+  private synchronized void remember(Call call, OfDirectory answered, Reply reply) {
+    if (answered.isChange()) {
+      finished.put(call, reply);
+    }
+    if (finished.size() > FINISHED_MAX) {
+      finished.pollFirstEntry();
+    }
+  }
+
+  private synchronized void release(Call call) {
+    running.remove(call);
   }
 
   private <R extends OfDirectory> Reply answer(R request, Handler<R> handler) {

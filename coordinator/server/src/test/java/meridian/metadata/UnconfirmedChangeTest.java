@@ -112,4 +112,16 @@ class UnconfirmedChangeTest {
             new ClientMessage.RestoreMetadata(2, Step.CHECK, List.of()), CLIENT, handler::answer);
     assertEquals(Code.UNAVAILABLE, assertInstanceOf(Refused.class, replies.take()).code());
   }
+
+  @Test
+  void aRepeatedChangeGetsTheFirstReply() throws InterruptedException {
+    var remove = new ClientMessage.RemoveProcedure(1, "f", 0);
+    var _ = executor.submit(remove, CLIENT, m -> new ClientMessage.ProceduresListed(1, List.of()));
+    Reply first = replies.take();
+    RequestExecutor.Handler<ClientMessage.RemoveProcedure> gone =
+        m -> {
+          throw new meridian.directory.Refused(ErrorReason.NOT_FOUND, "already removed");
+        };
+    assertEquals(first, executor.submit(remove, CLIENT, gone).orElseThrow());
+  }
 }

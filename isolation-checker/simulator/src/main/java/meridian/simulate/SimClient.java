@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.Isolation;
 import meridian.model.Message;
@@ -509,8 +510,9 @@ final class SimClient implements Node {
     /// Whether the coordinator has not heard of an operator's bound yet, or the bound has ended.
     private boolean lacksBound(Throwable error) {
       return !setting.readsByClock()
-          && error instanceof InvalidRequest
-          && String.valueOf(error.getMessage()).contains("cannot be read by the clock");
+          && options.reads() == TxnOptions.Reads.NOW
+          && error instanceof InvalidRequest refused
+          && refused.reason() == ErrorReason.INVALID_ARGUMENT;
     }
   }
 

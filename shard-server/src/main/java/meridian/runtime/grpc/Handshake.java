@@ -13,7 +13,8 @@ import meridian.tls.Certificates;
 ///
 /// @param us without a greeting, a proof and a callee
 record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeClaims claims) {
-  /// Every release refuses with these words, and they are all that the refused node is told.
+  /// Every release refuses with these words, and they are all that the refused node is told. Do not
+  /// reword: [Rejections], [JoinCall] and released servers match them.
   static final String OTHER_FILE = "were started with different cluster files";
 
   /// @param callee the server that is dialled, or `NodeId.NONE` in an answer

@@ -12,7 +12,8 @@ import meridian.storage.StoreUnusable;
 /// Decides from the refusals of dialled servers whether this process was started by mistake. It
 /// stops deciding once a stream is open.
 final class Rejections {
-  /// In the refusal of a process whose number another process is using.
+  /// In the refusal of a process whose number another process is using. Do not reword: released
+  /// servers send and match this text, and no code.
   static final String RUNNING_TWICE = "is running twice";
 
   /// After a quick restart, a peer notices within this time that the previous process is gone.

@@ -12,6 +12,7 @@ import meridian.backup.Manifest.Head;
 import meridian.backup.Manifest.Witness;
 import meridian.client.Database;
 import meridian.client.PermanentException;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -97,6 +98,9 @@ final class BackupRun {
       return Optional.of(
           MetadataFile.write(folder, new Patience().retry(() -> database.metadata().read(at))));
     } catch (PermanentException refused) {
+      if (refused.errorReason() == ErrorReason.UNAUTHENTICATED) {
+        throw refused;
+      }
       err.println("warning: this backup has only keys: " + refused.getMessage());
       err.flush();
       return Optional.empty();

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Timestamp;
 import meridian.txn.Answer;
 import meridian.txn.AttemptOver;
@@ -134,7 +135,7 @@ final class Driver implements AutoCloseable {
   static RuntimeException translated(RuntimeException why) {
     return switch (why) {
       case InvalidRequest wrong -> new PermanentException(wrong);
-      case AttemptOver over -> failure(over.reason(), "");
+      case AttemptOver over -> failure(over.reason(), over.errorReason(), "");
       case UnconfirmedChange change -> new UnknownOutcomeException(change);
       default -> why;
     };
@@ -143,10 +144,10 @@ final class Driver implements AutoCloseable {
   /// The exception that a refusal becomes.
   ///
   /// @param note what else there is to say; may be empty
-  static MeridianException failure(AbortReason reason, String note) {
+  static MeridianException failure(AbortReason reason, ErrorReason errorReason, String note) {
     String message = reason + note;
     return switch (reason.kind()) {
-      case INVALID, CANCELLED -> new PermanentException(message, reason);
+      case INVALID, CANCELLED -> new PermanentException(message, reason, errorReason);
       case CLOCK_SKEW,
           READ_CONFLICT,
           WRITE_CONFLICT,
@@ -156,7 +157,7 @@ final class Driver implements AutoCloseable {
           RECOVERED,
           OVERLOADED,
           PROGRAM_OVER ->
-          new RetriableException(message, reason);
+          new RetriableException(message, reason, errorReason);
     };
   }
 

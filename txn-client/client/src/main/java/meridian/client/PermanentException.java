@@ -29,7 +29,11 @@ public sealed class PermanentException extends MeridianException permits GaveUpE
   }
 
   PermanentException(String message, AbortReason reason) {
-    super(message, reason.errorReason(), Optional.of(reason));
+    this(message, reason, reason.kind().defaultReason());
+  }
+
+  PermanentException(String message, AbortReason reason, ErrorReason errorReason) {
+    super(message, errorReason, Optional.of(reason));
     this.isTransactionTooLarge = false;
   }
 

@@ -24,6 +24,7 @@ import meridian.program.ProgramEnd;
 import meridian.program.ProgramEnd.Returning;
 import meridian.program.Step;
 import meridian.program.Syntax;
+import meridian.txn.InvalidRequest;
 import meridian.txn.Memory;
 import meridian.txn.ProgramResult;
 import meridian.txn.TxnEnd;
@@ -108,8 +109,10 @@ final class ProgramRunner {
   private static ProgramEnd ended(ProgramResult result) {
     return switch (result.transaction().end()) {
       case TxnEnd.Committed committed -> result.end().orElseThrow();
-      case TxnEnd.Aborted(var reason) -> throw Driver.failure(reason, "");
+      case TxnEnd.Aborted(var reason, var errorReason) ->
+          throw Driver.failure(reason, errorReason, "");
       case TxnEnd.Unknown(var token) -> throw new UnknownOutcomeException(token);
+      case TxnEnd.Failed(InvalidRequest refused) -> throw Driver.translated(refused);
       case TxnEnd.Failed(Throwable error) -> throw new IllegalStateException(error);
     };
   }

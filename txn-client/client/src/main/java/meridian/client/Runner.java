@@ -6,6 +6,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.txn.Attempt;
 import meridian.txn.Body;
 import meridian.txn.Memory;
@@ -160,8 +161,8 @@ final class Runner implements Body {
     }
     switch (result.end()) {
       case TxnEnd.Committed committed -> {}
-      case TxnEnd.Aborted(AbortReason reason) ->
-          throw Driver.failure(reason, attemptsNote(result) + troubleNote(reason));
+      case TxnEnd.Aborted(AbortReason reason, ErrorReason errorReason) ->
+          throw Driver.failure(reason, errorReason, attemptsNote(result) + troubleNote(reason));
       case TxnEnd.Unknown(var token) -> {
         if (hasWritten) {
           throw new UnknownOutcomeException(token);
@@ -182,7 +183,8 @@ final class Runner implements Body {
         AbortReason.of(
             AbortReason.Kind.DEADLINE,
             "nobody confirmed in time what was read, and nothing was written");
-    MeridianException late = Driver.failure(reason, attemptsNote(result) + troubleNote(reason));
+    MeridianException late =
+        Driver.failure(reason, ErrorReason.UNAVAILABLE, attemptsNote(result) + troubleNote(reason));
     thrown.ifPresent(late::initCause);
     return late;
   }

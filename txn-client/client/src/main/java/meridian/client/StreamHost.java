@@ -72,7 +72,8 @@ final class StreamHost implements SessionHost, Transport.Events {
   @Override
   public void onNotLetIn(int endpoint, String why) {
     notLetIn = Optional.of(why);
-    onDown(endpoint, why);
+    lastTrouble = why;
+    step(any -> any.onLoginRejected(endpoint, why));
     whenNotLetIn.run();
   }
 

@@ -8,14 +8,7 @@ import java.util.Optional;
 /// @param key where, if one key or the start of one range is to blame
 /// @param holder the transaction in the way, if one is
 /// @param detail a sentence that names the limit or the remedy; may be empty
-/// @param errorReason the reason of the resulting exception
-public record AbortReason(
-    Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail, ErrorReason errorReason) {
-  /// Uses the kind's default error reason.
-  public AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
-    this(kind, key, holder, detail, kind.defaultReason());
-  }
-
+public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
   /// What happened, and whether running the transaction again can help.
   public enum Kind {
     /// Something that it read has been overwritten since.
@@ -85,11 +78,6 @@ public record AbortReason(
   /// @param program which has ended
   public static AbortReason isOver(TxnId program) {
     return new AbortReason(Kind.PROGRAM_OVER, Optional.empty(), Optional.of(program), "");
-  }
-
-  /// The same abort with a more specific error reason.
-  public AbortReason withErrorReason(ErrorReason specific) {
-    return new AbortReason(kind, key, holder, detail, specific);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 
 /// The attempt can do nothing more: its deadline has passed, or the store cannot serve it in time.
 /// Code that runs in an attempt lets this through.
@@ -8,13 +9,23 @@ public final class AttemptOver extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient AbortReason reason;
+  private final ErrorReason errorReason;
 
   public AttemptOver(AbortReason reason) {
+    this(reason, reason.kind().defaultReason());
+  }
+
+  AttemptOver(AbortReason reason, ErrorReason errorReason) {
     super(reason.toString());
+    this.errorReason = errorReason;
     this.reason = reason;
   }
 
   public AbortReason reason() {
     return reason;
+  }
+
+  public ErrorReason errorReason() {
+    return errorReason;
   }
 }

@@ -28,6 +28,10 @@ final class Endpoints {
     private long avoidUntilMicros;
 
     private long heardAtMicros = -1;
+    private long downAtMicros = Long.MIN_VALUE;
+
+    /// Why the credentials were rejected, if the last attempt to connect ended that way.
+    private Optional<String> loginRejection = Optional.empty();
 
     /// Streams in a row that were replaced because they did not answer their greeting.
     private int silentGreetings;
@@ -130,6 +134,7 @@ final class Endpoints {
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
       endpoint.silentGreetings = 0;
+      endpoints.forEach(any -> any.loginRejection = Optional.empty());
     }
     onHeard(index, nowMicros);
     return isNews;
@@ -148,6 +153,27 @@ final class Endpoints {
     Endpoint endpoint = endpoints.get(index);
     enter(endpoint, Phase.CLOSED, nowMicros);
     avoid(endpoint, nowMicros);
+    endpoint.downAtMicros = nowMicros;
+    endpoint.loginRejection = Optional.empty();
+  }
+
+  void onLoginRejected(int index, String why, long nowMicros) {
+    onDown(index, nowMicros);
+    endpoints.get(index).loginRejection = Optional.of(why);
+  }
+
+  /// Why an endpoint rejected the credentials, unless another one is usable.
+  Optional<String> loginRejection() {
+    return endpoints.stream().anyMatch(endpoint -> endpoint.phase == Phase.READY)
+        ? Optional.empty()
+        : endpoints.stream().flatMap(endpoint -> endpoint.loginRejection.stream()).findFirst();
+  }
+
+  /// Whether every endpoint has failed since then, and at least one by rejecting the credentials.
+  /// Less is no proof: one server may lag behind, or the user may have been added again.
+  boolean isLockedOutSince(long sinceMicros) {
+    return loginRejection().isPresent()
+        && endpoints.stream().allMatch(endpoint -> endpoint.downAtMicros >= sinceMicros);
   }
 
   /// Says that an endpoint is of no use for now, though it speaks.

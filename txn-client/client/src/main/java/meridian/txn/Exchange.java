@@ -1,7 +1,11 @@
 package meridian.txn;
 
+import java.util.Optional;
 import java.util.OptionalInt;
+import meridian.model.Complaint;
 import meridian.model.Digest;
+import meridian.model.ErrorReason;
+import meridian.model.Timestamp;
 import meridian.txn.ClientMessage.Refused;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.ClientMessage.Request;
@@ -116,7 +120,11 @@ final class Exchange {
     }
     sentTo = requests.endpoints().choose(nowMicros);
     if (sentTo.isEmpty()) {
-      again = timers.after(LOOK_MICROS, this::send);
+      if (!pending && requests.endpoints().isLockedOutSince(madeMicros)) {
+        expire();
+      } else {
+        again = timers.after(LOOK_MICROS, this::send);
+      }
       return;
     }
     Request request = asker.request(number, deadlineMicros - nowMicros);
@@ -210,7 +218,7 @@ final class Exchange {
       case RESOURCE_EXHAUSTED -> tryLater(refused);
       case INVALID_ARGUMENT, DEADLINE_EXCEEDED, CLOCK_SKEW, TOO_OLD -> {
         close();
-        asker.onRefused(refused, inDoubt);
+        asker.onRefused(refused, inDoubt || refused.isUnconfirmed());
       }
     }
   }
@@ -259,6 +267,14 @@ final class Exchange {
 
   private void expire() {
     close();
+    Optional<String> rejection = requests.endpoints().loginRejection();
+    // A rejected login says nothing about a request that was sent before it (rule C6).
+    if (rejection.isPresent() && !pending) {
+      var why =
+          new Complaint(ErrorReason.UNAUTHENTICATED, "authentication failed: " + rejection.get());
+      asker.onRefused(Refused.of(number, why, 0, Timestamp.ZERO), false);
+      return;
+    }
     if (pending) {
       sentTo.ifPresent(this::watchForSilence);
     }

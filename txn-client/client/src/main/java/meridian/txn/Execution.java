@@ -180,6 +180,11 @@ final class Execution implements Underway {
     }
 
     @Override
+    public void onRejected(TxnEnd.Aborted aborted) {
+      finish(aborted);
+    }
+
+    @Override
     public void onSkew() {
       step = Execution.this::cancel;
       txn = session.mintAgain(txn);

@@ -90,9 +90,7 @@ final class Questions {
         asked.fail(new InvalidRequest(refused.reason(), refused.message()));
       } else if (!inDoubt) {
         asked.fail(
-            new AttemptOver(
-                AbortReason.of(Kind.DEADLINE, refused.message())
-                    .withErrorReason(refused.reason())));
+            new AttemptOver(AbortReason.of(Kind.DEADLINE, refused.message()), refused.reason()));
       } else {
         fail(refused.message(), true);
       }

@@ -320,6 +320,11 @@ final class Run implements Underway {
     }
 
     @Override
+    public void onRejected(TxnEnd.Aborted aborted) {
+      end(attempt, aborted);
+    }
+
+    @Override
     public void onSkew() {
       skews++;
       txn = session.mintAgain(txn);
@@ -338,7 +343,7 @@ final class Run implements Underway {
     }
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
-    if (end instanceof TxnEnd.Aborted(AbortReason reason) && reason.kind().isRetriable()) {
+    if (end instanceof TxnEnd.Aborted(AbortReason reason, var _) && reason.kind().isRetriable()) {
       long waitMicros = requests.jittered(backOffMicros(reason));
       if (attempts < options.attemptsMax() && nowMicros() + waitMicros < retryUntil(reason)) {
         expected = new Expected(attempt.buffer().toReadAgain(), staysTrue());

@@ -105,6 +105,12 @@ public final class Session {
     requests.onDown(endpoint);
   }
 
+  /// A stream was closed because the coordinator rejected the credentials.
+  public void onLoginRejected(int endpoint, String why) {
+    requests.endpoints().onLoginRejected(endpoint, why, timers.nowMicros());
+    requests.onDown(endpoint);
+  }
+
   /// What is sent on a stream waits on this machine from now on, or has all left. Who is never told
   /// so takes it to leave at once.
   public void onHeldUp(int endpoint, boolean isHeldUp) {

@@ -32,6 +32,11 @@ final class Settlement {
 
     void onOutcome(Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn);
 
+    /// The commit had no effect, and another attempt would be rejected too.
+    default void onRejected(TxnEnd.Aborted aborted) {
+      onOutcome(new Outcome.Aborted(aborted.reason()), List.of(), Optional.empty());
+    }
+
     /// Nothing has happened, and nothing will under this id: it is too far from the clock last
     /// learned.
     void onSkew();
@@ -186,11 +191,7 @@ final class Settlement {
   }
 
   private void abort(Kind kind, String detail) {
-    abort(AbortReason.of(kind, detail));
-  }
-
-  private void abort(AbortReason reason) {
-    var aborted = new Outcome.Aborted(reason);
+    var aborted = new Outcome.Aborted(AbortReason.of(kind, detail));
     listener.onOutcome(aborted, List.of(), Optional.empty());
   }
 
@@ -255,8 +256,9 @@ final class Settlement {
       switch (refused.code()) {
         case CLOCK_SKEW -> listener.onSkew();
         case INVALID_ARGUMENT ->
-            abort(
-                AbortReason.of(Kind.INVALID, refused.message()).withErrorReason(refused.reason()));
+            listener.onRejected(
+                new TxnEnd.Aborted(
+                    AbortReason.of(Kind.INVALID, refused.message()), refused.reason()));
         case RESOURCE_EXHAUSTED -> abort(Kind.OVERLOADED, refused.message());
         case UNAVAILABLE, DEADLINE_EXCEEDED -> abort(Kind.DEADLINE, refused.message());
         case TOO_OLD -> abort(Kind.TOO_OLD, refused.message());

@@ -2,6 +2,7 @@ package meridian.txn;
 
 import java.util.Optional;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
 
@@ -14,7 +15,13 @@ public sealed interface TxnEnd {
   record Committed(Optional<Timestamp> ts) implements TxnEnd {}
 
   /// None of it happened, and none ever will.
-  record Aborted(AbortReason reason) implements TxnEnd {}
+  ///
+  /// @param errorReason the reason of the resulting exception
+  record Aborted(AbortReason reason, ErrorReason errorReason) implements TxnEnd {
+    public Aborted(AbortReason reason) {
+      this(reason, reason.kind().defaultReason());
+    }
+  }
 
   /// It happened or it did not. Whoever holds the token can ask.
   record Unknown(Outcome.Token token) implements TxnEnd {}

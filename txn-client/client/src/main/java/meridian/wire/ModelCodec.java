@@ -238,19 +238,14 @@ public final class ModelCodec {
     }
     out.optional(3, reason.holder(), ModelCodec::txnId);
     out.text(4, reason.detail());
-    if (reason.errorReason() != reason.kind().defaultReason()) {
-      out.choice(5, reason.errorReason());
-    }
   }
 
   public static AbortReason reason(WireReader in) throws BadMessage {
-    var abort =
-        new AbortReason(
-            in.choice(1, ABORT_KINDS),
-            in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
-            in.optional(3, ModelCodec::txnId),
-            in.text(4));
-    return errorReason(in, 5).map(abort::withErrorReason).orElse(abort);
+    return new AbortReason(
+        in.choice(1, ABORT_KINDS),
+        in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
+        in.optional(3, ModelCodec::txnId),
+        in.text(4));
   }
 
   /// Empty if the field is absent, or holds a reason of a later release.

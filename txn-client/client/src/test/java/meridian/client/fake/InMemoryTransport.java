@@ -19,6 +19,7 @@ public final class InMemoryTransport implements Transport {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
   private Events events = new Nobody();
+  private boolean rejectsLogins;
 
   private static final class Place {
     private final FakeCoordinator coordinator;
@@ -60,6 +61,11 @@ public final class InMemoryTransport implements Transport {
           }
           return true;
         });
+  }
+
+  /// Whether new streams are refused for their credentials.
+  public void rejectLogins(boolean rejects) {
+    onThread(() -> rejectsLogins = rejects);
   }
 
   /// Starts it again.
@@ -122,9 +128,11 @@ public final class InMemoryTransport implements Transport {
     later(
         () -> {
           Place place = places.get(endpoint);
-          place.isOpen = place.isUp;
+          place.isOpen = place.isUp && !rejectsLogins;
           if (place.isOpen) {
             events.onUp(endpoint);
+          } else if (place.isUp) {
+            events.onNotLetIn(endpoint, "wrong password");
           } else {
             events.onDown(endpoint, "connection refused");
           }
