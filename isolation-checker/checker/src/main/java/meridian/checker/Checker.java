@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// Decides which isolation levels a history satisfies, and proves it either way.
 public final class Checker {
@@ -122,7 +121,7 @@ public final class Checker {
     if (!options.internalReads()) {
       return Map.of();
     }
-    var search = StateSearch.of(history);
+    var search = new StateSearch(history, options.budget());
     var order = search.order();
     if (order.isEmpty()) {
       return search
@@ -131,21 +130,8 @@ public final class Checker {
           .orElse(Map.of());
     }
     var writers = StateSearch.writers(history, order.get());
-    var reading = new TreeMap<Integer, Integer>();
-    while (true) {
-      var judgement = new Judgement(history, options, reading, progress);
-      var open = judgement.ambiguous();
-      if (open.isEmpty()) {
-        return judgement.verified(order.get());
-      }
-      for (var read : open) {
-        var writer = writers.get(read.operation());
-        if (writer == null || !read.writers().contains(writer)) {
-          return Map.of();
-        }
-        reading.put(read.operation(), writer);
-      }
-    }
+    var judgement = new Judgement(history, options, writers, progress);
+    return judgement.ambiguous().isEmpty() ? judgement.verified(order.get()) : Map.of();
   }
 
   private void ask(Level level, Map<Level, Verdict> verdicts) {

@@ -13,6 +13,9 @@ import java.util.Optional;
 /// a key are one write, as only the last is in any state. *Reads* are the external ones, from a
 /// write of another transaction or from the initial state.
 final class Facts {
+  /// The limit on the possible writers of all reads together. Above it, `ambiguous` is incomplete.
+  static final int WRITERS_MAX = 300_000;
+
   /// In place of a write: the initial state.
   static final int INITIAL = -1;
 

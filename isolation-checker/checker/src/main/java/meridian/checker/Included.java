@@ -1,6 +1,7 @@
 package meridian.checker;
 
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Map;
 
 /// Which transactions count: the committed ones and, of those with an unknown outcome, the ones
@@ -24,6 +25,11 @@ final class Included {
 
   private final ArrayDeque<Integer> unseen = new ArrayDeque<>();
 
+  /// The values, each by its last write, whose possible writers are all included already.
+  private final BitSet followed = new BitSet();
+
+  private boolean onlyCertain;
+
   /// By key: how much of its spine has been looked at.
   private int[] seenOfSpine;
 
@@ -43,6 +49,12 @@ final class Included {
     this.choices = choices;
     this.counts = new boolean[history.transactions()];
     this.seenOfSpine = new int[history.keys()];
+  }
+
+  /// Like `find`, but a read with several possible writers includes none of them.
+  boolean[] findCertain() {
+    onlyCertain = true;
+    return find();
   }
 
   boolean[] find() {
@@ -84,7 +96,7 @@ final class Included {
           Integer chosen = choices.get(op);
           if (chosen != null && chosen != Writers.NOBODY) {
             include(history.transactionOf(chosen), op);
-          } else if (chosen == null && !isInternal(op)) {
+          } else if (chosen == null && !isInternal(op) && !(onlyCertain && isAmbiguous(op))) {
             includeWriters(op, history.value(op));
           }
         }
@@ -128,8 +140,21 @@ final class Included {
     }
   }
 
+  private boolean isAmbiguous(int read) {
+    int possible = history.canBeInitial(read) ? 1 : 0;
+    int op = writers.of(history.key(read), history.value(read));
+    for (; op != Writers.NOBODY && possible < 2; op = writers.another(op)) {
+      possible += writers.canHaveSeen(read, op) ? 1 : 0;
+    }
+    return possible > 1;
+  }
+
   private void includeWriters(int read, long value) {
     int op = writers.of(history.key(read), value);
+    if (op == Writers.NOBODY || followed.get(op)) {
+      return;
+    }
+    followed.set(op, !history.namesVersions());
     for (; op != Writers.NOBODY; op = writers.another(op)) {
       if (writers.canHaveSeen(read, op)) {
         include(history.transactionOf(op), read);

@@ -24,9 +24,6 @@ final class Readings {
   /// proportion for others.
   private static final long OPERATIONS_MAX = 4_000_000;
 
-  /// How many possible writers all reads together may have.
-  private static final int WRITERS_MAX = 300_000;
-
   private static final String WHAT_HELPS =
       ": write different ones, let reads name the versions that they saw, or give a larger --budget";
 
@@ -122,10 +119,10 @@ final class Readings {
       var judgement = question.judge(reading);
       if (!judgement.ambiguous().isEmpty() && !judgement.isUnreadable()) {
         long possible = judgement.ambiguous().stream().mapToLong(r -> r.writers().size()).sum();
-        if (possible > WRITERS_MAX) {
+        if (possible > Facts.WRITERS_MAX) {
           return new Verdict.Unknown(
-              "reads of values that were written several times have "
-                  + possible
+              "reads of repeated values have more than "
+                  + Facts.WRITERS_MAX
                   + " possible writers, too many to try them"
                   + WHAT_HELPS.replace(", or give a larger --budget", ""));
         }

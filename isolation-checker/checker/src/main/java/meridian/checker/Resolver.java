@@ -26,6 +26,7 @@ final class Resolver {
   private final Appenders appenders;
   private final Facts facts;
   private final ArrayList<Facts.Ambiguous> ambiguous = new ArrayList<>();
+  private long possibleWriters;
 
   /// Whether to go on after a read that nothing explains, without it and without reads that several
   /// writes explain; and what is wrong with those so far, by operation.
@@ -109,7 +110,7 @@ final class Resolver {
 
   private void count() {
     var included = new Included(history, writers, appenders, internalReads, asked, choices);
-    var counts = included.find();
+    var counts = goesOn ? included.findCertain() : included.find();
     facts.shownBy = included.shownBy();
     facts.node = new int[history.transactions()];
     facts.txn = new int[history.transactions()];
@@ -337,6 +338,7 @@ final class Resolver {
   /// that read what nothing explains does not end the search for them.
   private void collectAmbiguous() {
     ambiguous.clear();
+    possibleWriters = 0;
     Arrays.fill(own, -1);
     forEachRead(
         (node, op) -> {
@@ -414,6 +416,12 @@ final class Resolver {
 
   /// The operation that a read saw, or NOBODY if it saw the initial state.
   private int registerWriter(int op) {
+    var chosen = choices.get(op);
+    if (chosen != null && explains(chosen, op)) {
+      return chosen;
+    }
+    // Listing all writers of all reads is quadratic, so it stops once there are too many to try.
+    boolean listsAll = !goesOn && possibleWriters <= Facts.WRITERS_MAX;
     var candidates = new ArrayList<Integer>(1);
     var reason = Unreadable.Reason.NEVER_WRITTEN;
     int evidence = -1;
@@ -422,7 +430,9 @@ final class Resolver {
     }
     // Most reads saw the latest write, as recorded.
     int wrote = writers.of(history.key(op), history.value(op), own[history.key(op)]);
-    for (; wrote != Writers.NOBODY; wrote = writers.another(wrote)) {
+    for (;
+        wrote != Writers.NOBODY && (listsAll || candidates.size() < 2);
+        wrote = writers.another(wrote)) {
       if (writers.canHaveSeen(op, wrote)) {
         candidates.add(wrote);
       } else {
@@ -438,10 +448,17 @@ final class Resolver {
     if (candidates.size() > 1 && goesOn) {
       return OPEN;
     }
-    if (candidates.size() > 1 && !choices.containsKey(op)) {
+    if (candidates.size() > 1 && listsAll) {
+      possibleWriters += candidates.size();
       ambiguous.add(new Facts.Ambiguous(op, candidates.reversed(), op, Facts.NONE));
     }
-    return choices.getOrDefault(op, candidates.getLast());
+    return candidates.getLast();
+  }
+
+  private boolean explains(int write, int read) {
+    return write == Writers.NOBODY
+        ? history.canBeInitial(read)
+        : history.value(write) == history.value(read) && writers.canHaveSeen(read, write);
   }
 
   private Unreadable.Reason whyUnseen(int read, int write) {

@@ -21,30 +21,24 @@ import java.util.TreeMap;
 /// searched apart from each other: orders of each make up an order of all, as real time alone is
 /// between them (Herlihy and Wing, "Linearizability", 1990).
 ///
-/// An order that is found is a guess for the tests of the levels, like any other. If all ways to go
-/// on have been tried for a register whose transactions have no other, there is none.
+/// An order that is found is a guess for the tests of the levels, like any other. `RegisterSearch`
+/// handles a register whose transactions have no other key, and can also prove that there is no
+/// order.
 final class StateSearch {
   /// How many states to remember, of all keys together.
   private static final int STATES_MAX = 400_000;
 
-  /// In place of a value: nobody has written the register.
-  private static final long UNWRITTEN = Long.MIN_VALUE;
-
   private final History history;
   private int states;
 
-  private StateSearch(History history) {
-    this.history = history;
-  }
-
-  /// How many states a register may have that is taken as evidence: the verifier has no memory of
-  /// those from which there is no way on, and looks at more.
-  private static final int STATES_OF_EVIDENCE = 50_000;
+  /// Halved whenever a register exhausts it, so that many hard registers take bounded time.
+  private long budget;
 
   private Optional<Evidence> evidence = Optional.empty();
 
-  static StateSearch of(History history) {
-    return new StateSearch(history);
+  StateSearch(History history, long budget) {
+    this.history = history;
+    this.budget = budget;
   }
 
   /// Transactions in an order in which each read shows the latest write, all committed ones and
@@ -70,10 +64,15 @@ final class StateSearch {
 
   private Optional<int[]> orderOfAll() {
     var placed = new ArrayList<Placed>();
+    boolean complete = true;
     for (var group : groups()) {
-      var order = new Group(group).order();
-      if (order.isEmpty()) {
+      var order = orderOf(group);
+      if (evidence.isPresent()) {
         return Optional.empty();
+      }
+      if (order.isEmpty()) {
+        complete = false; // Another register may still prove a violation.
+        continue;
       }
       // As early as can be: after all that came before, and not before it was invoked.
       long moment = Long.MIN_VALUE;
@@ -89,12 +88,30 @@ final class StateSearch {
       }
     }
     placed.sort(Comparator.comparingLong(Placed::moment)); // keeps the order of equal ones
-    return Optional.of(placed.stream().mapToInt(Placed::txn).toArray());
+    return complete
+        ? Optional.of(placed.stream().mapToInt(Placed::txn).toArray())
+        : Optional.empty();
+  }
+
+  private Optional<int[]> orderOf(List<Integer> group) {
+    if (group.stream().flatMapToInt(history::operationsOf).map(history::key).distinct().count()
+        > 1) {
+      return new Group(group).order();
+    }
+    switch (new RegisterSearch(history, group, budget).run()) {
+      case RegisterSearch.Result.Found(var order) -> {
+        return Optional.of(order.stream().mapToInt(txn -> txn).toArray());
+      }
+      case RegisterSearch.Result.Impossible(var proof) -> evidence = Optional.of(proof);
+      case RegisterSearch.Result.GaveUp() -> budget /= 2;
+    }
+    return Optional.empty();
   }
 
   private record Placed(int txn, long moment) {}
 
-  /// For each read of what others wrote, the operation that wrote it, or `Writers.NOBODY`.
+  /// For each read of what others wrote, the operation that wrote it, or `Writers.NOBODY`. Omits
+  /// the reads of transactions that do not count: see `Included`.
   static Map<Integer, Integer> writers(History history, int[] order) {
     var latest = new int[history.keys()];
     Arrays.fill(latest, Writers.NOBODY);
@@ -102,9 +119,20 @@ final class StateSearch {
     for (int txn : order) {
       history
           .operationsOf(txn)
-          .filter(op -> history.kind(op).isRead())
+          .filter(op -> history.kind(op).isRead() && !history.isOfOwnWrite(op))
           .forEach(op -> writers.put(op, latest[history.key(op)]));
       history.writesOf(txn).forEach(op -> latest[history.key(op)] = op);
+    }
+    var observed = new HashSet<Integer>();
+    for (int at = order.length - 1; at >= 0; at--) {
+      int txn = order[at];
+      var reads = writers.subMap(history.firstOperation(txn), history.endOfOperations(txn));
+      if (history.outcome(txn) == Outcome.UNKNOWN && !observed.contains(txn)) {
+        reads.clear();
+      }
+      reads.values().stream()
+          .filter(write -> write != Writers.NOBODY)
+          .forEach(write -> observed.add(history.transactionOf(write)));
     }
     return writers;
   }
@@ -165,11 +193,6 @@ final class StateSearch {
     private final IntList order = new IntList();
     private int committedLeft;
 
-    /// The longest order so far from which there was no way on, and a read that did not fit.
-    private int longest = -1;
-
-    private int unfit = -1;
-
     Group(List<Integer> group) {
       txns = group.stream().mapToInt(txn -> txn).toArray();
       end = txns.length;
@@ -181,7 +204,7 @@ final class StateSearch {
       }
       for (int txn : txns) {
         committedLeft += history.outcome(txn) == Outcome.COMMITTED ? 1 : 0;
-        history.operationsOf(txn).forEach(op -> values.put(history.key(op), UNWRITTEN));
+        history.operationsOf(txn).forEach(op -> values.put(history.key(op), Values.UNWRITTEN));
       }
     }
 
@@ -207,10 +230,6 @@ final class StateSearch {
         if (step.tried == step.possible.length) {
           steps.removeLast();
           if (steps.isEmpty()) {
-            if (values.size() == 1 && seen.size() <= STATES_OF_EVIDENCE && unfit >= 0) {
-              int register = history.key(unfit);
-              evidence = Optional.of(new Evidence.NoOrder(register, longest, unfit));
-            }
             return Optional.empty();
           }
           takeBack(steps.getLast());
@@ -236,31 +255,23 @@ final class StateSearch {
     private int[] possible() {
       var found = new ArrayList<Integer>();
       long earliest = Long.MAX_VALUE;
-      int wrong = -1;
       for (int at = next[end]; at != end && history.invoked(txns[at]) <= earliest; at = next[at]) {
         int txn = txns[at];
         earliest = Math.min(earliest, history.completed(txn));
-        int read = unfit(txn);
-        boolean first = wrong < 0 || history.completed(txn) == earliest;
-        wrong = read >= 0 && first ? read : wrong;
-        if (read < 0) {
+        if (fits(txn)) {
           if (history.writesOf(txn).findAny().isEmpty()) {
             return new int[] {at};
           }
           found.add(at);
         }
       }
-      if (found.isEmpty() && wrong >= 0 && order.size() > longest) {
-        longest = order.size();
-        unfit = wrong;
-      }
       // Who completed first most likely came first; who never did, only if needed.
       found.sort(Comparator.comparingLong(at -> history.completed(txns[at])));
       return found.stream().mapToInt(at -> at).toArray();
     }
 
-    /// The first read of a transaction that shows neither the state nor its own writes, or -1.
-    private int unfit(int txn) {
+    /// Whether each read of a transaction shows the state or its own writes.
+    private boolean fits(int txn) {
       var own = new TreeMap<Integer, Long>();
       for (int op = history.firstOperation(txn); op < history.endOfOperations(txn); op++) {
         int key = history.key(op);
@@ -268,12 +279,12 @@ final class StateSearch {
           own.put(key, history.value(op));
           continue;
         }
-        long held = own.getOrDefault(key, values.getOrDefault(key, UNWRITTEN));
-        if (held == UNWRITTEN ? !history.canBeInitial(op) : held != history.value(op)) {
-          return op;
+        long held = own.getOrDefault(key, values.getOrDefault(key, Values.UNWRITTEN));
+        if (held == Values.UNWRITTEN ? !history.canBeInitial(op) : held != history.value(op)) {
+          return false;
         }
       }
-      return -1;
+      return true;
     }
 
     private Map<Integer, Long> place(int at) {
@@ -286,7 +297,7 @@ final class StateSearch {
           .writesOf(txns[at])
           .forEach(
               op -> {
-                long held = values.getOrDefault(history.key(op), UNWRITTEN);
+                long held = values.getOrDefault(history.key(op), Values.UNWRITTEN);
                 overwritten.putIfAbsent(history.key(op), held);
                 values.put(history.key(op), history.value(op));
               });

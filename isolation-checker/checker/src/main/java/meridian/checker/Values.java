@@ -11,6 +11,9 @@ final class Values {
   private static final long FIRST_TEXT = Long.MIN_VALUE;
   private static final long END_OF_TEXTS = Long.MIN_VALUE + (1L << 32);
 
+  /// The state of a register before its first write. No integer or text has this number.
+  static final long UNWRITTEN = END_OF_TEXTS - 1;
+
   private final List<String> texts = new ArrayList<>();
   private final Map<String, Long> numbers = new HashMap<>();
 

@@ -41,9 +41,8 @@ class CorpusTest {
   private static final int ELLE = 5;
   private static final int POLYSI = 6;
 
-  /// Not a history of transactions in a format that is read: one with other operations, one YAML.
-  private static final List<String> UNREAD =
-      List.of("elle-cli/jepsen-long-fork.edn", "polysi/non_cc.yaml");
+  /// Not a history of transactions in a format that is read: it has other operations.
+  private static final List<String> UNREAD = List.of("elle-cli/jepsen-long-fork.edn");
 
   /// Where the verdicts that differ are listed, each with its reason.
   private static final Path EXPLAINED = Path.of("../../docs/checker/corpus.md");

@@ -42,9 +42,12 @@ import picocli.CommandLine.Spec;
     description = "Decides which isolation levels a history satisfies, and proves it.",
     footer = {
       "",
-      "Exit code: 0 every asked level holds, 1 violated, 2 unknown, 3 bad input,",
-      "4 the second opinion differs, 64 wrong usage, 70 out of memory or a fault",
-      "of the checker, 74 a report or the output could not be written."
+      "Without --level or --expect, a Jepsen register history is checked only for",
+      "strict-serializable (linearizability).",
+      "",
+      "Exit code: 0 every required level holds, 1 violated, 2 unknown, 3 bad input,",
+      "4 the second opinion differs, 64 usage error, 70 out of memory or internal",
+      "error, 74 a report or the output could not be written."
     })
 public final class CheckCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -62,8 +65,8 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Option(
       names = "--expect",
-      description = "The least level if all are checked, or `asked`: ${DEFAULT-VALUE}.")
-  private String expect = "serializable";
+      description = "Check all levels and require this one, or `asked` (default: serializable).")
+  private Optional<String> expect = Optional.empty();
 
   @Option(names = "--format", description = "text or json: ${DEFAULT-VALUE}.")
   private String format = "text";
@@ -148,7 +151,10 @@ public final class CheckCommand implements Callable<Integer> {
     }
     Guard.requireWritable(certificate);
     Guard.requireWritable(html);
-    var must = levels.isEmpty() ? new TreeSet<>(List.of(nameOf(expect))) : namesOf(levels);
+    var must =
+        levels.isEmpty()
+            ? new TreeSet<>(List.of(nameOf(expect.orElse("serializable"))))
+            : namesOf(levels);
     var codes = new ArrayList<Integer>();
     for (var file : files) {
       codes.add(check(file, asked, must, out));
@@ -174,9 +180,16 @@ public final class CheckCommand implements Callable<Integer> {
     if (initial != null) {
       history = history.startingAt(initial);
     }
+    // Register tests are about linearizability, and a stale read is still serializable.
+    boolean linearizability =
+        levels.isEmpty()
+            && expect.isEmpty()
+            && recording.format().equals(Recording.JEPSEN_REGISTER);
+    var checked = linearizability ? EnumSet.of(Level.STRICT_SERIALIZABLE) : asked;
+    var required = linearizability ? namesOf(List.of(Level.STRICT_SERIALIZABLE.label())) : must;
     Report report;
     try (var line = new ProgressLine(spec.commandLine().getErr(), progress)) {
-      report = Checker.check(history, new Options(asked, !noInternalReads, budget), line);
+      report = Checker.check(history, new Options(checked, !noInternalReads, budget), line);
     } catch (BadHistory e) {
       spec.commandLine().getErr().println(file + ": " + e.getMessage());
       return Exit.BAD_INPUT;
@@ -201,7 +214,7 @@ public final class CheckCommand implements Callable<Integer> {
       page.add(file.toString(), recording.format(), report, anomalies);
     }
     boolean disagrees = opinion.isPresent() && opinion.get().disagrees();
-    return disagrees ? Exit.DISAGREEMENT : exit(file, report, must);
+    return disagrees ? Exit.DISAGREEMENT : exit(file, report, required);
   }
 
   private static String why(Exception e, Path file) {

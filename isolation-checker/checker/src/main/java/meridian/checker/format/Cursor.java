@@ -130,6 +130,7 @@ final class Cursor {
   long integer() {
     int start = at;
     long value = beforeFraction();
+    skipZeroFraction();
     if (atFraction()) {
       at = start;
       throw bad("an integer");
@@ -384,6 +385,12 @@ final class Cursor {
   }
 
   BadHistory bad(String expected) {
+    var found = atEnd() ? "the end" : "'" + snippet() + "'";
+    return error("expected " + expected + ", found " + found);
+  }
+
+  /// An error at the current line and column.
+  BadHistory error(String message) {
     int line = linesBefore + 1;
     int column = 1;
     for (int i = 0; i < Math.min(at, end); i++) {
@@ -391,9 +398,7 @@ final class Cursor {
       column = ends ? 1 : column + 1;
       line += ends ? 1 : 0;
     }
-    var found = atEnd() ? "the end" : "'" + snippet() + "'";
-    return new BadHistory(
-        "line " + line + ", column " + column + ": expected " + expected + ", found " + found);
+    return new BadHistory("line " + line + ", column " + column + ": " + message);
   }
 
   private String snippet() {

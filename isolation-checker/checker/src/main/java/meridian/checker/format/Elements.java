@@ -9,7 +9,7 @@ import meridian.checker.HistoryBuilder;
 final class Elements {
   private final Cursor cursor;
   private final HistoryBuilder builder;
-  private long[] elements = new long[64];
+  private long[] elements = {};
   private int size;
 
   Elements(Cursor cursor, HistoryBuilder builder) {
@@ -46,11 +46,15 @@ final class Elements {
     int start = cursor.at;
     if (cursor.atInteger()) {
       long session = cursor.smallInteger();
+      cursor.skipZeroFraction();
       if (session != Cursor.TOO_LARGE && !cursor.atFraction()) {
         return builder.sessionNumber(session);
       }
       cursor.at = start;
       return builder.sessionNumber(largeNumber());
+    }
+    if (cursor.peek() != '"') {
+      throw cursor.bad("an integer or a string as \"session\"");
     }
     return builder.sessionNumber(cursor.string());
   }
@@ -108,7 +112,7 @@ final class Elements {
         return;
       }
       if (size == elements.length) {
-        elements = Arrays.copyOf(elements, 2 * size);
+        elements = Arrays.copyOf(elements, Math.max(32, 2 * size));
       }
       elements[size++] = value();
     }

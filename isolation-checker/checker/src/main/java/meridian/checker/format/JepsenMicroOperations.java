@@ -1,7 +1,11 @@
 package meridian.checker.format;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import meridian.checker.History;
 import meridian.checker.HistoryBuilder;
+import meridian.checker.Outcome;
 
 /// Reads what transactions of a Jepsen history did: `[[:append 5 1] [:r 5 [1]]]`.
 final class JepsenMicroOperations {
@@ -11,24 +15,91 @@ final class JepsenMicroOperations {
   private final HistoryBuilder builder;
   private final Elements elements;
 
-  JepsenMicroOperations(Cursor cursor, HistoryBuilder builder) {
+  private final List<Write> writes = new ArrayList<>();
+
+  /// @param at where it is in the text
+  private record Write(History.Kind kind, int key, long value, int at) {
+    /// An invocation may have nil for a value that the client chooses later.
+    boolean isCompletedBy(Write other) {
+      return kind == other.kind
+          && key == other.key
+          && (value == other.value || value == History.ABSENT);
+    }
+  }
+
+  private JepsenMicroOperations(Cursor cursor, HistoryBuilder builder) {
     this.cursor = cursor;
     this.builder = builder;
     this.elements = new Elements(cursor, builder);
   }
 
-  void read(int from, boolean withReads) {
-    cursor.at = from + 1;
+  /// Adds the operations of a successful completion; otherwise the writes that either side lists.
+  ///
+  /// @throws meridian.checker.BadHistory if a successful completion omits an invoked write
+  static void read(
+      Optional<JepsenValue> invocation,
+      Optional<JepsenValue> completion,
+      Outcome outcome,
+      HistoryBuilder builder) {
+    boolean successful = outcome == Outcome.COMMITTED && completion.isPresent();
+    var completed = parse(completion, successful, builder);
+    var invoked = parse(invocation, false, builder);
+    var extra = new ArrayList<>(completed.reversed());
+    var merged = new ArrayList<Write>();
+    boolean dropped = false;
+    for (var write : invoked) {
+      var match = removeMatch(write, extra);
+      if (match.isEmpty() && successful) {
+        var text = invocation.orElseThrow().cursor();
+        text.at = write.at();
+        throw text.error(
+            "the :ok completion on line "
+                + completion.orElseThrow().line()
+                + " omits or changes this write of its invocation");
+      }
+      dropped |= match.isEmpty();
+      merged.add(match.orElse(write));
+    }
+    if (!successful) {
+      merged.addAll(extra.reversed());
+      for (var write : dropped ? merged : completed) {
+        builder.add(write.kind(), write.key(), write.value());
+      }
+    }
+  }
+
+  /// Searches from the end, where the match is if both sides list their writes in the same order.
+  private static Optional<Write> removeMatch(Write invoked, List<Write> reversed) {
+    for (int at = reversed.size() - 1; at >= 0; at--) {
+      if (invoked.isCompletedBy(reversed.get(at))) {
+        return Optional.of(reversed.remove(at));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the writes of a value.
+  ///
+  /// @param adds whether to add all its operations to the history too
+  private static List<Write> parse(
+      Optional<JepsenValue> value, boolean adds, HistoryBuilder builder) {
+    return value
+        .map(each -> new JepsenMicroOperations(each.cursor(), builder).list(adds))
+        .orElse(List.of());
+  }
+
+  private List<Write> list(boolean adds) {
+    cursor.at++;
     while (true) {
       cursor.skipBlanks();
       if (cursor.take(']') || cursor.take(')')) {
-        return;
+        return writes;
       }
       if (!elements.atList()) {
         throw cursor.bad("a micro-operation");
       }
       cursor.at++;
-      microOperation(withReads);
+      microOperation(adds);
       cursor.skipBlanks();
       if (!cursor.take(']') && !cursor.take(')')) {
         throw cursor.bad("the end of a micro-operation");
@@ -36,7 +107,7 @@ final class JepsenMicroOperations {
     }
   }
 
-  private void microOperation(boolean withReads) {
+  private void microOperation(boolean adds) {
     cursor.skipBlanks();
     boolean quoted = cursor.take('"');
     if (!quoted) {
@@ -50,13 +121,20 @@ final class JepsenMicroOperations {
     int key = elements.key();
     cursor.skipBlanks();
     switch (kind) {
-      case "append" -> builder.add(History.Kind.APPEND, key, elements.value());
-      case "w" -> builder.add(History.Kind.WRITE, key, elements.value());
-      case "r" -> seen(key, withReads);
+      case "append" -> write(new Write(History.Kind.APPEND, key, elements.value(), start), adds);
+      case "w" -> write(new Write(History.Kind.WRITE, key, elements.value(), start), adds);
+      case "r" -> seen(key, adds);
       default -> {
         cursor.at = start;
         throw cursor.bad("append, r or w");
       }
+    }
+  }
+
+  private void write(Write write, boolean adds) {
+    writes.add(write);
+    if (adds) {
+      builder.add(write.kind(), write.key(), write.value());
     }
   }
 
@@ -67,16 +145,13 @@ final class JepsenMicroOperations {
       }
       return;
     }
-    if (elements.atList()) {
+    if (!known) {
+      cursor.skipValue();
+    } else if (elements.atList()) {
       elements.list();
-      if (known) {
-        builder.readList(key, elements.array(), elements.size());
-      }
+      builder.readList(key, elements.array(), elements.size());
     } else {
-      long read = elements.value();
-      if (known) {
-        builder.add(History.Kind.READ, key, read);
-      }
+      builder.add(History.Kind.READ, key, elements.value());
     }
   }
 }

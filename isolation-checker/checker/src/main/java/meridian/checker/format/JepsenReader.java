@@ -4,18 +4,18 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import meridian.checker.History;
 import meridian.checker.HistoryBuilder;
 import meridian.checker.Outcome;
 import meridian.checker.format.JepsenScanner.Process;
 
-/// Jepsen histories of list-append and rw-register transactions, in EDN or in JSON: a vector of
-/// operation maps or one map after another, with or without record tags.
+/// Jepsen histories of list-append and rw-register transactions, or of plain registers, in EDN or
+/// in JSON: a vector of operation maps or one map after another, with or without record tags.
 ///
 /// Times are places in the history: see `JepsenOrder`. A completion without an invocation has no
 /// times at all. An operation that ended in `:info`, or never, may or may not have taken effect.
@@ -48,33 +48,44 @@ final class JepsenReader {
   /// What is left of the last block after its operations.
   private Cursor rest = new Cursor(new byte[0]);
 
-  /// @param text where it says, at `value` unless that is NONE, what it is about to do
-  private record Invocation(long place, Cursor text, int value) {}
+  /// Whether register operations have independent keys; empty until one shows it.
+  private Optional<Boolean> keyed = Optional.empty();
 
-  /// @param text where it is told, at `value` unless that is NONE, what it did
-  /// @param told whether that is what it did, reads included, and not only what it was about to do
+  private boolean hasMicroOperations;
+
+  private record Invocation(long place, JepsenValue value) {}
+
+  /// It has an invocation, a completion or both.
   private record Transaction(
       Process session,
       long invoked,
       long completed,
       Outcome outcome,
-      Cursor text,
-      int value,
-      boolean told) {}
+      Optional<JepsenValue> invocation,
+      Optional<JepsenValue> completion) {
+    JepsenValue request() {
+      return invocation.or(() -> completion).orElseThrow();
+    }
+
+    boolean isOnRegister() {
+      return request().form() != JepsenValue.Form.MICRO_OPERATIONS
+          && !(request().isNil() && completion.filter(JepsenValue::hasMicroOperations).isPresent());
+    }
+  }
 
   private JepsenReader(Blocks blocks) {
     this.blocks = blocks;
   }
 
   /// Reads a whole text.
-  static History read(byte[] bytes) throws IOException {
+  static Recording read(byte[] bytes) throws IOException {
     return read(new Blocks(new ByteArrayInputStream(bytes), bytes.length + 1));
   }
 
   /// Reads a history of which each block begins with an operation.
   ///
   /// @throws meridian.checker.BadHistory also if one does not: then it has to be read as a whole
-  static History read(Blocks blocks) throws IOException {
+  static Recording read(Blocks blocks) throws IOException {
     return new JepsenReader(blocks).read();
   }
 
@@ -102,7 +113,7 @@ final class JepsenReader {
             || first.contains("fail"));
   }
 
-  private History read() throws IOException {
+  private Recording read() throws IOException {
     var builder = new HistoryBuilder();
     try (var workers = SideBySide.workers()) {
       var read = new SideBySide<HistoryBuilder>(workers, builder::addAll);
@@ -127,11 +138,20 @@ final class JepsenReader {
       }
       var open = new ArrayList<Transaction>();
       pending.forEach(
-          (process, begun) -> begun.forEach(invocation -> open.add(unknown(process, invocation))));
+          (process, begun) ->
+              begun.forEach(
+                  invocation ->
+                      open.add(
+                          transaction(
+                              process,
+                              Optional.of(invocation),
+                              Optional.empty(),
+                              Outcome.UNKNOWN))));
       read.add(() -> read(open));
       read.finish();
     }
-    return builder.build();
+    boolean registers = keyed.isPresent() && !hasMicroOperations;
+    return new Recording(builder.build(), registers ? Recording.JEPSEN_REGISTER : "Jepsen");
   }
 
   private List<Transaction> pair(JepsenScanner block) {
@@ -146,8 +166,10 @@ final class JepsenReader {
         case INVOKE ->
             pending
                 .computeIfAbsent(operation.process(), _ -> new ArrayDeque<>(1))
-                .add(new Invocation(place, block.rest(), operation.value()));
-        case OK, FAIL, INFO -> paired.add(completed(operation, block.rest()));
+                .add(new Invocation(place, operation.value()));
+        case OK -> paired.add(completed(operation, Outcome.COMMITTED));
+        case FAIL -> paired.add(completed(operation, Outcome.ABORTED));
+        case INFO -> paired.add(completed(operation, Outcome.UNKNOWN));
       }
     }
     pending.values().forEach(begun -> cutOut(begun, block.rest()));
@@ -165,53 +187,49 @@ final class JepsenReader {
     return order.sorted(block.found());
   }
 
-  private Transaction completed(JepsenScanner.Operation operation, Cursor text) {
+  private Transaction completed(JepsenScanner.Operation operation, Outcome outcome) {
     var process = operation.process();
-    var begun = pending.getOrDefault(process, new ArrayDeque<>(0)).poll();
-    long completed = begun == null ? History.NEVER_AFTER : place;
-    var invocation =
-        begun == null ? new Invocation(History.NEVER_BEFORE, text, JepsenScanner.NONE) : begun;
-    boolean told = operation.value() != JepsenScanner.NONE;
-    if (told) {
-      invocation = new Invocation(invocation.place(), text, operation.value());
-    }
-    return switch (operation.type()) {
-      case OK -> {
-        if (invocation.value() == JepsenScanner.NONE) {
-          text.at = operation.start();
-          throw text.bad("an operation that tells what it did");
-        }
-        yield transaction(process, invocation, completed, Outcome.COMMITTED, told);
-      }
-      case FAIL -> transaction(process, invocation, completed, Outcome.ABORTED, false);
-      case INFO, INVOKE, NEMESIS -> unknown(process, invocation);
-    };
-  }
-
-  private Transaction unknown(Process process, Invocation invocation) {
-    return transaction(process, invocation, History.NEVER_AFTER, Outcome.UNKNOWN, false);
+    var begun = Optional.ofNullable(pending.get(process)).map(Queue::poll);
+    return transaction(process, begun, Optional.of(operation.value()), outcome);
   }
 
   private Transaction transaction(
-      Process process, Invocation begun, long completed, Outcome outcome, boolean told) {
-    var session =
-        process.equals(Process.UNTOLD) ? new Process(0, "untold-" + ++anonymous) : process;
-    return new Transaction(
-        session, begun.place(), completed, outcome, begun.text(), begun.value(), told);
+      Process process,
+      Optional<Invocation> begun,
+      Optional<JepsenValue> completion,
+      Outcome outcome) {
+    var transaction =
+        new Transaction(
+            process.equals(Process.UNTOLD) ? new Process(0, "untold-" + ++anonymous) : process,
+            begun.map(Invocation::place).orElse(History.NEVER_BEFORE),
+            begun.isPresent() ? place : History.NEVER_AFTER,
+            outcome,
+            begun.map(Invocation::value),
+            completion);
+    var request = transaction.request();
+    if (!transaction.isOnRegister()) {
+      hasMicroOperations |= request.hasMicroOperations();
+    } else if (outcome == Outcome.COMMITTED || (begun.isPresent() && !request.isNil())) {
+      requireUniformKeys(request);
+    }
+    return transaction;
+  }
+
+  /// In a mixed history, a pair may be a register's value rather than a key and a value.
+  private void requireUniformKeys(JepsenValue request) {
+    boolean hasKey = JepsenRegisterOperations.hasKey(request);
+    if (keyed.orElse(hasKey) != hasKey) {
+      throw request.cursor().bad("[key value] in all register operations or in none");
+    }
+    keyed = Optional.of(hasKey);
   }
 
   /// What is under way when a block ends may never complete, and must not keep the whole block.
   private void cutOut(Queue<Invocation> begun, Cursor block) {
-    var value = block.another();
     for (int i = begun.size(); i > 0 && !blocks.isWhole(); i--) {
       var invocation = begun.remove();
-      if (invocation.text() == block && invocation.value() != JepsenScanner.NONE) {
-        value.at = invocation.value();
-        value.skipValue();
-        var copy = Arrays.copyOfRange(block.bytes, invocation.value(), value.at);
-        int linesBefore = value.lineOf(invocation.value()) - 1;
-        var text = new Cursor(copy, copy.length, linesBefore);
-        invocation = new Invocation(invocation.place(), text, 0);
+      if (invocation.value().text() == block) {
+        invocation = new Invocation(invocation.place(), invocation.value().detached());
       }
       begun.add(invocation);
     }
@@ -234,27 +252,35 @@ final class JepsenReader {
 
   private static HistoryBuilder read(List<Transaction> transactions) {
     var builder = new HistoryBuilder();
-    Cursor text = new Cursor(new byte[0]);
-    var lines = text;
-    var operations = new JepsenMicroOperations(text, builder);
+    var registers = new JepsenRegisterOperations(builder);
     for (var each : transactions) {
-      if (each.text() != text) {
-        text = each.text();
-        lines = text.another();
-        operations = new JepsenMicroOperations(text.another(), builder);
-      }
       var session = each.session();
       builder.begin(
           session.name().isEmpty()
               ? builder.sessionNumber(session.number())
               : builder.sessionNumber(session.name()),
           each.invoked());
-      if (each.value() != JepsenScanner.NONE) {
-        builder.atLine(lines.lineOf(each.value()));
-        operations.read(each.value(), each.told());
+      if (each.isOnRegister()) {
+        builder.atLine(each.completion().orElse(each.request()).line());
+        registers.read(each.request(), each.completion(), each.outcome());
+      } else {
+        readMicroOperations(each, builder);
       }
       builder.end(each.outcome(), each.completed());
     }
     return builder;
+  }
+
+  private static void readMicroOperations(Transaction transaction, HistoryBuilder builder) {
+    var invocation = transaction.invocation().filter(JepsenValue::hasMicroOperations);
+    var completion = transaction.completion().filter(JepsenValue::hasMicroOperations);
+    if (transaction.outcome() == Outcome.COMMITTED && completion.isEmpty()) {
+      var result = transaction.completion().orElseThrow();
+      if (invocation.isEmpty() || !result.isNil()) {
+        throw result.cursor().bad("a list of micro-operations as the :value");
+      }
+    }
+    completion.or(() -> invocation).ifPresent(value -> builder.atLine(value.line()));
+    JepsenMicroOperations.read(invocation, completion, transaction.outcome(), builder);
   }
 }

@@ -3,6 +3,7 @@ package meridian.checker.format;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.checker.HistoryBuilder;
+import meridian.checker.format.JepsenValue.Form;
 
 /// Finds the operations in a block of a Jepsen history, and of each what must be known before it
 /// can be paired with its invocation or its completion. What it did is read later.
@@ -25,18 +26,16 @@ final class JepsenScanner {
   }
 
   /// In place of a value: there is none.
-  static final int NONE = -1;
+  private static final int NONE = -1;
 
   private final Cursor cursor;
   private final Elements elements;
 
   private final List<Operation> found = new ArrayList<>();
 
-  /// @param start where in the text the operation begins
-  /// @param value where in the text is told what it does or did, or NONE
   /// @param index its place in the history, or UNTOLD
   /// @param time when it happened, or UNTOLD
-  record Operation(Type type, Process process, int start, int value, long index, long time) {}
+  record Operation(Type type, Process process, JepsenValue value, long index, long time) {}
 
   /// In place of an index or a time.
   static final long UNTOLD = -1;
@@ -71,6 +70,7 @@ final class JepsenScanner {
   private int typeAt;
   private Process process = Process.UNTOLD;
   private int value;
+  private Form form = Form.MICRO_OPERATIONS;
 
   /// What may have been meant to be the process.
   private String misspelt = "";
@@ -88,6 +88,7 @@ final class JepsenScanner {
     type = "";
     process = Process.UNTOLD;
     value = NONE;
+    form = Form.MICRO_OPERATIONS;
     index = UNTOLD;
     time = UNTOLD;
     misspelt = "";
@@ -108,8 +109,7 @@ final class JepsenScanner {
       throw cursor.bad("a process where it says " + misspelt);
     }
     var kind = process.name().equals("nemesis") ? Type.NEMESIS : type();
-    int told = kind == Type.NEMESIS ? NONE : told(kind);
-    found.add(new Operation(kind, process, start, told, index, time));
+    found.add(new Operation(kind, process, value(kind, start), index, time));
     cursor.at = end;
   }
 
@@ -127,8 +127,12 @@ final class JepsenScanner {
   }
 
   private void entry() {
+    boolean json = cursor.peek() == '"';
     var name = name();
     cursor.skipBlanks();
+    if (json && cursor.take(':')) {
+      cursor.skipBlanks();
+    }
     switch (name) {
       case "type" -> {
         typeAt = cursor.at;
@@ -137,7 +141,7 @@ final class JepsenScanner {
       case "process" -> process = process();
       case "index" -> index = number();
       case "time" -> time = number();
-      case "f" -> cursor.skipValue();
+      case "f" -> form = form();
       case "value" -> {
         value = cursor.at;
         cursor.skipValue();
@@ -164,13 +168,10 @@ final class JepsenScanner {
     return whole ? number : UNTOLD;
   }
 
-  /// A keyword, or a JSON string with the colon after it.
+  /// A keyword, or a string.
   private String name() {
     if (cursor.peek() == '"') {
-      var text = cursor.string();
-      cursor.skipBlanks();
-      cursor.take(':');
-      return text;
+      return cursor.string();
     }
     if (!cursor.take(':')) {
       throw cursor.bad("a keyword or a string");
@@ -199,26 +200,44 @@ final class JepsenScanner {
     return new Process(0, name());
   }
 
-  /// Where it is told what a client did, or NONE. Histories of other operations than transactions
-  /// (of a single register, say) are refused, as a checker that skipped them would find no fault.
-  private int told(Type kind) {
-    if (value < 0 || cursor.bytes[value] == 'n') {
-      return NONE;
+  private Form form() {
+    if (cursor.peek() != ':' && cursor.peek() != '"') {
+      cursor.skipValue();
+      return Form.MICRO_OPERATIONS;
     }
-    cursor.at = value;
-    boolean shaped = elements.atList();
-    if (shaped) {
-      cursor.at++;
-      cursor.skipBlanks();
-      shaped = elements.atList() || cursor.peek() == ']' || cursor.peek() == ')';
+    return switch (cursor.take(':') ? cursor.word(USUAL) : cursor.string()) {
+      case "read" -> Form.READ;
+      case "write" -> Form.WRITE;
+      case "cas" -> Form.CAS;
+      default -> Form.MICRO_OPERATIONS;
+    };
+  }
+
+  /// Rejects operations on other data types, such as queues: skipping them would hide violations.
+  private JepsenValue value(Type kind, int start) {
+    cursor.at = value == NONE ? start : value;
+    boolean nil = value == NONE || cursor.startsWith("nil") || cursor.startsWith("null");
+    if (!nil && kind != Type.NEMESIS) {
+      boolean transaction = atMicroOperations();
+      if (transaction || form != Form.MICRO_OPERATIONS) {
+        return new JepsenValue(
+            transaction ? Form.MICRO_OPERATIONS : form, cursor, value, cursor.lineOf(value), false);
+      }
+      // Other completions may have an error in place of the value.
+      if (kind == Type.INVOKE || kind == Type.OK) {
+        cursor.at = value;
+        throw cursor.bad("a list of micro-operations, or an :f of :read, :write or :cas");
+      }
     }
-    if (shaped) {
-      return value;
+    return new JepsenValue(form, cursor, start, cursor.lineOf(start), true);
+  }
+
+  private boolean atMicroOperations() {
+    if (!elements.atList()) {
+      return false;
     }
-    if (kind == Type.INVOKE || kind == Type.OK) {
-      cursor.at = value;
-      throw cursor.bad("a list of micro-operations");
-    }
-    return NONE; // What went wrong, in place of what was tried.
+    cursor.at++;
+    cursor.skipBlanks();
+    return elements.atList() || cursor.peek() == ']' || cursor.peek() == ')';
   }
 }

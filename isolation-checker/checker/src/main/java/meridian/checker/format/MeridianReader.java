@@ -99,7 +99,14 @@ final class MeridianReader {
     start.skipValue();
     var first = new String(start.bytes, from, start.at - from, StandardCharsets.UTF_8);
     var lower = first.toLowerCase(Locale.ROOT); // Who wrote "Ops" is told so.
-    return lower.contains("\"ops\"") && lower.contains("\"outcome\"");
+    boolean ops = lower.contains("\"ops\"");
+    boolean outcome = lower.contains("\"outcome\"");
+    // An incomplete first line is recognised too, so that the error names the missing field.
+    boolean otherFormat =
+        lower.contains("\"events\"") || (lower.contains("\"type\"") && lower.contains("\"value\""));
+    boolean json = lower.stripLeading().startsWith("\"");
+    return (ops && outcome)
+        || (json && !otherFormat && (ops || (outcome && lower.contains("\"session\""))));
   }
 
   /// Whether a bracket ends it, as programs that write all at once have it.
@@ -144,7 +151,7 @@ final class MeridianReader {
       boolean given = !cursor.startsWith("null");
       switch (member) {
         case "session" -> session = elements.session();
-        case "txn" -> name = cursor.atInteger() ? cursor.word() : cursor.string();
+        case "txn" -> name = cursor.atInteger() ? cursor.word() : given ? cursor.string() : name;
         case "invoke" -> invoked = given ? cursor.integer() : invoked;
         case "complete" -> completed = given ? cursor.integer() : completed;
         case "outcome" -> outcome = value;
@@ -165,7 +172,8 @@ final class MeridianReader {
     }
     if (session < 0 || outcome < 0 || operations < 0) {
       cursor.at = start;
-      throw cursor.bad("a transaction with a session, an outcome and ops");
+      var missing = session < 0 ? "session" : outcome < 0 ? "outcome" : "ops";
+      throw cursor.bad("a transaction with the field \"" + missing + "\"");
     }
     builder.begin(session, invoked).atLine(cursor.lineOf(start));
     if (!name.isEmpty()) {
@@ -213,7 +221,7 @@ final class MeridianReader {
 
   private Outcome outcome() {
     int start = cursor.at;
-    return switch (cursor.string()) {
+    return switch (cursor.peek() == '"' ? cursor.string() : "") {
       case "committed" -> Outcome.COMMITTED;
       case "aborted" -> Outcome.ABORTED;
       case "unknown" -> Outcome.UNKNOWN;
@@ -243,6 +251,7 @@ final class MeridianReader {
     int start = cursor.at;
     if (cursor.atInteger()) {
       long small = cursor.smallInteger();
+      cursor.skipZeroFraction();
       if (small != Cursor.TOO_LARGE && !cursor.atFraction()) {
         what.at(0, small);
         return;

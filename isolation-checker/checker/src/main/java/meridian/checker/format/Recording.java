@@ -38,6 +38,9 @@ public record Recording(History history, String format, SortedSet<String> unread
     this(history, format, new TreeSet<>());
   }
 
+  /// The format of Jepsen and Knossos histories of `:read`, `:write` and `:cas`.
+  public static final String JEPSEN_REGISTER = "Jepsen register";
+
   /// Where a path is wanted: standard input.
   public static final Path STANDARD_INPUT = Path.of("-");
 
@@ -73,7 +76,7 @@ public record Recording(History history, String format, SortedSet<String> unread
           && !starts(first, DbcopReaders::isJson)
           && !starts(first, LineReaders::isDbcop)) {
         try {
-          return new Recording(JepsenReader.read(new Blocks(in)), "Jepsen");
+          return JepsenReader.read(new Blocks(in));
         } catch (BadHistory _) {
           // It may be well-formed but laid out otherwise; if not, the whole text says what is
           // wrong.
@@ -140,7 +143,10 @@ public record Recording(History history, String format, SortedSet<String> unread
       return new Recording(DbcopReaders.json(bytes), "dbcop JSON");
     }
     if (JepsenReader.recognises(new Cursor(bytes))) {
-      return new Recording(JepsenReader.read(bytes), "Jepsen");
+      return JepsenReader.read(bytes);
+    }
+    if (DbcopYaml.recognises(bytes)) {
+      return new Recording(DbcopYaml.read(bytes), "dbcop YAML");
     }
     if (LineReaders.isPlume(new Cursor(bytes))) {
       return new Recording(LineReaders.plume(bytes), "Plume");

@@ -10,55 +10,73 @@ import meridian.checker.Outcome;
 
 /// Lemma *states*: strictly serializable transactions come one by one, none after one that was
 /// invoked when it had completed, and each reads what a register holds then. All ways to go on are
-/// followed; whoever never answered may come or not.
+/// followed; a transaction of unknown outcome may be left out.
+///
+/// Three shortcuts lose no order. A committed read of the current value can go first. Of two open
+/// transactions with equal operations, the first to complete can go first. A state adds nothing if
+/// an earlier one differs only in having more transactions of unknown outcome left.
 ///
 /// @param txns those with the register, in the order of their invocations
-record States(History history, int register, int[] txns) {
-  /// @param come by place in `txns`, who has come
-  /// @param held what the register holds, once somebody has written it
-  private record State(BitSet come, List<Long> held) {}
+record States(History history, int register, List<Integer> txns) {
+  /// @param open those of the first `next` transactions that are not placed yet
+  /// @param held what the register holds, once it has been written
+  private record State(List<Integer> open, int next, List<Long> held) {}
 
   static States of(Reads reads, int register) {
     var history = reads.history();
-    var txns =
-        IntStream.range(0, history.transactions())
-            .filter(txn -> history.outcome(txn) != Outcome.ABORTED)
-            .filter(txn -> history.operationsOf(txn).anyMatch(op -> history.key(op) == register))
-            .boxed()
-            .sorted(Comparator.comparingLong(history::invoked))
-            .mapToInt(txn -> txn)
-            .toArray();
-    boolean strict =
-        Arrays.stream(txns).allMatch(txn -> reads.level(txn) == Level.STRICT_SERIALIZABLE);
+    var ops = IntStream.range(0, history.operations()).filter(op -> history.key(op) == register);
+    var txns = new ArrayList<>(ops.mapToObj(history::transactionOf).distinct().toList());
+    txns.removeIf(txn -> history.outcome(txn) == Outcome.ABORTED);
+    txns.sort(Comparator.comparingLong(history::invoked));
+    boolean strict = txns.stream().allMatch(txn -> reads.level(txn) == Level.STRICT_SERIALIZABLE);
     require(strict && reads.internal() && !history.isList(register), "not about states");
     return new States(history, register, txns);
   }
 
+  /// Letting transactions of unknown outcome repeat only adds orders, and needs far fewer states.
   boolean canAllCome() {
-    var reached = Set.of(new State(new BitSet(), List.of()));
-    while (!reached.isEmpty() && reached.stream().noneMatch(this::isComplete)) {
-      reached = reached.stream().flatMap(this::after).collect(Collectors.toSet());
-    }
-    return !reached.isEmpty();
+    return hasOrder(/* repeats= */ true) && hasOrder(/* repeats= */ false);
   }
 
-  private boolean isComplete(State state) {
-    return IntStream.range(state.come().nextClearBit(0), txns.length)
-        .allMatch(at -> state.come().get(at) || history.outcome(txns[at]) == Outcome.UNKNOWN);
+  private boolean hasOrder(boolean repeats) {
+    var seen = new HashMap<State, List<Set<Integer>>>();
+    var todo = new ArrayDeque<>(List.of(admit(Stream.of(), 0, List.of())));
+    while (todo.poll() instanceof State(var open, int next, var held)) {
+      var due = open.stream().filter(txn -> history.outcome(txn) == Outcome.COMMITTED).toList();
+      if (due.isEmpty()) {
+        return true;
+      }
+      var earlier = seen.computeIfAbsent(new State(due, next, held), _ -> new ArrayList<>());
+      if (earlier.stream().noneMatch(other -> other.containsAll(open))) {
+        earlier.add(Set.copyOf(open));
+        var readers = due.stream().filter(txn -> history.writesOf(txn).findAny().isEmpty());
+        var first = readers.filter(txn -> run(txn, held).isPresent()).limit(1).toList();
+        var tried = new HashSet<List<?>>();
+        for (int txn : first.isEmpty() ? open : first) {
+          if (tried.add(history.operationsOf(txn).mapToObj(this::effect).toList())) {
+            var rest = open.stream().filter(t -> t != txn || (repeats && !due.contains(txn)));
+            run(txn, held).ifPresent(after -> todo.add(admit(rest, next, after)));
+          }
+        }
+      }
+    }
+    return false;
   }
 
-  private Stream<State> after(State state) {
-    var next = new ArrayList<State>();
-    long completed = Long.MAX_VALUE;
-    int at = state.come().nextClearBit(0);
-    while (at < txns.length && history.invoked(txns[at]) <= completed) {
-      completed = Math.min(completed, history.completed(txns[at]));
-      var come = (BitSet) state.come().clone();
-      come.set(at);
-      run(txns[at], state.held()).ifPresent(held -> next.add(new State(come, held)));
-      at = state.come().nextClearBit(at + 1);
+  private List<?> effect(int op) {
+    return List.of(history.kind(op), history.key(op), history.value(op), history.canBeInitial(op));
+  }
+
+  /// Opens the transactions that no open one precedes in real time, and sorts all by completion.
+  private State admit(Stream<Integer> rest, int from, List<Long> held) {
+    var open = rest.collect(Collectors.toCollection(ArrayList::new));
+    LongPredicate isEarly = time -> open.stream().allMatch(t -> time <= history.completed(t));
+    int next = from;
+    while (next < txns.size() && isEarly.test(history.invoked(txns.get(next)))) {
+      open.add(txns.get(next++));
     }
-    return next.stream();
+    open.sort(Comparator.comparingLong(history::completed));
+    return new State(open, next, held);
   }
 
   /// What the register holds afterwards; empty if a read shows something else than it held.

@@ -67,6 +67,21 @@ class CheckCommandTest {
   }
 
   @Test
+  void registerHistoriesMustBeLinearizableByDefault() throws IOException {
+    var stale =
+        write(
+            "stale",
+            """
+            {:type :invoke, :process 0, :f :write, :value 1}
+            {:type :ok, :process 0, :f :write, :value 1}
+            {:type :invoke, :process 1, :f :read, :value nil}
+            {:type :ok, :process 1, :f :read, :value nil}
+            """);
+    assertEquals(1, check(stale));
+    assertEquals(0, check("--expect", "serializable", stale));
+  }
+
+  @Test
   void jsonNamesAllElevenLevels() throws IOException {
     check("--format", "json", skew);
     var json = new JsonMapper().readTree(out.toString());

@@ -51,6 +51,67 @@ class RecordingTest {
     return transactions.toString();
   }
 
+  private static String call(String f, String invoked, String type, String completed) {
+    return "{:type :invoke :process 0 :f :%s :value %s}\n{:type :%s :process 0 :f :%s :value %s}\n"
+        .formatted(f, invoked, type, f, completed);
+  }
+
+  @Test
+  void comparesCompletionsWithInvocations() throws IOException {
+    var invoked = "[[:r 4 nil] [:w 4 1]]";
+    reads("Jepsen", "U0 write(4, 1)", call("txn", invoked, "info", "[[:r 4 nil]]"));
+    reads("Jepsen", "U0 write(4, 1), write(5, 2)", call("txn", invoked, "info", "[[:w 5 2]]"));
+    reads("Jepsen", "C0 write(4, 9)", call("txn", "[[:w 4 nil]]", "ok", "[[:w 4 9]]"));
+    refuses(call("txn", invoked, "ok", "[[:r 4 nil]]"), "completion on line 2 omits");
+    refuses(call("txn", invoked, "ok", "[[:w 4 2]]"), "completion on line 2 omits");
+    refuses(call("write", "1", "ok", "2"), "matches its invocation on line 1");
+    refuses(call("read", "[1 nil]", "ok", "[2 0]"), "matches its invocation on line 1");
+  }
+
+  @Test
+  void readsPlainRegisters() throws IOException {
+    reads(
+        "Jepsen register",
+        "A0 write(1, 3) | C0 read(2) = 4 | U0 read(2) = 4, write(2, 0)",
+        call("write", "[1 3]", "fail", "[1 3]")
+            + "{:type :info :process :nemesis :f :start :value [:cut {}]}"
+            + call("read", "[2 nil]", "ok", "[2 4]")
+            + call("cas", "[2 [4 0]]", "info", ":timed-out"));
+    reads(
+        "Jepsen register",
+        "C0 read(register) = nothing, write(register, 2)",
+        "{\"type\":\"ok\",\"process\":0,\"f\":\"cas\",\"value\":[null,2]}");
+    refuses(call("write", "1", "ok", "1") + call("write", "[1 2]", "ok", "[1 2]"), "or in none");
+    refuses(call("cas", "1", "ok", "1"), "[old new]");
+    refuses(call("read", "nil", "ok", "#{1 2}"), "the value of a register");
+  }
+
+  @Test
+  void readsDbcopYaml() throws IOException {
+    var yaml =
+        """
+        ---
+        - - events:
+            - write: true # a comment
+              variable: 0
+              value: 1
+            success: false
+        - - events:
+            - !Read {variable: 0, version: 1}
+        """;
+    reads("dbcop YAML", "A0 write(0, 1) | C1 read(0) = 1", yaml);
+    refuses(yaml.replace("false", "maybe"), "line 6: expected true or false");
+    refuses(yaml.replace("}", ""), "invalid YAML");
+  }
+
+  @Test
+  void namesTheFieldThatIsWrong() throws IOException {
+    refuses("{\"session\":1,\"ops\":[]}", "the field \"outcome\"");
+    refuses("{\"session\":1,\"outcome\":\"aborted\"}", "the field \"ops\"");
+    refuses("{\"session\":null,\"outcome\":\"aborted\",\"ops\":[]}", "a string as \"session\"");
+    assertEquals(10, read(timed("10.0", "11.00")).history().invoked(0));
+  }
+
   @Test
   void readsItsOwnRecordings() throws IOException {
     reads(
@@ -274,9 +335,9 @@ class RecordingTest {
   /// Who skips what it does not understand finds nothing wrong with the rest.
   @Test
   void refusesClientsThatRunNoTransactions() {
-    refuses("{:type :ok :process 0 :f :read :value 7}", "a list of micro-operations");
-    refuses("{:type :invoke :process 0 :f :cas :value [1 2]}", "a list of micro-operations");
-    refuses("{:type :ok :process 0 :f :read :value nil}", "tells what it did");
+    refuses("{:type :ok :process 0 :f :add :value 7}", "a list of micro-operations");
+    refuses("{:type :invoke :process 0 :f :transfer :value [1 2]}", "a list of micro-operations");
+    refuses("{:type :ok :process 0 :f :acquire :value nil}", "a list of micro-operations");
   }
 
   @Test
