@@ -10,6 +10,13 @@ import java.util.SortedMap;
 public final class Checker {
   private static final Level STRICT = Level.STRICT_SERIALIZABLE;
 
+  /// With more possible writers, readings are too slow to take over from an exhausted state search.
+  private static final int FALLBACK_WRITERS_MAX = 10_000;
+
+  private static final String EXHAUSTED =
+      "the search for a linearization exhausted its budget: write unique values,"
+          + " use fewer clients per key, or give a larger --budget";
+
   private final History history;
   private final Options options;
   private final Progress progress;
@@ -33,7 +40,7 @@ public final class Checker {
 
   /// @param progress told what is being done
   public static Report check(History history, Options options, Progress progress) {
-    progress.at("finding who read from whom");
+    progress.at("resolving the writer of each read");
     var verdicts = new Checker(history, options, progress).verdicts();
     var decided = new EnumMap<Level, Verdict>(verdicts);
     for (var level : options.levels()) {
@@ -97,8 +104,11 @@ public final class Checker {
     if (options.levels().contains(Level.READ_UNCOMMITTED)) {
       verdicts.put(Level.READ_UNCOMMITTED, judgement.anyOrder());
     }
-    verdicts.putAll(byStates());
-    if (!verdicts.containsKey(STRICT)) {
+    var search = new StateSearch(history, options.budget());
+    verdicts.putAll(byStates(search));
+    long writers = judgement.ambiguous().stream().mapToLong(read -> read.writers().size()).sum();
+    boolean tooHard = search.isExhausted() && writers > FALLBACK_WRITERS_MAX;
+    if (!verdicts.containsKey(STRICT) && !tooHard) {
       var strongest =
           readings.quickly(
               Level.STRICT_SERIALIZABLE, question(Level.STRICT_SERIALIZABLE, verdicts));
@@ -108,7 +118,11 @@ public final class Checker {
     }
     for (var level : Level.weakestFirst()) {
       if (options.levels().contains(level) && !verdicts.containsKey(level)) {
-        ask(level, verdicts);
+        if (level == STRICT && tooHard) {
+          verdicts.put(level, new Verdict.Unknown(EXHAUSTED));
+        } else {
+          ask(level, verdicts);
+        }
       }
     }
     return verdicts;
@@ -116,12 +130,11 @@ public final class Checker {
 
   /// The levels that an order passes which leaves the states that were read, whoever left them; or
   /// that there is none.
-  private Map<Level, Verdict> byStates() {
-    progress.at("looking for an order by the states that were read");
+  private Map<Level, Verdict> byStates(StateSearch search) {
+    progress.at("searching for a linearization");
     if (!options.internalReads()) {
       return Map.of();
     }
-    var search = new StateSearch(history, options.budget());
     var order = search.order();
     if (order.isEmpty()) {
       return search

@@ -60,9 +60,9 @@ final class Narrator {
               .orElseGet(() -> "these come before each other" + lines("  ", edges));
       case Evidence.Cases(var cycles, var steps) -> cases(cycles, steps);
       case Evidence.NoOrder(var register, var longest, var read) ->
-          "in no order of the transactions on "
+          "no linearization of the transactions on "
               + history.keyName(register)
-              + " does each read what is there; the longest ends after "
+              + " explains every read; the longest ends after "
               + longest
               + " of them, when "
               + who(read);

@@ -25,7 +25,7 @@ final class Readings {
   private static final long OPERATIONS_MAX = 4_000_000;
 
   private static final String WHAT_HELPS =
-      ": write different ones, let reads name the versions that they saw, or give a larger --budget";
+      ": write unique values, record the version of each read, or give a larger --budget";
 
   private static final int READINGS_LEAST = 50;
 
@@ -107,9 +107,9 @@ final class Readings {
       int solved = clauses.solve(CONFLICTS_MAX, _ -> {});
       if (solved == -2) {
         return new Verdict.Unknown(
-            "the search for who wrote what was read met "
+            "the search for the writer of each read exhausted its budget of "
                 + CONFLICTS_MAX
-                + " conflicts, its budget"
+                + " conflicts"
                 + WHAT_HELPS);
       }
       if (solved >= 0) {
@@ -142,9 +142,7 @@ final class Readings {
       }
       if (++tried > most) {
         return new Verdict.Unknown(
-            most
-                + " ways to read values that were written several times were tried, the budget"
-                + WHAT_HELPS);
+            most + " assignments of writers to reads exhausted the budget" + WHAT_HELPS);
       }
       var reason = new Reason(level, concerned(judgement, evidence), evidence);
       reasons.add(reason);
@@ -307,7 +305,7 @@ final class Readings {
     var evidence = byCases(needed, new TreeMap<>());
     return cases <= CASES_MAX
         ? new Verdict.Violated(evidence)
-        : new Verdict.Unknown("a proof would have more than " + CASES_MAX + " cases, its budget");
+        : new Verdict.Unknown("a proof would exceed the limit of " + CASES_MAX + " cases");
   }
 
   /// Whatever the writers chosen so far, some reason is about them or about ones still open. That

@@ -73,7 +73,7 @@ final class Search {
       }
       int solved = clauses.solve(budget, progress);
       if (solved == -2) {
-        return new Result.GaveUp("the search met " + budget + " conflicts, its budget");
+        return new Result.GaveUp("the search exhausted its budget of " + budget + " conflicts");
       }
       if (solved >= 0) {
         return new Result.Impossible(Proof.of(clauses, theory, solved));

@@ -30,6 +30,7 @@ final class StateSearch {
 
   private final History history;
   private int states;
+  private boolean exhausted;
 
   /// Halved whenever a register exhausts it, so that many hard registers take bounded time.
   private long budget;
@@ -50,6 +51,11 @@ final class StateSearch {
   /// After an order that is empty: why there is none, if that is known.
   Optional<Evidence> evidence() {
     return evidence;
+  }
+
+  /// Whether the search of some register ran out of budget.
+  boolean isExhausted() {
+    return exhausted;
   }
 
   /// Without times, all transactions run side by side, and there are too many states.
@@ -103,7 +109,10 @@ final class StateSearch {
         return Optional.of(order.stream().mapToInt(txn -> txn).toArray());
       }
       case RegisterSearch.Result.Impossible(var proof) -> evidence = Optional.of(proof);
-      case RegisterSearch.Result.GaveUp() -> budget /= 2;
+      case RegisterSearch.Result.GaveUp() -> {
+        exhausted = true;
+        budget /= 2;
+      }
     }
     return Optional.empty();
   }

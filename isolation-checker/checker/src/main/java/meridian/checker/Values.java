@@ -38,7 +38,7 @@ final class Values {
 
   static long of(long integer) {
     if (integer < END_OF_TEXTS || integer == History.ABSENT) {
-      throw new BadHistory("the integer " + integer + " cannot be a value: too near the limits");
+      throw new BadHistory("the integer " + integer + " is outside the supported range of values");
     }
     return integer;
   }

@@ -76,7 +76,7 @@ class StateSearchTest {
       assertTrue(report.holds(Level.READ_UNCOMMITTED));
       for (var level : Level.weakestFirst()) {
         if (report.verdict(level) instanceof Verdict.Unknown(var why)) {
-          assertTrue(why.contains("write different ones"), why);
+          assertTrue(why.contains("write unique values"), why);
         }
       }
     }
@@ -88,7 +88,7 @@ class StateSearchTest {
     var options = Options.of(Level.STRICT_SERIALIZABLE);
     var report = Proofs.check(history, options);
     var why = report.explain(Level.STRICT_SERIALIZABLE);
-    assertTrue(why.contains("in no order of the transactions on k"), why);
+    assertTrue(why.contains("no linearization of the transactions on k"), why);
     // Whoever reads that wants to know what was there instead.
     assertTrue(report.involved(Level.STRICT_SERIALIZABLE).size() > 1, why);
   }

@@ -54,13 +54,12 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "HISTORY",
-      description = "Recordings, in any format that is read; - reads a pipe.")
+      description = "History files in any supported format; - reads standard input.")
   private List<Path> files = new ArrayList<>();
 
   @Option(
       names = "--level",
-      description =
-          "A level to check, or `asked`: that which each transaction named; all if not given.")
+      description = "A level to check, or `asked` for each transaction's own level (default: all).")
   private List<String> levels = new ArrayList<>();
 
   @Option(
@@ -68,48 +67,56 @@ public final class CheckCommand implements Callable<Integer> {
       description = "Check all levels and require this one, or `asked` (default: serializable).")
   private Optional<String> expect = Optional.empty();
 
-  @Option(names = "--format", description = "text or json: ${DEFAULT-VALUE}.")
+  @Option(names = "--format", description = "text or json (default: ${DEFAULT-VALUE}).")
   private String format = "text";
 
-  @Option(names = "--certificate", paramLabel = "FILE", description = "Write the proofs here.")
+  @Option(names = "--certificate", paramLabel = "FILE", description = "Write the proofs to FILE.")
   private @Nullable Path certificate;
 
-  @Option(names = "--report", paramLabel = "FILE", description = "Write a page of HTML here.")
+  @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report to FILE.")
   private @Nullable Path html;
 
-  @Option(names = "--explain", paramLabel = "LEVEL", description = "Print a definition.")
+  @Option(names = "--explain", paramLabel = "LEVEL", description = "Print a level's definition.")
   private @Nullable String explain;
 
-  @Option(names = "--no-internal-reads", description = "Let reads ignore own writes.")
+  @Option(
+      names = "--no-internal-reads",
+      description = "Do not require transactions to read their own writes.")
   private boolean noInternalReads;
 
-  @Option(names = "--initial", description = "What unwritten registers hold, besides nothing.")
+  @Option(
+      names = "--initial",
+      description = "Initial value of registers; they may also read as absent.")
   private @Nullable Long initial;
 
-  @Option(names = "--budget", description = "How long to search before unknown: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--budget",
+      description = "Search effort before the verdict is unknown (default: ${DEFAULT-VALUE}).")
   private long budget = Options.DEFAULT_BUDGET;
 
   @Option(
       names = "--progress",
-      description = "Tell on standard error what is being done; on a terminal that is done anyway.")
+      description = "Report progress on standard error (always on for a terminal).")
   private boolean progress;
 
-  @Option(names = "--second-opinion", description = "Ask the dependency-graph checker too.")
+  @Option(names = "--second-opinion", description = "Also run the dependency-graph checker.")
   private boolean secondOpinion;
 
   @Option(names = "--self-test", description = "Inject each anomaly and show that it is found.")
   private boolean selfTest;
 
-  @Option(names = "--generate", paramLabel = "KIND", description = "Print a history of a kind.")
+  @Option(names = "--generate", paramLabel = "KIND", description = "Generate and print a history.")
   private @Nullable String generate;
 
-  @Option(names = "--txns", description = "How many transactions to generate: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--txns",
+      description = "Number of transactions to generate (default: ${DEFAULT-VALUE}).")
   private int transactions = 1000;
 
-  @Option(names = "--seed", description = "Names the generated history: ${DEFAULT-VALUE}.")
+  @Option(names = "--seed", description = "Random seed for --generate (default: ${DEFAULT-VALUE}).")
   private long seed = 1;
 
-  @Option(names = "--sessions", description = "Clients of the generated history.")
+  @Option(names = "--sessions", description = "Sessions in the generated history.")
   private Optional<Integer> sessions = Optional.empty();
 
   @Option(names = "--operations", description = "Operations in each generated transaction.")
@@ -118,7 +125,7 @@ public final class CheckCommand implements Callable<Integer> {
   @Option(names = "--keys", description = "Keys in the generated history.")
   private Optional<Integer> keys = Optional.empty();
 
-  @Option(names = "--reads", description = "Reads among a hundred generated operations.")
+  @Option(names = "--reads", description = "Percentage of generated operations that are reads.")
   private Optional<Integer> reads = Optional.empty();
 
   private final HtmlPage page = new HtmlPage();
@@ -143,11 +150,11 @@ public final class CheckCommand implements Callable<Integer> {
       throw wrong("no history given");
     }
     if (!format.equals("text") && !format.equals("json")) {
-      throw wrong("--format is text or json");
+      throw wrong("--format must be text or json");
     }
     var asked = asked();
     if (certificate != null && files.size() > 1) {
-      throw wrong("--certificate is about one history");
+      throw wrong("--certificate requires exactly one history");
     }
     Guard.requireWritable(certificate);
     Guard.requireWritable(html);
@@ -219,8 +226,8 @@ public final class CheckCommand implements Callable<Integer> {
 
   private static String why(Exception e, Path file) {
     return switch (e) {
-      case NoSuchFileException _ -> file + ": there is no such file";
-      case AccessDeniedException _ -> file + ": it may not be read";
+      case NoSuchFileException _ -> file + ": no such file";
+      case AccessDeniedException _ -> file + ": permission denied";
       case IOException _ -> file + ": " + e;
       default -> String.valueOf(e.getMessage());
     };
@@ -230,7 +237,7 @@ public final class CheckCommand implements Callable<Integer> {
   private int exit(Path file, Report report, SortedSet<String> must) {
     if (must.contains(Certificate.ASKED) && report.asked().isEmpty()) {
       var err = spec.commandLine().getErr();
-      err.println(file + ": no transaction names the level that it asked for");
+      err.println(file + ": no transaction specifies an isolation level");
       err.flush();
     }
     int worst = Exit.HOLDS;
@@ -278,7 +285,7 @@ public final class CheckCommand implements Callable<Integer> {
             () ->
                 wrong(
                     Level.ofOthers(name)
-                        .orElse("no level is called " + name + "; there are " + Level.labels())));
+                        .orElse("unknown level " + name + "; valid levels: " + Level.labels())));
   }
 
   private static int explain(Level level, PrintWriter out) {
@@ -300,7 +307,9 @@ public final class CheckCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     wrong(
-                        "kinds are "
+                        "unknown kind "
+                            + name
+                            + "; valid kinds: "
                             + String.join(
                                 ", ",
                                 kinds

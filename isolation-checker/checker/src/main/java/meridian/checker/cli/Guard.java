@@ -26,13 +26,13 @@ final class Guard {
       return failed(
           err,
           Exit.CRASHED,
-          "out of memory, of which there were %,d MB: set MERIDIAN_JAVA_OPTS=-Xmx%dm"
+          "out of memory (heap limit %,d MB): set MERIDIAN_JAVA_OPTS=-Xmx%dm"
               .formatted(megabytes, 4 * megabytes));
     } catch (StackOverflowError _) {
-      return failed(err, Exit.CRASHED, "the stack is full: set MERIDIAN_JAVA_OPTS=-Xss512m");
+      return failed(err, Exit.CRASHED, "stack overflow: set MERIDIAN_JAVA_OPTS=-Xss512m");
     } catch (Exception | Error e) {
       e.printStackTrace(err);
-      return failed(err, Exit.CRASHED, "this is a fault of the checker, and no verdict");
+      return failed(err, Exit.CRASHED, "internal error in the checker: no verdict");
     }
     // A full device swallows what is printed.
     boolean lost = out.checkError() || System.out.checkError();
@@ -52,10 +52,10 @@ final class Guard {
     if (file != null) {
       var folder = file.toAbsolutePath().getParent();
       if (folder != null && !Files.isDirectory(folder)) {
-        throw new IOException(file + ": there is no such folder");
+        throw new IOException(file + ": no such directory");
       }
       if (Files.isDirectory(file) || (Files.exists(file) && !Files.isWritable(file))) {
-        throw new IOException(file + ": it is a folder, or may not be written");
+        throw new IOException(file + ": is a directory or is not writable");
       }
     }
   }

@@ -72,7 +72,7 @@ final class SecondOpinion {
 
   String asText() {
     if (verdicts.isEmpty()) {
-      return "second opinion: none, as a value alone does not tell here who wrote it";
+      return "second opinion: none, as values do not identify their writers in this history";
     }
     return "second opinion: "
         + (disagrees() ? "DISAGREES on " + disagreements : "agrees, " + verdicts);

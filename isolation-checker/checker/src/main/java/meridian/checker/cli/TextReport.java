@@ -45,7 +45,7 @@ final class TextReport {
       out.println("  real time: " + choices.get("realTime"));
     }
     if (!recording.unread().isEmpty()) {
-      out.println("  left out, as nobody here knows it: " + String.join(", ", recording.unread()));
+      out.println("  ignored unknown fields: " + String.join(", ", recording.unread()));
     }
     var reasons = new HashSet<String>();
     for (var level : Level.weakestFirst().reversed()) {

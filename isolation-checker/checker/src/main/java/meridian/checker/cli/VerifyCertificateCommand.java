@@ -22,25 +22,28 @@ import picocli.CommandLine.Spec;
     name = "verify-certificate",
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = Exit.USAGE,
-    description = "Verifies a certificate against the history that it is about.",
+    description = "Verifies a certificate against its history.",
     footer = {
       "",
-      "Exit code: 0 all proofs hold, 1 one does not, 3 bad input, 64 wrong usage, 70 out of",
-      "memory or a fault of the verifier, 74 the output could not be written."
+      "Exit code: 0 all proofs hold, 1 one does not, 3 bad input, 64 usage error,",
+      "70 out of memory or internal error, 74 the output could not be written."
     })
 public final class VerifyCertificateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "HISTORY", description = "The recording; - reads a pipe.")
+  @Parameters(
+      index = "0",
+      paramLabel = "HISTORY",
+      description = "The history file; - reads standard input.")
   private Path history = Path.of("");
 
   @Parameters(
       index = "1",
       paramLabel = "CERTIFICATE",
-      description = "What `check --certificate` wrote about it.")
+      description = "The file written by `check --certificate`.")
   private Path certificate = Path.of("");
 
-  @Option(names = "--initial", description = "As given to check.")
+  @Option(names = "--initial", description = "The --initial value given to check.")
   private @Nullable Long initial;
 
   @Override
@@ -66,13 +69,13 @@ public final class VerifyCertificateCommand implements Callable<Integer> {
     } catch (JsonProcessingException e) {
       var place = e.getLocation();
       return bad(
-          "%s: line %d, column %d: no certificate: %s"
+          "%s: line %d, column %d: invalid certificate: %s"
               .formatted(
                   certificate, place.getLineNr(), place.getColumnNr(), e.getOriginalMessage()));
     } catch (NullPointerException _) {
-      return bad(certificate + ": no certificate: it lacks levels");
+      return bad(certificate + ": invalid certificate: levels are missing");
     } catch (NoSuchFileException e) {
-      return bad(e.getMessage() + ": there is no such file");
+      return bad(e.getMessage() + ": no such file");
     } catch (BadHistory | IOException e) {
       return bad(e instanceof BadHistory ? e.getMessage() : e.toString());
     }

@@ -28,7 +28,7 @@ final class CobraReader {
       }
     }
     if (session == 0) {
-      throw new BadHistory(folder + ": a folder without Cobra logs (*.log)");
+      throw new BadHistory(folder + ": the directory has no Cobra logs (*.log)");
     }
     return builder.build();
   }

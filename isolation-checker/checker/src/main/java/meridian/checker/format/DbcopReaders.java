@@ -53,14 +53,14 @@ final class DbcopReaders {
       }
     } catch (java.nio.BufferUnderflowException | IllegalArgumentException | ArithmeticException e) {
       throw new BadHistory(
-          "not a dbcop history: it ends, or a length is wrong, at byte "
+          "not a dbcop history: truncated data or invalid length at byte "
               + in.position()
               + " ("
               + e
               + ")");
     }
     if (in.hasRemaining()) {
-      throw new BadHistory("not a dbcop history: " + in.remaining() + " bytes too many");
+      throw new BadHistory("not a dbcop history: " + in.remaining() + " trailing bytes");
     }
     return builder.build();
   }
@@ -188,7 +188,7 @@ final class DbcopReaders {
     private void leaveOut(String member, String... known) {
       for (var meant : known) {
         if (Misspelt.is(member, meant)) {
-          throw cursor.bad("\"" + meant + "\" before this, where it says \"" + member + "\"");
+          throw cursor.bad("\"" + meant + "\" before this, instead of \"" + member + "\"");
         }
       }
       cursor.skipValue();

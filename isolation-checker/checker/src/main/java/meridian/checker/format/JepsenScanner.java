@@ -106,7 +106,7 @@ final class JepsenScanner {
     }
     if (process.equals(Process.UNTOLD) && !misspelt.isEmpty()) {
       cursor.at = start;
-      throw cursor.bad("a process where it says " + misspelt);
+      throw cursor.bad("a process instead of " + misspelt);
     }
     var kind = process.name().equals("nemesis") ? Type.NEMESIS : type();
     found.add(new Operation(kind, process, value(kind, start), index, time));

@@ -81,7 +81,7 @@ final class MeridianReader {
       parts.finish();
     }
     if (list != closed.get()) {
-      throw new BadHistory("expected a list with both brackets, found one: it may be cut off");
+      throw new BadHistory("unbalanced list brackets: the file may be truncated");
     }
     return new Recording(whole.build(), "Meridian", unread);
   }
@@ -208,7 +208,7 @@ final class MeridianReader {
       for (var member : unknown) {
         if (Misspelt.is(member, known) && !text.contains("\"" + known + "\"")) {
           cursor.at = start;
-          throw cursor.bad("\"" + known + "\" where it says \"" + member + "\"");
+          throw cursor.bad("\"" + known + "\" instead of \"" + member + "\"");
         }
       }
     }
@@ -238,7 +238,7 @@ final class MeridianReader {
         .orElseThrow(
             () -> {
               cursor.at = start;
-              return cursor.bad("the name of a level, as " + Level.labels());
+              return cursor.bad("one of the levels " + Level.labels());
             });
   }
 

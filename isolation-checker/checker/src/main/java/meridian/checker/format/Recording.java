@@ -29,7 +29,7 @@ public record Recording(History history, String format, SortedSet<String> unread
   ///   could be violated
   public Recording {
     if (history.transactions() == 0) {
-      throw new BadHistory("there are no transactions in it");
+      throw new BadHistory("the history has no transactions");
     }
     unread = Collections.unmodifiableSortedSet(new TreeSet<>(unread));
   }
@@ -167,9 +167,9 @@ public record Recording(History history, String format, SortedSet<String> unread
     try (var unpacked = new GZIPInputStream(new ByteArrayInputStream(bytes), 1 << 16)) {
       return unpacked.readAllBytes();
     } catch (EOFException _) {
-      throw new BadHistory("expected more: what gzip compressed is cut off");
+      throw new BadHistory("the gzip data is truncated");
     } catch (ZipException e) {
-      throw new BadHistory("expected what gzip compressed, found damage: " + e.getMessage());
+      throw new BadHistory("the gzip data is corrupt: " + e.getMessage());
     }
   }
 }

@@ -13,7 +13,7 @@ public enum Kind {
   SHUFFLED("shuffled", "registers, serializable, no times, one session after another; Plume text"),
   SHUFFLED_SNAPSHOT("shuffled-si", "the same, snapshot isolation"),
   SHUFFLED_PARALLEL("shuffled-psi", "the same, two sites that see each other's commits late"),
-  SHUFFLED_LOST("shuffled-lost", "the same, snapshot isolation but for one commit in a hundred");
+  SHUFFLED_LOST("shuffled-lost", "the same, snapshot isolation except for 1% of commits");
 
   private final String label;
   private final String description;

@@ -61,7 +61,7 @@ class CheckCommandTest {
     assertEquals(0, check("--expect", "si", skew));
     assertEquals(3, check(write("bad", "what is this")));
     assertEquals(3, check(folder.resolve("missing").toString()));
-    assertTrue(out.toString().contains("missing: there is no such file"), out.toString());
+    assertTrue(out.toString().contains("missing: no such file"), out.toString());
     assertEquals(64, check("--level", "nonsense", skew));
     assertEquals(64, check());
   }
@@ -110,7 +110,7 @@ class CheckCommandTest {
     assertTrue(out.toString().contains("    T1 (session 2, line 2): read(x)"), out.toString());
     assertEquals(2, check("--expect", "asked", skew));
     assertEquals(3, check(write("none", text.replace("LEVEL", "highest"))));
-    assertTrue(out.toString().contains("expected the name of a level"), out.toString());
+    assertTrue(out.toString().contains("expected one of the levels"), out.toString());
     assertTrue(out.toString().contains("none: line 1, column "), out.toString());
     var certificate = folder.resolve("certificate").toString();
     check("--certificate", certificate, denied);
@@ -197,11 +197,11 @@ class CheckCommandTest {
   void whatIsNoCertificateIsBadInput() throws IOException {
     for (var text : List.of("x", "{}", "null", "{\"levels\":")) {
       assertEquals(3, run(new VerifyCertificateCommand(), skew, write("no-certificate", text)));
-      assertTrue(out.toString().contains("no certificate: "), out.toString());
+      assertTrue(out.toString().contains("invalid certificate: "), out.toString());
     }
     var missing = folder.resolve("missing").toString();
     assertEquals(3, run(new VerifyCertificateCommand(), skew, missing));
-    assertTrue(out.toString().contains("missing: there is no such file"), out.toString());
+    assertTrue(out.toString().contains("missing: no such file"), out.toString());
   }
 
   @Test
@@ -236,7 +236,7 @@ class CheckCommandTest {
     assertEquals(74, check("--report", nowhere, skew));
     assertEquals(74, check("--certificate", nowhere, skew));
     assertEquals(74, check("--report", folder.toString(), skew));
-    assertTrue(out.toString().contains("there is no such folder"), out.toString());
+    assertTrue(out.toString().contains("no such directory"), out.toString());
     assertFalse(out.toString().contains("violated"), "checked before it was known");
   }
 
@@ -304,7 +304,8 @@ class CheckCommandTest {
   @Test
   void whatAVerdictLacksIsSaid() throws IOException {
     check("--level", "asked", skew);
-    assertTrue(out.toString().contains("no transaction names the level"), out.toString());
+    assertTrue(
+        out.toString().contains("no transaction specifies an isolation level"), out.toString());
     assertEquals(64, check("--level", "REPEATABLE READ", skew));
     assertTrue(out.toString().contains("PostgreSQL's is snapshot"), out.toString());
     out.getBuffer().setLength(0);

@@ -83,7 +83,7 @@ class BlocksTest {
         var history =
             kind == Kind.REGISTERS
                 ? MeridianReader.read(blocks).history()
-                : JepsenReader.read(blocks);
+                : JepsenReader.read(blocks).history();
         assertEquals(whole, summary(history), kind + " in blocks of " + size);
       }
     }

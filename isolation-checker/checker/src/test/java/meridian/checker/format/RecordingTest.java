@@ -451,7 +451,7 @@ class RecordingTest {
 
   @Test
   void aMisspeltMemberIsNotLeftOut() throws IOException {
-    refuses(timed("1", "2").replace("complete", "completed"), "where it says \"completed\"");
+    refuses(timed("1", "2").replace("complete", "completed"), "instead of \"completed\"");
     refuses(timed("1", "2").replace("\"invoke\"", "\"invokde\""), "expected \"invoke\"");
     refuses(timed("1", "2").replace("\"ops\"", "\"levle\":\"serializable\",\"ops\""), "\"level\"");
     refuses("{\"type\":\"ok\",\"proces\":0,\"value\":[[\"w\",\"x\",1]]}", "a process");
@@ -627,15 +627,15 @@ class RecordingTest {
     var expected = "C1 write(x, 1) | C2 write(x, 1)";
     reads("Meridian", expected, "[" + one + ", " + two + "]");
     reads("Meridian", expected, "[\n  " + one + ",\n  " + two + "\n]\n");
-    refuses("[" + one + ",\n" + two, "cut off");
+    refuses("[" + one + ",\n" + two, "truncated");
     refuses(one + "]", "one");
     refuses("[" + one + "]\n" + two, "nothing after the closing bracket");
   }
 
   @Test
   void namesMembersInOtherLetters() {
-    refuses(own("1", "Outcome", "Ops"), "expected \"outcome\" where it says \"Outcome\"");
-    refuses(own("1", "outcome", "OPS"), "expected \"ops\" where it says \"OPS\"");
+    refuses(own("1", "Outcome", "Ops"), "expected \"outcome\" instead of \"Outcome\"");
+    refuses(own("1", "outcome", "OPS"), "expected \"ops\" instead of \"OPS\"");
   }
 
   @Test
@@ -651,7 +651,7 @@ class RecordingTest {
   /// Otherwise each operation would be a session of its own, whose order nobody checks.
   @Test
   void refusesAProcessOfJepsenByAnotherName() throws IOException {
-    refuses("{:type :ok, :client 0, :value [[:w :x 1]]}", "a process where it says client");
+    refuses("{:type :ok, :client 0, :value [[:w :x 1]]}", "a process instead of client");
     reads("Jepsen", "Cuntold-1 write(x, 1)", "{:type :ok, :node 0, :value [[:w :x 1]]}");
   }
 
@@ -659,7 +659,7 @@ class RecordingTest {
   @Test
   void refusesMisspeltMembersOfDbcop() {
     var text = "[[{\"events\":[[\"w\",1,1]],\"comitted\":false}]]";
-    refuses(text, "\"committed\" before this, where it says \"comitted\"");
+    refuses(text, "\"committed\" before this, instead of \"comitted\"");
   }
 
   @Test
