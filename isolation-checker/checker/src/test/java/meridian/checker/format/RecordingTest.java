@@ -628,7 +628,7 @@ class RecordingTest {
     reads("Meridian", expected, "[" + one + ", " + two + "]");
     reads("Meridian", expected, "[\n  " + one + ",\n  " + two + "\n]\n");
     refuses("[" + one + ",\n" + two, "truncated");
-    refuses(one + "]", "one");
+    refuses(one + "]", "unbalanced");
     refuses("[" + one + "]\n" + two, "nothing after the closing bracket");
   }
 
