@@ -5,11 +5,17 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// Decides which isolation levels a history satisfies, and proves it either way.
 public final class Checker {
   private static final Level STRICT = Level.STRICT_SERIALIZABLE;
+
+  /// With more possible writers, readings are too slow to take over from an exhausted state search.
+  private static final int FALLBACK_WRITERS_MAX = 10_000;
+
+  private static final String EXHAUSTED =
+      "the search for a linearization exhausted its budget: write unique values,"
+          + " use fewer clients per key, or give a larger --budget";
 
   private final History history;
   private final Options options;
@@ -34,7 +40,7 @@ public final class Checker {
 
   /// @param progress told what is being done
   public static Report check(History history, Options options, Progress progress) {
-    progress.at("finding who read from whom");
+    progress.at("resolving the writer of each read");
     var verdicts = new Checker(history, options, progress).verdicts();
     var decided = new EnumMap<Level, Verdict>(verdicts);
     for (var level : options.levels()) {
@@ -98,8 +104,11 @@ public final class Checker {
     if (options.levels().contains(Level.READ_UNCOMMITTED)) {
       verdicts.put(Level.READ_UNCOMMITTED, judgement.anyOrder());
     }
-    verdicts.putAll(byStates());
-    if (!verdicts.containsKey(STRICT)) {
+    var search = new StateSearch(history, options.budget());
+    verdicts.putAll(byStates(search));
+    long writers = judgement.ambiguous().stream().mapToLong(read -> read.writers().size()).sum();
+    boolean tooHard = search.isExhausted() && writers > FALLBACK_WRITERS_MAX;
+    if (!verdicts.containsKey(STRICT) && !tooHard) {
       var strongest =
           readings.quickly(
               Level.STRICT_SERIALIZABLE, question(Level.STRICT_SERIALIZABLE, verdicts));
@@ -109,7 +118,11 @@ public final class Checker {
     }
     for (var level : Level.weakestFirst()) {
       if (options.levels().contains(level) && !verdicts.containsKey(level)) {
-        ask(level, verdicts);
+        if (level == STRICT && tooHard) {
+          verdicts.put(level, new Verdict.Unknown(EXHAUSTED));
+        } else {
+          ask(level, verdicts);
+        }
       }
     }
     return verdicts;
@@ -117,12 +130,11 @@ public final class Checker {
 
   /// The levels that an order passes which leaves the states that were read, whoever left them; or
   /// that there is none.
-  private Map<Level, Verdict> byStates() {
-    progress.at("looking for an order by the states that were read");
+  private Map<Level, Verdict> byStates(StateSearch search) {
+    progress.at("searching for a linearization");
     if (!options.internalReads()) {
       return Map.of();
     }
-    var search = StateSearch.of(history);
     var order = search.order();
     if (order.isEmpty()) {
       return search
@@ -131,21 +143,8 @@ public final class Checker {
           .orElse(Map.of());
     }
     var writers = StateSearch.writers(history, order.get());
-    var reading = new TreeMap<Integer, Integer>();
-    while (true) {
-      var judgement = new Judgement(history, options, reading, progress);
-      var open = judgement.ambiguous();
-      if (open.isEmpty()) {
-        return judgement.verified(order.get());
-      }
-      for (var read : open) {
-        var writer = writers.get(read.operation());
-        if (writer == null || !read.writers().contains(writer)) {
-          return Map.of();
-        }
-        reading.put(read.operation(), writer);
-      }
-    }
+    var judgement = new Judgement(history, options, writers, progress);
+    return judgement.ambiguous().isEmpty() ? judgement.verified(order.get()) : Map.of();
   }
 
   private void ask(Level level, Map<Level, Verdict> verdicts) {

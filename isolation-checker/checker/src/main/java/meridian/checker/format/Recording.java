@@ -29,7 +29,7 @@ public record Recording(History history, String format, SortedSet<String> unread
   ///   could be violated
   public Recording {
     if (history.transactions() == 0) {
-      throw new BadHistory("there are no transactions in it");
+      throw new BadHistory("the history has no transactions");
     }
     unread = Collections.unmodifiableSortedSet(new TreeSet<>(unread));
   }
@@ -37,6 +37,9 @@ public record Recording(History history, String format, SortedSet<String> unread
   public Recording(History history, String format) {
     this(history, format, new TreeSet<>());
   }
+
+  /// The format of Jepsen and Knossos histories of `:read`, `:write` and `:cas`.
+  public static final String JEPSEN_REGISTER = "Jepsen register";
 
   /// Where a path is wanted: standard input.
   public static final Path STANDARD_INPUT = Path.of("-");
@@ -73,7 +76,7 @@ public record Recording(History history, String format, SortedSet<String> unread
           && !starts(first, DbcopReaders::isJson)
           && !starts(first, LineReaders::isDbcop)) {
         try {
-          return new Recording(JepsenReader.read(new Blocks(in)), "Jepsen");
+          return JepsenReader.read(new Blocks(in));
         } catch (BadHistory _) {
           // It may be well-formed but laid out otherwise; if not, the whole text says what is
           // wrong.
@@ -140,7 +143,10 @@ public record Recording(History history, String format, SortedSet<String> unread
       return new Recording(DbcopReaders.json(bytes), "dbcop JSON");
     }
     if (JepsenReader.recognises(new Cursor(bytes))) {
-      return new Recording(JepsenReader.read(bytes), "Jepsen");
+      return JepsenReader.read(bytes);
+    }
+    if (DbcopYaml.recognises(bytes)) {
+      return new Recording(DbcopYaml.read(bytes), "dbcop YAML");
     }
     if (LineReaders.isPlume(new Cursor(bytes))) {
       return new Recording(LineReaders.plume(bytes), "Plume");
@@ -161,9 +167,9 @@ public record Recording(History history, String format, SortedSet<String> unread
     try (var unpacked = new GZIPInputStream(new ByteArrayInputStream(bytes), 1 << 16)) {
       return unpacked.readAllBytes();
     } catch (EOFException _) {
-      throw new BadHistory("expected more: what gzip compressed is cut off");
+      throw new BadHistory("the gzip data is truncated");
     } catch (ZipException e) {
-      throw new BadHistory("expected what gzip compressed, found damage: " + e.getMessage());
+      throw new BadHistory("the gzip data is corrupt: " + e.getMessage());
     }
   }
 }
