@@ -14,7 +14,7 @@ public record HostPort(String host, int port) {
   /// @throws IllegalArgumentException if there is no such port
   public HostPort {
     if (port < 0 || port > PORT_MAX) {
-      throw new IllegalArgumentException("want HOST:PORT with a port of 1 to " + PORT_MAX);
+      throw new IllegalArgumentException("expected HOST:PORT with a port of 1 to " + PORT_MAX);
     }
     if (host.startsWith("[") && host.endsWith("]")) {
       host = host.substring(1, host.length() - 1);
@@ -29,17 +29,18 @@ public record HostPort(String host, int port) {
     int colon = text.lastIndexOf(':');
     if (isIpv6(text)) {
       throw new IllegalArgumentException(
-          "want HOST:PORT with an IPv6 address in brackets: " + bracketed(text, colon));
+          "expected HOST:PORT with an IPv6 address in brackets: " + bracketed(text, colon));
     }
     String host = text.substring(0, Math.max(colon, 0));
     Optional<String> complaint = complaintAbout(host);
     if (complaint.isPresent()) {
-      throw new IllegalArgumentException("want HOST:PORT; " + complaint.get());
+      throw new IllegalArgumentException("expected HOST:PORT; " + complaint.get());
     }
     try {
       return new HostPort(host, Integer.parseInt(text.substring(colon + 1)));
     } catch (NumberFormatException notANumber) {
-      throw new IllegalArgumentException("want HOST:PORT with a number as the port", notANumber);
+      throw new IllegalArgumentException(
+          "expected HOST:PORT with a number as the port", notANumber);
     }
   }
 
@@ -60,7 +61,7 @@ public record HostPort(String host, int port) {
     }
     if (host.indexOf('%') >= 0) {
       return Optional.of(
-          "'" + host + "' has a zone, which cannot be used here: name an address without one");
+          "'" + host + "' has a zone, which cannot be used here: use an address without one");
     }
     return host.indexOf(':') < 0 || isIpv6(host)
         ? Optional.empty()

@@ -198,7 +198,7 @@ public final class Certificates {
       String why = String.valueOf(unusable.getMessage());
       if (!why.equals(trouble)) {
         trouble = why;
-        LOG.log(Level.WARNING, "new certificates are not used, the old ones stay: {0}", why);
+        LOG.log(Level.WARNING, "new certificates are not used; keeping the old ones: {0}", why);
       }
     }
     remind();

@@ -85,7 +85,7 @@ public final class Credentials {
     Instant until = shown.chain().getFirst().getNotAfter().toInstant();
     if (Instant.now().isAfter(until)) {
       throw new IllegalArgumentException(
-          "the certificate %s has expired at %s: make a new one"
+          "the certificate %s has expired at %s: issue a new one"
               .formatted(files.cert().orElseThrow(), until));
     }
   }
@@ -107,7 +107,7 @@ public final class Credentials {
     return files
         .key()
         .filter(Credentials::isReadByOthers)
-        .map(key -> "others may read the private key " + key + ": chmod 600 " + key);
+        .map(key -> "other users can read the private key " + key + ": chmod 600 " + key);
   }
 
   private static boolean isReadByOthers(Path key) {

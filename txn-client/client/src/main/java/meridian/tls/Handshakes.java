@@ -23,10 +23,12 @@ public final class Handshakes {
       if (cause instanceof Trust.Untrusted untrusted) {
         return Optional.of(String.valueOf(untrusted.getMessage()));
       } else if (cause instanceof NotSslRecordException) {
-        return Optional.of("it speaks plain text, and this side TLS: give both certificates");
+        return Optional.of(
+            "the peer uses plain text, but this side uses TLS: configure certificates on both sides");
       }
       if (String.valueOf(cause.getMessage()).contains(SHOWS_NONE)) {
-        return Optional.of("it shows no certificate, and needs one of this cluster");
+        return Optional.of(
+            "the peer presented no certificate: it needs one issued for this cluster");
       }
       Matcher alert = ALERT.matcher(String.valueOf(cause.getMessage()));
       if (alert.find()) {
@@ -39,7 +41,7 @@ public final class Handshakes {
   private static String explain(String alert, Credentials ours) {
     return alert.contains("certificate") || alert.equals("unknown_ca")
         ? refused(ours)
-        : "it breaks the TLS handshake off: " + alert;
+        : "the peer aborted the TLS handshake: " + alert;
   }
 
   /// What the other side does not like, where it does not say.
@@ -47,7 +49,9 @@ public final class Handshakes {
   /// @param ours what this side has shown
   public static String refused(Credentials ours) {
     return ours.own().isPresent()
-        ? "it does not accept this side's certificate, " + ours + ": its log says why"
-        : "it wants a certificate from this side: name one, with its key";
+        ? "the peer does not accept this side's certificate, "
+            + ours
+            + ": see its log for the reason"
+        : "the peer requires a certificate from this side: specify one, with its key";
   }
 }

@@ -25,16 +25,18 @@ public final class Membership {
         identity ->
             switch (identity) {
               case Identity.OfNode of when !of.region().equals(region) ->
-                  Optional.of("%s is for another region than %s".formatted(of, region));
+                  Optional.of("%s is not valid for region %s".formatted(of, region));
               case Identity.OfNode of when of.number().filter(n -> n != number).isPresent() ->
-                  Optional.of(of + " is another node's");
+                  Optional.of(of + " belongs to another node");
               case Identity.OfNode of -> Optional.empty();
               case Identity.OfClient client ->
-                  Optional.of(client + " is a client's, and a node's is needed");
+                  Optional.of(
+                      client + " is a client certificate, but a node certificate is required");
               case Identity.OfUser user ->
-                  Optional.of(user + " is a user's, and a node's is needed");
+                  Optional.of(user + " is a user certificate, but a node certificate is required");
               case Identity.OfAuthority authority ->
-                  Optional.of(authority + " is an authority's, and a node's is needed");
+                  Optional.of(
+                      authority + " is a CA certificate, but a node certificate is required");
             });
   }
 
@@ -53,7 +55,7 @@ public final class Membership {
     Optional<Identity> identity = Identity.of(shown);
     if (identity.isEmpty()) {
       return Optional.of(
-          "%s does not say whom it is for: it wants a URI as a subject alternative name, such as %s or %s"
+          "%s has no identity: it needs a URI as a subject alternative name, such as %s or %s"
               .formatted(
                   Trust.name(shown),
                   new Identity.OfNode(cluster, "REGION", Optional.empty()),
@@ -61,6 +63,6 @@ public final class Membership {
     }
     return identity.get().cluster().equals(cluster)
         ? check.apply(identity.get())
-        : Optional.of("%s is for another cluster than %s".formatted(identity.get(), cluster));
+        : Optional.of("%s is not valid for cluster %s".formatted(identity.get(), cluster));
   }
 }

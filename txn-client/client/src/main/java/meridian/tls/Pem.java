@@ -64,7 +64,7 @@ public final class Pem {
     } catch (NoSuchFileException absent) {
       throw new IllegalArgumentException("there is no file " + file, absent);
     } catch (AccessDeniedException denied) {
-      throw new IllegalArgumentException("this user may not read " + file, denied);
+      throw new IllegalArgumentException("no permission to read " + file, denied);
     } catch (IOException unreadable) {
       throw new IllegalArgumentException(
           file + " cannot be read: " + unreadable.getMessage(), unreadable);

@@ -8,44 +8,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The files that a process has its certificates from, all in PEM. URIs, flags, environment
-/// variables, the files of servers and programs all name them, and all are read here.
+/// The paths of the PEM files that configure TLS for a client or a node.
 ///
-/// @param ca the authorities that are trusted, one or more; without it, there is no TLS
-/// @param cert the certificate that is shown, and those between it and its authority
-/// @param key the private key of that certificate
+/// @param ca one or more trusted certificate authorities; empty disables TLS
+/// @param cert the certificate presented to peers, followed by any intermediate certificates
+/// @param key the private key of `cert`
 public record TlsFiles(Optional<Path> ca, Optional<Path> cert, Optional<Path> key) {
-  /// No TLS.
+  /// Disables TLS.
   public static final TlsFiles NONE =
       new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty());
 
   private static final List<String> NAMES = List.of("ca", "cert", "key");
-  private static final String WANTED = "want ca=FILE,cert=FILE,key=FILE, or FOLDER/NAME";
+  private static final String WANTED = "expected ca=FILE,cert=FILE,key=FILE, or DIR/NAME";
 
-  /// @throws IllegalArgumentException if some are named and another is missing
+  /// @throws IllegalArgumentException if only one of `cert` and `key` is present, or both are
+  ///   present without `ca`
   public TlsFiles {
     if (cert.isPresent() != key.isPresent()) {
       throw new IllegalArgumentException(
-          "a certificate and its key belong together: name the "
+          "a certificate and its key must be given together: specify the "
               + (cert.isPresent() ? "key" : "cert")
               + " as well");
     }
     if (ca.isEmpty() && cert.isPresent()) {
       throw new IllegalArgumentException(
-          "name the ca as well, the authority that the other side's certificate is from");
+          "specify the ca as well: the authority that issued the peer's certificate");
     }
   }
 
-  /// All three.
+  /// Returns a configuration for mutual TLS.
   public static TlsFiles of(Path ca, Path cert, Path key) {
     return new TlsFiles(Optional.of(ca), Optional.of(cert), Optional.of(key));
   }
 
-  /// Reads them from a flag or a variable: `ca=FILE,cert=FILE,key=FILE`, or `certs/ana` for what
-  /// `meridian cert` has written there, which is `ca.crt`, `ana.crt` and `ana.key`.
+  /// Parses the value of an option or environment variable: `ca=FILE,cert=FILE,key=FILE`, or
+  /// `DIR/NAME` for files written by `meridian cert`. For example, `certs/ana` means `ca.crt`,
+  /// `ana.crt` and `ana.key` in `certs`. Returns [#NONE] for a blank string.
   ///
-  /// @param folder where relative paths start
-  /// @throws IllegalArgumentException with the right form if it does not look like that
+  /// @param folder the directory against which relative paths are resolved
+  /// @throws IllegalArgumentException if `text` is malformed or omits a required file
   public static TlsFiles parse(String text, Path folder) {
     if (text.isBlank()) {
       return NONE;
@@ -61,10 +62,11 @@ public record TlsFiles(Optional<Path> ca, Optional<Path> cert, Optional<Path> ke
     return of(pairs(text.split(",", -1)), folder);
   }
 
-  /// Reads them from what follows the addresses in
-  /// `meridian://host:port?ca=FILE&cert=FILE&key=FILE`.
+  /// Parses the query of `meridian://host:port?ca=FILE&cert=FILE&key=FILE`. Returns [#NONE] if the
+  /// URI has no query.
   ///
-  /// @throws IllegalArgumentException if something else stands there
+  /// @throws IllegalArgumentException if a parameter is unknown, empty or repeated, or a required
+  ///   one is missing
   public static TlsFiles ofUri(String uri) {
     int question = uri.indexOf('?');
     if (question < 0) {
@@ -98,18 +100,18 @@ public record TlsFiles(Optional<Path> ca, Optional<Path> cert, Optional<Path> ke
     return new TlsFiles(files.get(0), files.get(1), files.get(2));
   }
 
-  /// The optional revocation list of a file of authorities: `ca.crl` for `ca.crt` or `ca.pem`.
+  /// Returns the path of a CA file's optional revocation list: `ca.crl` for `ca.crt` or `ca.pem`.
   public static Path revocationsOf(Path ca) {
     return ca.resolveSibling(
         String.valueOf(ca.getFileName()).replaceFirst("\\.[^.]*$", "") + ".crl");
   }
 
-  /// Whether there is to be no TLS.
+  /// Returns whether TLS is disabled.
   public boolean isNone() {
     return ca.isEmpty();
   }
 
-  /// These, or others where there are none.
+  /// Returns this configuration if it enables TLS, otherwise `others`.
   public TlsFiles or(TlsFiles others) {
     return isNone() ? others : this;
   }

@@ -172,18 +172,18 @@ final class Trust extends X509ExtendedTrustManager {
     Instant from = shown.getNotBefore().toInstant();
     Instant to = shown.getNotAfter().toInstant();
     if (now.isBefore(from)) {
-      return "is valid from " + from + " on, and here it is " + now + ": is a clock wrong?";
+      return "is not valid before " + from + ", and the time here is " + now + ": check the clocks";
     } else if (now.isAfter(to)) {
       return "has expired at " + to;
     } else if (isOfOthers(untrusted.getCause())) {
-      return "is from %s, which is not trusted here: %s has other authorities"
+      return "was issued by %s, which is not trusted here: %s does not contain that authority"
           .formatted(shown.getIssuerX500Principal().getName(), origin);
     }
     List<String> names = hosts(shown);
     if (!host.isEmpty() && !names.contains(host) && untrusted.getCause() == null) {
       return names.isEmpty()
-          ? "names no host (as a subject alternative name), and this is " + host
-          : "is for %s, and not for %s".formatted(String.join(", ", names), host);
+          ? "names no host (as a subject alternative name); expected " + host
+          : "is valid for %s, not for %s".formatted(String.join(", ", names), host);
     }
     return "is not accepted: " + untrusted.getMessage();
   }

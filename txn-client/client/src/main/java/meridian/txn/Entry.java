@@ -5,7 +5,7 @@ import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
-/// A key and its value, as a transaction sees it.
+/// A key and its value, as read by a transaction.
 ///
-/// @param version when the value was committed; nothing where the transaction itself has written it
+/// @param version the value's commit timestamp; empty if the reading transaction wrote the value
 public record Entry(Key key, Value value, Optional<Timestamp> version) {}

@@ -85,7 +85,7 @@ public final class ModelCodec {
     while (in.morePacked()) {
       long number = in.packed(field);
       if (number < 0 || number > Integer.MAX_VALUE) {
-        throw new BadMessage("no shard's number: " + number).inField(field);
+        throw new BadMessage("invalid shard number: " + number).inField(field);
       }
       shards.add(new ShardId((int) number));
     }
@@ -409,7 +409,7 @@ public final class ModelCodec {
   /// Reads a field that only says by being there that something is so.
   public static <T> T present(WireReader in, int field, T thing) throws BadMessage {
     if (!in.flag(field)) {
-      throw new BadMessage("false where only true makes sense").inField(field);
+      throw new BadMessage("expected true, found false").inField(field);
     }
     return thing;
   }
@@ -418,6 +418,6 @@ public final class ModelCodec {
   public static BadMessage unknownCase(WireReader in) throws BadMessage {
     int field = in.field();
     return new BadMessage(
-        field == 0 ? "empty, where one of several cases is wanted" : "unknown case " + field);
+        field == 0 ? "empty, but one of several cases is required" : "unknown case " + field);
   }
 }

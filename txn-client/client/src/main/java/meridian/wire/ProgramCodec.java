@@ -296,7 +296,7 @@ public final class ProgramCodec {
   private void deeperOrThrow() {
     if (++depth > DEPTH_MAX) {
       throw new IllegalArgumentException(
-          "the program is nested more than " + DEPTH_MAX + " deep: give parts names with let");
+          "the program is nested more than " + DEPTH_MAX + " deep: name subexpressions with let");
     }
   }
 

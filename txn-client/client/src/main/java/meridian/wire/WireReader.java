@@ -89,7 +89,7 @@ public final class WireReader {
   /// Whether a field comes next, once those before it are skipped.
   public boolean has(int field) throws BadMessage {
     if (field < asked) {
-      throw new IllegalStateException("field " + field + " is asked for after field " + asked);
+      throw new IllegalStateException("field " + field + " was requested after field " + asked);
     }
     asked = field;
     int next = field();
@@ -246,7 +246,7 @@ public final class WireReader {
 
   private void countThing(int field) throws BadMessage {
     if (--thingsLeft < 0) {
-      throw new BadMessage("more than " + THINGS_MAX + " things in one message").inField(field);
+      throw new BadMessage("more than " + THINGS_MAX + " elements in one message").inField(field);
     }
   }
 
@@ -331,7 +331,7 @@ public final class WireReader {
 
   private void require(int length) throws BadMessage {
     if (limit - position < length) {
-      throw new BadMessage("cut short");
+      throw new BadMessage("truncated");
     }
   }
 }

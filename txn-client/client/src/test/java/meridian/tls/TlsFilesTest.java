@@ -41,7 +41,7 @@ class TlsFilesTest {
       var error =
           assertThrows(IllegalArgumentException.class, () -> TlsFiles.parse(bad, HERE), bad);
       assertTrue(
-          error.getMessage().contains("as well") || error.getMessage().contains("want ca=FILE"),
+          error.getMessage().contains("as well") || error.getMessage().contains("expected ca=FILE"),
           error.getMessage());
     }
     assertThrows(IllegalArgumentException.class, () -> TlsFiles.ofUri("h:1?timeout=1"));

@@ -82,7 +82,7 @@ final class Cancellation {
       case MEMORY ->
           new SQLException(
               "the statement needs more memory than the heap has left: select fewer rows, sort by"
-                  + " an index, or give Java more (-Xmx)",
+                  + " an index, or increase the heap (-Xmx)",
               "53200");
     };
   }

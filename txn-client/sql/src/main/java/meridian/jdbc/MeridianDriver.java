@@ -15,7 +15,10 @@ import meridian.client.Database;
 import meridian.sql.SqlSession;
 import org.jspecify.annotations.Nullable;
 
-/// Connects to `jdbc:meridian://host:port,host:port`, the coordinators to use, the nearest first.
+/// The JDBC driver for Meridian. The URL lists the coordinators, nearest first:
+/// `jdbc:meridian://host:port,host:port`.
+///
+/// Credentials in the URL take precedence over the `user` and `password` properties.
 public final class MeridianDriver implements Driver {
   private static final String PREFIX = "jdbc:meridian:";
   private static final Pattern LOGIN = Pattern.compile("(?<=^jdbc:meridian://)[^?]*@");
@@ -32,7 +35,8 @@ public final class MeridianDriver implements Driver {
     }
   }
 
-  /// A connection over a database that is connected already, and stays so.
+  /// Opens a JDBC connection on an existing [Database]. Closing the connection leaves the database
+  /// open.
   public static Connection connect(Database database) throws SQLException {
     return new ConnectionHandler(new SqlSession(database), PREFIX, () -> {}).proxy();
   }
@@ -91,7 +95,7 @@ public final class MeridianDriver implements Driver {
     return 1;
   }
 
-  /// H2's SQL is near to the standard's, and not all of it.
+  /// Returns `false`: the SQL engine, H2, does not implement the whole SQL standard.
   @Override
   public boolean jdbcCompliant() {
     return false;

@@ -56,7 +56,7 @@ final class Proxies {
   /// What `unwrap` gives: the object itself, where it is of that type.
   static Object unwrap(Object self, Object type) throws SQLException {
     if (!((Class<?>) type).isInstance(self)) {
-      throw new SQLException("this is no " + type, "HY000");
+      throw new SQLException("not a wrapper for " + type, "HY000");
     }
     return self;
   }

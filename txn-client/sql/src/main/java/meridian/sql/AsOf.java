@@ -35,7 +35,7 @@ final class AsOf {
       return at(millis);
     } catch (DateTimeException | ArithmeticException notATime) {
       throw new SQLException(
-          "no time: '" + text + "'; write '-5s', or '2024-01-01 12:00:00'", "22007");
+          "invalid timestamp '" + text + "'; write '-5s', or '2024-01-01 12:00:00'", "22007");
     }
   }
 

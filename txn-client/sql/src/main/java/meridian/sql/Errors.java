@@ -88,13 +88,13 @@ public final class Errors {
   static SQLException tooDeep() {
     return new SQLException(
         "the statement is nested too deeply: use fewer parentheses, subqueries or operators in a"
-            + " row, or give Java more stack (-Xss)",
+            + " row, or increase the stack size (-Xss)",
         "54001");
   }
 
   static SQLException outOfMemory(Throwable cause) {
     return new SQLException(
-        "the result does not fit into memory: ask for less, or give Java more (-Xmx)",
+        "the result does not fit into memory: select less data, or increase the heap (-Xmx)",
         "53200",
         cause);
   }

@@ -107,7 +107,7 @@ final class KnownDefinitions {
   /// The error of an attempt whose definitions and stamps do not fit together.
   static SQLException justChanged(Optional<Exception> cause) {
     return new SQLTransactionRollbackException(
-        "somebody has just changed the definition of a table: try again",
+        "another session has just changed the definition of a table: try again",
         "40001",
         cause.orElse(null));
   }
@@ -168,7 +168,7 @@ final class KnownDefinitions {
         .<SQLException>map(
             table ->
                 new SQLTransactionRollbackException(
-                    "somebody else has changed table "
+                    "another session has changed table "
                         + ((TableDefinition) table).name()
                         + " since it was read",
                     plain.getSQLState(),

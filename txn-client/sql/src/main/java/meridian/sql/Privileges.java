@@ -106,7 +106,7 @@ final class Privileges {
                       .orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
           if (own.isEmpty()) {
             throw new SQLException(
-                name + " has no rights of its own: name the tables that it reads", "0A000");
+                name + " has no privileges of its own: name the tables that it reads", "0A000");
           }
           all.addAll(own);
         }
@@ -149,7 +149,7 @@ final class Privileges {
       }
     }
     return reads && key.startsWith(DEFINITIONS)
-        ? "user " + user + " may not read any table" + remedy + "some"
+        ? "user " + user + " may not read any table" + remedy + "a table"
         : "user "
             + user
             + " may not change definitions: an administrator can GRANT ALL ON SCHEMA main";

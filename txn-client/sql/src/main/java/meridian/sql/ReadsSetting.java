@@ -49,7 +49,7 @@ record ReadsSetting(String text, ReadOptions how) {
 
   private static SQLException unknown() {
     return new SQLException(
-        "SET READS is followed by STRICT, NOW, SESSION, STALE 5s, MAX-STALENESS 5s or NEAREST",
+        "SET READS must be followed by STRICT, NOW, SESSION, STALE 5s, MAX-STALENESS 5s or NEAREST",
         "42601");
   }
 

@@ -249,7 +249,7 @@ public final class SqlSession implements AutoCloseable {
   private <T> T runWithin(OpenTransaction open, Plan plan, Work<T> work) throws SQLException {
     if (plan.asOf().isPresent()) {
       throw new SQLException(
-          "AS OF SYSTEM TIME within a transaction, whose reads are of another time: end it first",
+          "AS OF SYSTEM TIME is not allowed within a transaction: COMMIT or ROLLBACK first",
           "25001");
     }
     if (!transaction.isReadOnly()) {
@@ -323,7 +323,7 @@ public final class SqlSession implements AutoCloseable {
   private Privileges privileges() throws SQLException {
     if (transaction.isOpen()) {
       throw new SQLException(
-          "rights are no part of a transaction: COMMIT or ROLLBACK first", "25001");
+          "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");
     }
     return new Privileges(kv, catalog());
   }
@@ -341,7 +341,7 @@ public final class SqlSession implements AutoCloseable {
           .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards());
     }
     if (!single.reads().isStrict() && !transaction.isOpen()) {
-      return "reads as SET READS says: " + single.reads().text();
+      return "reads according to SET READS: " + single.reads().text();
     }
     return plan(inner).isOneRequest()
         ? "one strict read, without a commit"

@@ -91,7 +91,7 @@ final class StatementRunner {
     } catch (UnknownOutcomeException ofNumbers) {
       // Only numbers were being reserved. Their token would say "committed" of this statement.
       undo(writer, mark, atFirst, defines);
-      throw Errors.unanswered("no numbers of a sequence could be reserved in time: try again");
+      throw Errors.unanswered("timed out reserving sequence values: try again");
     } catch (MeridianException failed) {
       undo(writer, mark, atFirst, defines); // the transaction may go on
       throw failed;

@@ -65,7 +65,7 @@ public final class Upkeep {
   public void reindex(String sql, boolean isInTransaction) throws SQLException {
     if (isInTransaction) {
       throw new SQLException(
-          "REINDEX makes its own transactions: COMMIT or ROLLBACK first", "25001");
+          "REINDEX runs its own transactions: COMMIT or ROLLBACK first", "25001");
     }
     try {
       new Reindex(kv, engine).run(sql);
@@ -94,7 +94,7 @@ public final class Upkeep {
       throw Errors.translated(failed, engine.catalog());
     } catch (IllegalArgumentException damaged) {
       throw new SQLException(
-          "the store holds something that is no row: " + damaged.getMessage(), "XX001", damaged);
+          "the store contains a corrupt row: " + damaged.getMessage(), "XX001", damaged);
     }
   }
 
@@ -114,7 +114,7 @@ public final class Upkeep {
             && given[0].compareTo(sequence.count()) <= 0; // it may be at its end
     if (!isOne) {
       throw new SQLException(
-          "%s goes from %d by %d to %d: it cannot go on with %d"
+          "%s has start %d, increment %d and limit %d: it cannot restart with %d"
               .formatted(
                   sequence.name(),
                   sequence.first(),
@@ -150,7 +150,6 @@ public final class Upkeep {
         }
       }
     }
-    throw new SQLException(
-        "%s has no column %s that is numbered".formatted(restart.name(), name), "42S22");
+    throw new SQLException("%s has no identity column %s".formatted(restart.name(), name), "42S22");
   }
 }

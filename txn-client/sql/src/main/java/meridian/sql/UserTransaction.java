@@ -88,7 +88,7 @@ final class UserTransaction implements AutoCloseable {
   private SQLException translated(MeridianException error, boolean isTooOld) {
     return isTooOld && error instanceof RetriableException
         ? new SQLTransactionRollbackException(
-            "the transaction is older than its limit of %d seconds: do less in one"
+            "the transaction is older than its limit of %d seconds: split it into shorter transactions"
                 .formatted(Limits.TXN_MILLIS_MAX / 1_000),
             "40001",
             error)
@@ -117,7 +117,7 @@ final class UserTransaction implements AutoCloseable {
 
   private void begin(boolean onlyReads) throws SQLException {
     if (open.isPresent()) {
-      throw new SQLException("a transaction is open already: end it first", "25001");
+      throw new SQLException("a transaction is already open: end it first", "25001");
     }
     isReadOnly = onlyReads;
     try {

@@ -48,7 +48,7 @@ class SequenceTest {
       SQLException e =
           assertThrows(
               SQLException.class, () -> each(c, "alter sequence by7 restart with " + next));
-      assertTrue(e.getMessage().contains("cannot go on with " + next), e.getMessage());
+      assertTrue(e.getMessage().contains("cannot restart with " + next), e.getMessage());
     }
     assertEquals("106", rows(c, "select next value for by7"));
 

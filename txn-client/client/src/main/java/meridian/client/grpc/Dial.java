@@ -59,7 +59,7 @@ public final class Dial {
                 ? certificates
                     .map(Handshakes::refused)
                     .orElse(
-                        "it closes the connection at once: it may want TLS, and this side has no"
+                        "the peer closed the connection immediately: it may require TLS, and this side has no"
                             + " certificates")
                 : String.valueOf(failure.getMessage()));
   }

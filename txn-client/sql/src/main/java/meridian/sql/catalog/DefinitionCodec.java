@@ -60,7 +60,8 @@ final class DefinitionCodec {
       case Definition.Dropped dropped ->
           out.text("").integer(DROPPED).integer(dropped.table()).integer(dropped.index());
       case Definition.Unknown unknown ->
-          throw new IllegalArgumentException("nobody can write " + unknown);
+          throw new IllegalArgumentException(
+              "cannot encode a definition of an unknown format: " + unknown);
     }
     return Value.wrap(out.toBytes());
   }
@@ -144,7 +145,7 @@ final class DefinitionCodec {
           new Definition.Sequence(
               number, name, in.integer(), in.integer(), in.integer(), in.integer(), in.truth());
       case DROPPED -> new Definition.Dropped(number, in.integer(), (int) in.integer());
-      default -> throw new IllegalArgumentException("no kind of definition: " + kind);
+      default -> throw new IllegalArgumentException("unknown kind of definition: " + kind);
     };
   }
 
@@ -189,7 +190,7 @@ final class DefinitionCodec {
       case DEFAULT -> new Filling.Default(in.text());
       case GENERATED -> new Filling.Generated(in.text());
       case IDENTITY -> new Filling.Identity(in.integer(), in.truth());
-      default -> throw new IllegalArgumentException("no filling of a column: " + kind);
+      default -> throw new IllegalArgumentException("unknown kind of column default: " + kind);
     };
   }
 
@@ -210,7 +211,7 @@ final class DefinitionCodec {
               in.text(),
               ofCode(Action.values(), Action::code, in),
               ofCode(Action.values(), Action::code, in));
-      default -> throw new IllegalArgumentException("no kind of constraint: " + kind);
+      default -> throw new IllegalArgumentException("unknown kind of constraint: " + kind);
     };
   }
 
@@ -219,7 +220,7 @@ final class DefinitionCodec {
     return Arrays.stream(all)
         .filter(one -> code.applyAsInt(one) == wanted)
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no such code: " + wanted));
+        .orElseThrow(() -> new IllegalArgumentException("unknown code: " + wanted));
   }
 
   private static List<Integer> places(TupleReader in) {

@@ -36,14 +36,14 @@ public final class TupleReader {
     long magnitude = fixed(length);
     if (code >= Code.ZERO) {
       if (magnitude < 0) {
-        throw damaged("a number of 63 bits");
+        throw damaged("a 63-bit number");
       }
       return magnitude;
     }
     // The complement of the magnitude, of so many bytes.
     long n = length == Long.BYTES ? magnitude + 1 : magnitude + 1 - (1L << (length * 8));
     if (n >= 0) {
-      throw damaged("a number of 63 bits");
+      throw damaged("a 63-bit number");
     }
     return n;
   }
@@ -68,13 +68,13 @@ public final class TupleReader {
   }
 
   public float real32() {
-    expect(Code.FLOAT, "a number of 32 bits");
+    expect(Code.FLOAT, "a 32-bit number");
     int bits = (int) fixed(Float.BYTES);
     return Float.intBitsToFloat(bits < 0 ? bits ^ Integer.MIN_VALUE : ~bits);
   }
 
   public double real64() {
-    expect(Code.DOUBLE, "a number of 64 bits");
+    expect(Code.DOUBLE, "a 64-bit number");
     long bits = fixed(Double.BYTES);
     return Double.longBitsToDouble(bits < 0 ? bits ^ Long.MIN_VALUE : ~bits);
   }
@@ -106,7 +106,7 @@ public final class TupleReader {
   }
 
   public String text() {
-    expect(Code.TEXT, "a text");
+    expect(Code.TEXT, "a string");
     int end = end();
     boolean isPlain = true;
     for (int i = at; i < end && isPlain; i++) {
@@ -161,7 +161,7 @@ public final class TupleReader {
       end += in[end] == 0 ? 2 : 1;
     }
     if (end >= in.length) {
-      throw damaged("the end of a text");
+      throw damaged("the end of a string");
     }
     return end;
   }
@@ -204,7 +204,7 @@ public final class TupleReader {
   private IllegalArgumentException damaged(String wanted) {
     byte[] around = Arrays.copyOfRange(in, Math.max(0, at - 10), Math.min(in.length, at + 10));
     return new IllegalArgumentException(
-        "%s was to come at byte %d of %d, near %s"
+        "expected %s at byte %d of %d, near %s"
             .formatted(wanted, at, in.length, HexFormat.of().formatHex(around)));
   }
 }

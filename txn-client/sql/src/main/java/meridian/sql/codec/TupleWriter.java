@@ -78,7 +78,7 @@ public final class TupleWriter {
     int from = magnitude[0] == 0 ? 1 : 0;
     int length = magnitude.length - from;
     if (length > BIG_BYTES_MAX) {
-      throw new IllegalArgumentException("a number of " + length + " bytes; the most are 255");
+      throw new IllegalArgumentException("a number of " + length + " bytes; the limit is 255");
     }
     int flip = isNegative ? 0xff : 0;
     if (length <= LONG_BYTES) {

@@ -125,7 +125,7 @@ final class Change {
       return bare();
     }
     if (returning == statement.size() - 1) {
-      throw Node.syntax("RETURNING is followed by columns or expressions");
+      throw Node.syntax("RETURNING must be followed by columns or expressions");
     }
     return Node.sql(
         "SELECT # FROM " + (statement.getFirst().is("DELETE") ? "OLD" : "FINAL") + " TABLE (#) #",

@@ -42,7 +42,7 @@ public final class Conflict {
         Node.startsWith(clause, action, "DO", "NOTHING") && clause.size() == action + 2;
     this.update = Node.from(clause, action + 3);
     if (!isNothing && (!Node.startsWith(clause, action, "DO", "UPDATE", "SET") || !updates())) {
-      throw Node.syntax("ON CONFLICT is followed by DO NOTHING or DO UPDATE SET");
+      throw Node.syntax("ON CONFLICT must be followed by DO NOTHING or DO UPDATE SET");
     }
     if (updates() && action == 0) {
       throw Node.syntax("ON CONFLICT DO UPDATE needs the columns in conflict: ON CONFLICT (id)");

@@ -117,7 +117,7 @@ public final class Dialect {
           H2Text.of(statement), asOf, Optional.empty(), Optional.empty(), false, times);
     }
     if (asOf.isPresent()) {
-      throw Node.syntax("AS OF SYSTEM TIME belongs to a query, not to a change");
+      throw Node.syntax("AS OF SYSTEM TIME is allowed only in a query");
     }
     return new Spoken(
         H2Text.of(change.get().whole()),
@@ -226,7 +226,7 @@ public final class Dialect {
     Node when = Node.at(statement, at + 4);
     if (when.kind() != Node.Kind.STRING) {
       throw new SQLException(
-          "AS OF SYSTEM TIME wants a text after it, such as '-5s' or '2024-01-01 12:00:00'",
+          "AS OF SYSTEM TIME must be followed by a string, such as '-5s' or '2024-01-01 12:00:00'",
           "42601");
     }
     statement.subList(at, at + 5).clear();

@@ -64,7 +64,8 @@ public record Grant(boolean isRevoke, Access access, Target target, String grant
     boolean reads = named.remove("SELECT");
     if (!named.isEmpty() && !named.containsAll(WRITES)) {
       throw new SQLException(
-          "the store has one right for INSERT, UPDATE and DELETE: name all three, or ALL", "0A000");
+          "the store has a single privilege for INSERT, UPDATE and DELETE: name all three, or ALL",
+          "0A000");
     }
     if (isRevoke) {
       return reads ? Access.NONE : Access.READ;

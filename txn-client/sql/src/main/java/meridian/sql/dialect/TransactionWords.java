@@ -110,7 +110,7 @@ final class TransactionWords {
       }
     }
     throw new SQLException(
-        "a transaction begins with ISOLATION LEVEL, READ ONLY or READ WRITE, and not with:  "
+        "expected ISOLATION LEVEL, READ ONLY or READ WRITE as a transaction mode, found: "
             + String.join(" ", words.subList(at, words.size())),
         "0A000");
   }

@@ -149,7 +149,7 @@ final class Describer {
 
   private Definition.Sequence describeNew(Sequence sequence) {
     if (sequence.getCycle() == Sequence.Cycle.CYCLE) {
-      throw DbException.getUnsupportedException("a sequence that begins again (CYCLE)");
+      throw DbException.getUnsupportedException("a sequence that wraps around (CYCLE)");
     }
     var definition =
         new Definition.Sequence(
@@ -242,7 +242,7 @@ final class Describer {
                   case ALL_DISTINCT -> IndexDefinition.Kind.UNIQUE_BUT_ALL_NULL;
                 };
     if (type.isUnique() && index.getUniqueColumnCount() != index.getColumns().length) {
-      throw DbException.getUnsupportedException("a unique index with more columns (INCLUDE)");
+      throw DbException.getUnsupportedException("a unique index with non-key columns (INCLUDE)");
     }
     return new IndexDefinition(
         index.number(),

@@ -205,7 +205,7 @@ public final class Engine implements AutoCloseable {
       for (Definition.Unknown later : catalog.all(Definition.Unknown.class)) {
         if (now.stream().anyMatch(one -> one.name().equalsIgnoreCase(later.name()))) {
           throw new SQLException(
-              later.name() + " is there already, made by a later release", "42S01");
+              later.name() + " already exists, created by a later release", "42S01");
         }
       }
       return catalog.followedBy(now, numberLast);

@@ -76,9 +76,9 @@ final class FollowingViews {
     for (Parsed one : views) {
       if (one.view().isInvalid()) { // H2 keeps the text of a subquery as it was
         throw DbException.getUnsupportedException(
-            "to rename what view "
+            "renaming an object that view "
                 + one.view().getName()
-                + " reads in a subquery: drop the view, and make it again afterwards");
+                + " reads in a subquery: drop the view, and recreate it afterwards");
       }
     }
   }

@@ -156,7 +156,7 @@ public final class GuessingRun implements Run {
       if (rowsFetched > ROWS_MAX) {
         throw DbException.fromUser(
             "54000",
-            "the statement reads more than the %d rows that a transaction can keep in this memory: split it, or give Java more (-Xmx)"
+            "the statement reads more than the %d rows that a transaction can hold in this heap: split it, or increase the heap (-Xmx)"
                 .formatted(ROWS_MAX));
       }
       return fetched;

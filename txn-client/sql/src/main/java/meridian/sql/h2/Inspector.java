@@ -94,12 +94,12 @@ final class Inspector {
       try {
         if (command.getClass() != CommandContainer.class) {
           throw new SQLException(
-              "there are several statements in one: run them one after the other", "42601");
+              "the SQL text contains several statements: run them one at a time", "42601");
         }
         int type = command.getCommandType();
         if (type == CommandInterface.TRUNCATE_TABLE && RESTARTS.matcher(sql).find()) {
           throw new SQLException(
-              "RESTART IDENTITY: say ALTER TABLE t ALTER COLUMN id RESTART WITH 1 afterwards",
+              "RESTART IDENTITY: run ALTER TABLE t ALTER COLUMN id RESTART WITH 1 afterwards",
               "0A000");
         }
         if (type == CommandInterface.CREATE_VIEW) {
@@ -109,8 +109,7 @@ final class Inspector {
         boolean isQuery = type == CommandInterface.SELECT;
         boolean isChange = isQuery && CHANGED_ROWS.matcher(sql).find();
         if (type == CommandInterface.SET && LAZY.matcher(sql).find()) {
-          throw new SQLException(
-              "LAZY_QUERY_EXECUTION: use setFetchSize to read rows as they are asked for", "0A000");
+          throw new SQLException("LAZY_QUERY_EXECUTION: use setFetchSize to stream rows", "0A000");
         }
         return new Plan(
             written,

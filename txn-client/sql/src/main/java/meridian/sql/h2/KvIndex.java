@@ -151,7 +151,8 @@ final class KvIndex extends Index {
     String where = kv.nameOf(this) + " on " + kv.getName() + columnNames();
     DbException e =
         DbException.get(
-            ErrorCode.DUPLICATE_KEY_1, where + ": (" + String.join(", ", values) + ") is there");
+            ErrorCode.DUPLICATE_KEY_1,
+            where + ": (" + String.join(", ", values) + ") already exists");
     e.setSource(this);
     return e;
   }

@@ -26,7 +26,7 @@ public final class LongTexts {
     if (length > LENGTH_MAX) {
       throw DbException.fromUser(
           "53200",
-          "a text of %d characters exceeds the limit of %d for this heap: shorten it, or give Java more (-Xmx)"
+          "a string of %d characters exceeds the limit of %d for this heap: shorten it, or increase the heap (-Xmx)"
               .formatted(length, LENGTH_MAX));
     }
   }

@@ -80,7 +80,7 @@ final class MemoryIndex extends TransientIndex {
   private DbException tooLarge() {
     return DbException.fromUser(
         "53200",
-        "table %s does not fit into the %d MiB that a join may use: create an index on %s, or give Java more memory (-Xmx)"
+        "table %s does not fit into the %d MiB that a join may use: create an index on %s, or increase the heap (-Xmx)"
             .formatted(kv.getName(), BYTES_MAX >> 20, column.getName()));
   }
 

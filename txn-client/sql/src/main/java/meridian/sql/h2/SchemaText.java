@@ -83,7 +83,10 @@ public final class SchemaText {
           List.of("CREATE SEQUENCE " + name(sequence.name()) + " " + numbers(sequence));
       case Definition.Unknown unknown ->
           List.of(
-              "-- " + unknown.name() + " is of a later release, with format " + unknown.format());
+              "-- "
+                  + unknown.name()
+                  + " was created by a later release, with format "
+                  + unknown.format());
     };
   }
 

@@ -55,12 +55,12 @@ final class SnapshotRun implements Run {
 
   @Override
   public void put(Key key, Value value) {
-    throw new IllegalStateException("a query writes");
+    throw new IllegalStateException("a query attempted to write");
   }
 
   @Override
   public void delete(Key key) {
-    throw new IllegalStateException("a query writes");
+    throw new IllegalStateException("a query attempted to write");
   }
 
   @Override

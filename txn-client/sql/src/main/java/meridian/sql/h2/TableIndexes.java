@@ -134,7 +134,7 @@ final class TableIndexes {
   private void prepare(IndexColumn one, IndexType type) {
     if (!RowCodec.isOrdered(one.column.getType())) {
       throw DbException.getUnsupportedException(
-          "an index on " + one.column.getName() + ", whose type has no order in keys");
+          "an index on " + one.column.getName() + ", whose type cannot be used in a key");
     }
     if (type.isPrimaryKey()) {
       if (one.column.isNullable()) { // as in PostgreSQL, the key makes its columns NOT NULL

@@ -105,7 +105,7 @@ public final class TextFunctions {
       if (offset(text, length[0].getInt()) != units) {
         throw DbException.fromUser(
             "0A000",
-            "a cast that shortens a text with characters beyond U+FFFF is not supported: use left(text, n)");
+            "a cast that shortens a string with characters beyond U+FFFF is not supported: use left(text, n)");
       }
     }
     return text;

@@ -127,7 +127,7 @@ final class TextInput {
         && !Arrays.equals(
             value.getBytesNoCopy(), value.getString().getBytes(StandardCharsets.UTF_8))) {
       throw DbException.fromUser(
-          "0A000", "bytes that are not UTF-8 cannot be stored as a text: use encode(value, 'hex')");
+          "0A000", "bytes that are not UTF-8 cannot be stored as text: use encode(value, 'hex')");
     }
     return value;
   }

@@ -23,12 +23,12 @@ abstract class TransientIndex extends Index {
 
   @Override
   public void add(SessionLocal session, Row row) {
-    throw DbException.getInternalError("it is only read");
+    throw DbException.getInternalError("the index is read-only");
   }
 
   @Override
   public void remove(SessionLocal session, Row row) {
-    throw DbException.getInternalError("it is only read");
+    throw DbException.getInternalError("the index is read-only");
   }
 
   @Override
