@@ -8,7 +8,7 @@ terraform {
 }
 
 variable "image" {
-  description = "The image, where the cluster can pull it; terraform/image/build makes it."
+  description = "The container image, in a registry that the cluster can pull from; terraform/image/build builds it."
   type        = string
   default     = "meridian:0.2.0"
 }
@@ -177,13 +177,13 @@ locals {
 }
 
 output "manifest" {
-  description = "All of it, for kubectl apply -f -."
+  description = "All manifests, for kubectl apply -f -."
   value = join("---\n", [
     for object in [local.config, local.peers, local.clients, local.guard, local.budget, local.server] : yamlencode(object)
   ])
 }
 
 output "clients" {
-  description = "What pods with the label meridian-client=true connect to."
+  description = "The addresses that pods with the label meridian-client=true connect to."
   value       = "meridian://meridian-clients.${var.namespace}.svc.cluster.local:7101"
 }

@@ -5,7 +5,7 @@ provider "google" {
 }
 
 variable "project" {
-  description = "The project that pays."
+  description = "The Google Cloud project to deploy in."
   type        = string
 }
 

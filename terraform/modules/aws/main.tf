@@ -315,7 +315,7 @@ resource "aws_ebs_volume" "data" {
 
     precondition {
       condition     = terraform_data.cluster.output == local.kept
-      error_message = "A cluster keeps its name, first nodes, their zones and addresses, shards and replicas for as long as it exists. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
+      error_message = "A cluster's name, initial nodes, their zones and addresses, shards and replicas cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
     }
     precondition {
       condition     = terraform_data.place[each.key].output == local.places[each.key]

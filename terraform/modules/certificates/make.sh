@@ -5,7 +5,7 @@ set -euo pipefail
 EXISTS=73
 
 [ -x "$MERIDIAN" ] || {
-  echo "meridian: there is no program $MERIDIAN: set the variable meridian to where it is" >&2
+  echo "meridian: there is no program $MERIDIAN: set the variable meridian to its path" >&2
   exit 1
 }
 

@@ -1,5 +1,5 @@
 variable "topology" {
-  description = "What the module `topology` says, all of it: topology = module.topology."
+  description = "All outputs of the module `topology`: topology = module.topology."
   type = object({
     cluster_file = string
     names        = map(string)
@@ -9,7 +9,7 @@ variable "topology" {
 }
 
 variable "folder" {
-  description = "The folder of the authority and of what it signs, on this machine. What is there already stays."
+  description = "The local directory for the certificate authority and its certificates. Existing files are kept."
   type        = string
   nullable    = false
 }
@@ -22,7 +22,7 @@ variable "client" {
 }
 
 variable "meridian" {
-  description = "The program `meridian`, of a release or a source checkout; usually of the one that this module is part of."
+  description = "The path of `meridian` in a release or a source checkout. Defaults to the one that contains this module."
   type        = string
   default     = null
 }

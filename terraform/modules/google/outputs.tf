@@ -1,20 +1,20 @@
 output "clients" {
-  description = "What a client in each region connects to, the nodes of its own region first. Addresses stay when machines are replaced."
+  description = "The addresses for clients in each region, the nodes of its own region first. Addresses stay when machines are replaced."
   value       = var.topology.clients
 }
 
 output "names" {
-  description = "A name in each region that stands for all its nodes."
+  description = "A DNS name in each region that resolves to all its nodes."
   value       = { for region, record in google_dns_record_set.region : region => trimsuffix(record.name, ".") }
 }
 
 output "health" {
-  description = "Where each node tells how it is."
+  description = "Each node's health URL."
   value       = var.topology.health
 }
 
 output "metrics" {
-  description = "What Prometheus scrapes, by region."
+  description = "Prometheus scrape targets, by region."
   value = {
     for region in keys(local.regions) : region =>
     [for node in local.nodes : "${node.host}:${node.health_port}" if node.region == region]
@@ -22,7 +22,7 @@ output "metrics" {
 }
 
 output "machines" {
-  description = "What the cloud calls each machine."
+  description = "Each machine's identifier in the cloud."
   value       = { for name, machine in google_compute_instance.node : name => machine.id }
 }
 

@@ -1,5 +1,5 @@
 variable "topology" {
-  description = "What the module `topology` says, all of it: topology = module.topology. Its regions and zones have the cloud's own names, and every region has a network."
+  description = "All outputs of the module `topology`: topology = module.topology. Its regions and zones have the cloud's own names, and every region has a network."
   type = object({
     name         = string
     cluster_file = string
@@ -29,7 +29,7 @@ variable "topology" {
 
   validation {
     condition     = alltrue([for region in var.topology.regions : region.cidr != null])
-    error_message = "Machines want a network: give each region of the topology its cidr."
+    error_message = "Machines need a network: give each region of the topology its cidr."
   }
   validation {
     condition     = length(var.topology.name) <= 40
@@ -60,18 +60,18 @@ variable "java" {
 }
 
 variable "certificates" {
-  description = "With tls = true in the topology: the folder on this machine that has ca.crt, and node1.crt and node1.key for node 1 and so on. module.certificates.folder is one."
+  description = "With tls = true in the topology: the local directory that contains ca.crt, and node1.crt and node1.key for node 1 and so on, such as module.certificates.folder."
   type        = string
   default     = null
 
   validation {
     condition     = var.topology.tls == (var.certificates != null)
-    error_message = "Certificates and tls = true in the topology belong together: certificates = module.certificates.folder."
+    error_message = "Certificates and tls = true in the topology must be set together: certificates = module.certificates.folder."
   }
 }
 
 variable "machine_type" {
-  description = "The kind of machine, an x86-64 one that supports pd-ssd disks."
+  description = "An x86-64 machine type that supports pd-ssd disks."
   type        = string
   default     = "n2-standard-2"
   nullable    = false
@@ -85,12 +85,12 @@ variable "disk_gb" {
 
   validation {
     condition     = var.disk_gb >= 10 && floor(var.disk_gb) == var.disk_gb
-    error_message = "A data disk has 10 GB or more, a whole number."
+    error_message = "The size of a data disk must be a whole number of GB, at least 10."
   }
 }
 
 variable "clients" {
-  description = "Networks of clients outside of the cluster's own, such as 10.9.0.0/16. Routes to and from them are yours to make. Without TLS, whoever is let in can read and write everything."
+  description = "Networks of clients outside of the cluster's own, such as 10.9.0.0/16. You must create the routes to and from them. Without TLS, any client in these networks can read and write everything."
   type        = list(string)
   default     = []
   nullable    = false
@@ -103,7 +103,7 @@ variable "clients" {
         cidrhost("${split("/", cidr)[0]}/${split("/", private)[1]}", 0) == cidrhost(private, 0), false)
       ])
     ])
-    error_message = "Clients come from private networks, such as 10.9.0.0/16: the machines have no address outside."
+    error_message = "Clients must be in private networks, such as 10.9.0.0/16: the machines have no public address."
   }
 }
 
@@ -115,7 +115,7 @@ variable "operator_access" {
 }
 
 variable "labels" {
-  description = "What machines, disks and the bucket are labelled with, besides the cluster's name."
+  description = "Labels for machines, disks and the bucket, besides the cluster's name."
   type        = map(string)
   default     = {}
   nullable    = false

@@ -51,7 +51,7 @@ resource "terraform_data" "files" {
   lifecycle {
     precondition {
       condition     = terraform_data.folder.output == { path = local.folder, identity = var.topology.identity }
-      error_message = "A cluster keeps its name, first nodes, shards, replicas and folder for as long as it exists. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or run `terraform destroy` first, which deletes the data."
+      error_message = "A cluster's name, initial nodes, shards, replicas and folder cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or run `terraform destroy` first, which deletes the data."
     }
   }
 

@@ -10,7 +10,7 @@ output "shell" {
 }
 
 output "root" {
-  description = "With TLS: shell commands after which you are the cluster's administrator, whatever you call. The password stays in its file."
+  description = "With TLS: shell commands that make later commands log in as the cluster's administrator. The password stays in its file."
   value = !var.topology.tls ? "" : join("; ", [
     "export MERIDIAN_CONNECT=${join(",", local.connect)}",
     "export MERIDIAN_TLS=${local.quoted.root}",
@@ -21,19 +21,19 @@ output "root" {
 }
 
 output "certificates" {
-  description = "With TLS: the folder of all certificates, and of the authority that signs more."
+  description = "With TLS: the directory of all certificates and the certificate authority."
   value       = var.topology.tls ? "${local.folder}/certs" : ""
   depends_on  = [terraform_data.ready]
 }
 
 output "clients" {
-  description = "What a client in each region connects to, its nearest nodes first."
+  description = "The addresses for clients in each region, its nearest nodes first."
   value       = var.topology.clients
   depends_on  = [terraform_data.ready]
 }
 
 output "health" {
-  description = "Where each node tells how it is. What it has counted is at /metrics instead of /healthz."
+  description = "Each node's health URL. Metrics are at /metrics instead of /healthz."
   value       = var.topology.health
   depends_on  = [terraform_data.ready]
 }

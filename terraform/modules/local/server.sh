@@ -32,10 +32,10 @@ is_ours() {
 # Makes the folder with the files of all nodes, and has the server read those of the first.
 prepare() {
   command -v ps >/dev/null || fail "needs the command ps: install procps"
-  [ -x "$MERIDIAN" ] || fail "there is no program $MERIDIAN: set the variable meridian to where it is"
+  [ -x "$MERIDIAN" ] || fail "there is no program $MERIDIAN: set the variable meridian to its path"
   if ! is_ours "$1"; then
-    [ -d "$(dirname "$1")" ] || fail "there is no folder $(dirname "$1"): make it, or name another folder"
-    [ -z "$(ls -A "$1" 2>/dev/null)" ] || fail "the folder $1 is not empty: name another one, or remove it"
+    [ -d "$(dirname "$1")" ] || fail "there is no directory $(dirname "$1"): create it, or choose another"
+    [ -z "$(ls -A "$1" 2>/dev/null)" ] || fail "the directory $1 is not empty: name another one, or remove it"
     mkdir -p "$1"
     echo "$OWNER" >"$1/owner"
   fi
@@ -66,7 +66,7 @@ remove() {
   done
   rm -rf "$1/certs"
   rm "$1/owner"
-  rmdir "$1" || echo "meridian: left the folder $1, which has other files" >&2
+  rmdir "$1" || echo "meridian: left the directory $1, which has other files" >&2
 }
 
 # ---- A node's folder -----------------------------------------------------------------------------
@@ -101,7 +101,7 @@ run() {
     case $code in
       0 | 64 | 69 | 73 | 74 | 78) exit "$code" ;;
     esac
-    echo "meridian: the server has ended with $code and is started again"
+    echo "meridian: the server exited with $code and is being restarted"
     sleep 1
   done
 }
@@ -194,7 +194,7 @@ await_replacements() {
   local node nodes end=$((SECONDS + COPY_SECONDS))
   for node in $REPLACED; do
     until nodes=$("$MERIDIAN" admin nodes --at "$HEALTH" 2>&1) && grep -qE "^ *$node .*retired" <<<"$nodes"; do
-      [ $SECONDS -lt $end ] || fail "$node is still being replaced; apply again to go on waiting: $nodes"
+      [ $SECONDS -lt $end ] || fail "$node is still being replaced; apply again to keep waiting: $nodes"
       sleep 2
     done
   done

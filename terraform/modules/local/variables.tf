@@ -1,5 +1,5 @@
 variable "topology" {
-  description = "What the module `topology` says, all of it: topology = module.topology."
+  description = "All outputs of the module `topology`: topology = module.topology."
   type = object({
     cluster_file = string
     identity     = string
@@ -21,18 +21,18 @@ variable "topology" {
 
   validation {
     condition     = alltrue([for node in var.topology.nodes : node.host == "127.0.0.1"])
-    error_message = "These nodes are for machines of their own: leave cidr out of every region to run them here."
+    error_message = "These nodes are configured for separate machines: leave cidr out of every region to run them here."
   }
 }
 
 variable "folder" {
-  description = "A new folder for files, data and logs. Its parent must exist. `terraform destroy` removes it with all that is in it."
+  description = "A new directory for files, data and logs. Its parent must exist. `terraform destroy` removes it with all its contents."
   type        = string
   nullable    = false
 
   validation {
     condition     = trimspace(var.folder) != "" && !can(regex("[[:cntrl:]]", var.folder))
-    error_message = "The servers want a folder whose name has no line breaks or tabs."
+    error_message = "The directory's name must not be empty or contain line breaks or tabs."
   }
 }
 
@@ -44,7 +44,7 @@ variable "delays" {
 }
 
 variable "retired" {
-  description = "Names of nodes that give all their replicas to others, retire and stop for good. They stay in the topology."
+  description = "Names of nodes to drain, retire and stop permanently. They stay in the topology."
   type        = set(string)
   default     = []
   nullable    = false
@@ -56,7 +56,7 @@ variable "retired" {
 }
 
 variable "meridian" {
-  description = "The program `meridian`, of a release or a source checkout; usually of the one that this module is part of."
+  description = "The path of `meridian` in a release or a source checkout. Defaults to the one that contains this module."
   type        = string
   default     = null
 }

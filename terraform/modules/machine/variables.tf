@@ -1,5 +1,5 @@
 variable "topology" {
-  description = "What the module `topology` says, all of it: topology = module.topology."
+  description = "All outputs of the module `topology`: topology = module.topology."
   type = object({
     cluster_file = string
     nodes        = map(object({ file = string }))
@@ -8,20 +8,20 @@ variable "topology" {
 }
 
 variable "disks" {
-  description = "By node: the device that its data disk will be. It may appear after the machine has started."
+  description = "By node: the device path of its data disk. It may appear after the machine has started."
   type        = map(string)
   nullable    = false
 }
 
 variable "certificates" {
-  description = "By node, if the cluster has TLS: a command and its arguments that put its ca.crt, node1.crt and node1.key, as they are then, into the current folder."
+  description = "By node, if the cluster has TLS: a command and its arguments that put its latest ca.crt, node1.crt and node1.key into the current directory."
   type        = map(list(string))
   default     = {}
   nullable    = false
 }
 
 variable "fetch" {
-  description = "By node: a command and its arguments that put meridian.tar.gz, a release, and java.tar.gz, a JDK, into the current folder."
+  description = "By node: a command and its arguments that put meridian.tar.gz, a release, and java.tar.gz, a JDK, into the current directory."
   type        = map(list(string))
   nullable    = false
 }

@@ -103,13 +103,13 @@ locals {
 
   remedy = {
     region = (
-      var.replicas == 1 ? "One replica survives nothing: ask for 3." :
+      var.replicas == 1 ? "One replica tolerates no failure: set replicas to 3." :
       length(local.by_region) < 3
-      ? "To survive the loss of a region a cluster wants three of them, since one of two holds half of everything or more: add a region, or have it survive the loss of a \"zone\"."
+      ? "To survive the loss of a region a cluster needs three of them, since one of two holds half of everything or more: add a region, or have it survive the loss of a \"zone\"."
       : "A majority of some shard's replicas would be lost with ${join(" or ", local.too_full.region)}: give the other regions more nodes, or ask for fewer replicas."
     )
     zone = (
-      var.replicas == 1 ? "One replica survives nothing: ask for 3." :
+      var.replicas == 1 ? "One replica tolerates no failure: set replicas to 3." :
       "A majority of some shard's replicas would be lost with ${join(" or ", local.too_full.zone)}: name three zones or more in a region that stands alone, and give each as many nodes as the others."
     )
   }

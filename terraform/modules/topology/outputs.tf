@@ -9,14 +9,14 @@ output "cluster_file" {
 }
 
 output "nodes" {
-  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, its machine, whether it joins, replaces another and is active, and its own file, which stands beside the cluster file. Who starts the node says where its data is."
+  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, its machine, whether it joins, replaces another and is active, and its own file, which belongs beside the cluster file. The module that starts the node sets its data directory."
   value = {
     for i, node in local.nodes : "n${node.id}" => merge(node, { file = local.node_files[i] })
   }
 }
 
 output "clients" {
-  description = "What a client in each region connects to: every node, those of its own region first."
+  description = "The addresses for clients in each region: every node, those of its own region first."
   value = {
     for region in keys(var.regions) : region => "meridian://${join(",", concat(
       [for node in local.active : "${node.at}:${node.port}" if node.region == region],
@@ -26,12 +26,12 @@ output "clients" {
 }
 
 output "health" {
-  description = "Where each node tells how it is. What it has counted is at /metrics instead of /healthz."
+  description = "Each node's health URL. Metrics are at /metrics instead of /healthz."
   value       = { for node in local.active : "n${node.id}" => "${var.tls ? "https" : "http"}://${node.at}:${node.health_port}/healthz" }
 }
 
 output "tls" {
-  description = "Whether nodes and clients speak TLS."
+  description = "Whether nodes and clients use TLS."
   value       = var.tls
 }
 
@@ -41,12 +41,12 @@ output "names" {
 }
 
 output "shards" {
-  description = "The nodes that keep each shard, s1 and so on, first the one that leads it in the beginning."
+  description = "The nodes that store each shard, s1 and so on, its initial leader first."
   value       = { for i, nodes in local.shards : "s${i + 1}" => nodes }
 }
 
 output "identity" {
-  description = "What a cluster keeps for as long as it exists. Its data directories remember it, and refuse to serve another."
+  description = "The cluster's immutable properties. Data directories record them, and cannot be used with others."
   value = jsonencode({
     name     = var.name
     nodes    = { for node in local.nodes : node.id => node.region if !node.joins }

@@ -5,13 +5,13 @@ variable "name" {
 
   validation {
     condition     = can(regex("^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$", var.name))
-    error_message = "A cluster's name has up to 63 letters, digits, '.', '_' and '-', and begins with a letter or digit."
+    error_message = "A cluster's name must have up to 63 letters, digits, '.', '_' and '-', and begin with a letter or digit."
   }
 }
 
 variable "regions" {
   description = <<-EOT
-    Each region with how many nodes it has, and its zones, over which they are spread in turns. Nodes get
+    Each region with how many nodes it has, and its zones, over which they are spread round-robin. Nodes get
     addresses in the region's network `cidr`, such as 10.1.0.0/16, or are at `hosts` that you name. Without
     both, all nodes are on the loopback address of one machine. Nodes are numbered from 1 on, in the order
     of the regions' names; `ids` numbers them otherwise. Nodes that are added to a running cluster count among
@@ -29,7 +29,7 @@ variable "regions" {
 
   validation {
     condition     = length(var.regions) > 0 && alltrue([for r in var.regions : r.nodes >= 1 && floor(r.nodes) == r.nodes])
-    error_message = "A cluster has one region or more, and each has one node or more: set nodes to a whole number from 1 on, or leave the region out."
+    error_message = "A cluster needs at least one region, each with at least one node: set nodes to a positive whole number, or leave the region out."
   }
   validation {
     condition     = sum(concat([0], [for r in var.regions : r.nodes])) <= 1000
@@ -37,11 +37,11 @@ variable "regions" {
   }
   validation {
     condition     = alltrue([for name, r in var.regions : trimspace(name) != ""])
-    error_message = "A region wants a name that is not blank."
+    error_message = "A region's name must not be blank."
   }
   validation {
     condition     = alltrue([for r in var.regions : length(r.zones) <= 8 && length(distinct(r.zones)) == length(r.zones)])
-    error_message = "A region has at most 8 zones, and names each once."
+    error_message = "A region can have at most 8 zones, without duplicates."
   }
   validation {
     condition     = length(distinct([for r in var.regions : r.ids == null if r.nodes > length(r.joins)])) <= 1
@@ -49,7 +49,7 @@ variable "regions" {
   }
   validation {
     condition     = alltrue([for r in var.regions : r.ids == null ? true : length(r.ids) == r.nodes - length(r.joins)])
-    error_message = "A region that numbers its nodes has as many ids as nodes: give each node one."
+    error_message = "A region that numbers its nodes needs as many ids as nodes: give each node one."
   }
   validation {
     condition     = alltrue([for r in var.regions : length(r.joins) <= r.nodes])
@@ -63,11 +63,11 @@ variable "regions" {
         )
       ])
     ])
-    error_message = "A node that joins wants a whole number of its own, above those of the first nodes and up to 65535."
+    error_message = "A node that joins needs a unique whole number, above those of the first nodes and up to 65535."
   }
   validation {
     condition     = alltrue([for id in flatten([for r in var.regions : coalesce(r.ids, [])]) : id >= 1 && id <= 65535 && floor(id) == id])
-    error_message = "A node's id is a whole number from 1 to 65535."
+    error_message = "A node's id must be a whole number from 1 to 65535."
   }
   validation {
     condition = (
@@ -81,7 +81,7 @@ variable "regions" {
   }
   validation {
     condition     = alltrue([for r in var.regions : r.hosts == null ? true : length(r.hosts) == r.nodes])
-    error_message = "A region that names hosts has as many of them as nodes: name one for each."
+    error_message = "A region that names hosts needs as many of them as nodes: name one for each."
   }
   validation {
     condition     = length(distinct(flatten([for r in var.regions : coalesce(r.hosts, [])]))) == length(flatten([for r in var.regions : coalesce(r.hosts, [])]))
@@ -93,7 +93,7 @@ variable "regions" {
         !strcontains(r.cidr, ":") && cidrhost(r.cidr, 0) == split("/", r.cidr)[0] && split("/", r.cidr)[1] <= 24, false
       )
     ])
-    error_message = "A region's network is an IPv4 network of 256 addresses or more, written by its first one: 10.1.0.0/16."
+    error_message = "A region's network must be an IPv4 network of 256 addresses or more, written with its first address: 10.1.0.0/16."
   }
   validation {
     condition = alltrue([
@@ -101,7 +101,7 @@ variable "regions" {
         ceil(r.nodes / max(1, length(r.zones))) <= pow(2, 29 - split("/", r.cidr)[1]) - 12, true
       )
     ])
-    error_message = "A region's network is cut into eight parts, one for each zone that it may have, and a part has no room for so many nodes: give the region a larger network, or more zones."
+    error_message = "A region's network is divided into eight subnets, one for each possible zone, and a subnet is too small for this many nodes: give the region a larger network, or more zones."
   }
   validation {
     # Two networks overlap if they are one when both are as large as the larger of them.
@@ -136,7 +136,7 @@ variable "replaced" {
 }
 
 variable "retired" {
-  description = "Machines that have left the cluster for good, such as [\"n2\"]. They stay in `regions`, so that the other nodes keep their numbers and addresses."
+  description = "Machines that have left the cluster permanently, such as [\"n2\"]. They stay in `regions`, so that the other nodes keep their numbers and addresses."
   type        = set(string)
   default     = []
   nullable    = false
@@ -148,42 +148,42 @@ variable "retired" {
 }
 
 variable "shards" {
-  description = "Into how many shards the keys are cut: half of them for keys of tuples, half for texts."
+  description = "The initial number of shards: half for tuple keys, half for text keys."
   type        = number
   default     = 6
   nullable    = false
 
   validation {
     condition     = var.shards >= 1 && var.shards <= 1000 && floor(var.shards) == var.shards
-    error_message = "A cluster has 1 to 1000 shards."
+    error_message = "A cluster must have 1 to 1000 shards."
   }
 }
 
 variable "replicas" {
-  description = "How many nodes keep each shard; an odd number."
+  description = "The number of replicas per shard; must be odd."
   type        = number
   default     = 3
   nullable    = false
 
   validation {
     condition     = contains([1, 3, 5, 7, 9], var.replicas)
-    error_message = "A shard has 1, 3, 5, 7 or 9 replicas: an even number survives no more failures than one fewer would."
+    error_message = "A shard must have 1, 3, 5, 7 or 9 replicas: an even number survives no more failures than one fewer would."
   }
   validation {
     condition     = var.replicas <= sum(concat([0], [for r in var.regions : r.nodes - length(r.joins)]))
-    error_message = "Each replica of a shard wants a node of its own, and there are fewer nodes than replicas: add nodes, or ask for fewer replicas."
+    error_message = "Each replica of a shard needs its own node, and there are fewer nodes than replicas: add nodes, or ask for fewer replicas."
   }
 }
 
 variable "survive" {
-  description = "What may be lost while every key can still be read and written: a `zone` or a whole `region`. A region that names no zones is one."
+  description = "The failure domain whose loss leaves every key readable and writable: a `zone` or a whole `region`. A region that names no zones counts as one zone."
   type        = string
   default     = "region"
   nullable    = false
 
   validation {
     condition     = contains(["zone", "region"], var.survive)
-    error_message = "A cluster survives the loss of a \"zone\" or of a \"region\"."
+    error_message = "survive must be \"zone\" or \"region\"."
   }
   validation {
     condition     = try(length(local.too_full[var.survive]) == 0, true)
@@ -192,66 +192,66 @@ variable "survive" {
 }
 
 variable "port" {
-  description = "Where nodes listen for clients and each other. On one machine node 1 has this port, node 2 the next, and so on."
+  description = "The port for clients and peers. On one machine node 1 has this port, node 2 the next, and so on."
   type        = number
   default     = 7101
   nullable    = false
 
   validation {
     condition     = var.port >= 1 && var.port + local.port_last <= 65535 && floor(var.port) == var.port
-    error_message = "A port is a whole number from 1 to 65535, and on one machine each node needs one of its own, from this one on: take a lower one."
+    error_message = "A port must be a whole number from 1 to 65535, and on one machine each node needs one of its own, from this one on: choose a lower one."
   }
 }
 
 variable "health_port" {
-  description = "Where nodes tell how they are, and what they have counted. On one machine they follow each other as those of `port` do."
+  description = "The port for health checks and metrics. On one machine the nodes use consecutive ports, as with `port`."
   type        = number
   default     = 8101
   nullable    = false
 
   validation {
     condition     = var.health_port >= 1 && var.health_port + local.port_last <= 65535 && floor(var.health_port) == var.health_port
-    error_message = "A port is a whole number from 1 to 65535, and on one machine each node needs one of its own, from this one on: take a lower one."
+    error_message = "A port must be a whole number from 1 to 65535, and on one machine each node needs one of its own, from this one on: choose a lower one."
   }
   validation {
     condition     = abs(var.health_port - var.port) > local.port_last
-    error_message = "Two uses of one port: keep port and health_port at least as far apart as there are nodes on this machine."
+    error_message = "The port ranges overlap: keep port and health_port at least as far apart as there are nodes on this machine."
   }
 }
 
 variable "leaders" {
-  description = "What the cluster file says of leaders, as in { follow-load = true }."
+  description = "The cluster file's `leaders` section, as in { follow-load = true }."
   type        = any
   default     = {}
   nullable    = false
 
   validation {
     condition     = can(keys(var.leaders))
-    error_message = "These are keys with their values: leaders = { follow-load = true }."
+    error_message = "Expected a map: leaders = { follow-load = true }."
   }
 }
 
 variable "clocks" {
-  description = "What the cluster file says of clocks, as in { bound = \"10ms\" }."
+  description = "The cluster file's `clocks` section, as in { bound = \"10ms\" }."
   type        = any
   default     = {}
   nullable    = false
 
   validation {
     condition     = can(keys(var.clocks))
-    error_message = "These are keys with their values: clocks = { bound = \"10ms\" }."
+    error_message = "Expected a map: clocks = { bound = \"10ms\" }."
   }
 }
 
 variable "tls" {
-  description = "Whether nodes and clients speak TLS. Each node then reads ca.crt, node1.crt and node1.key, with its own number, in the folder certs beside its file."
+  description = "Whether nodes and clients use TLS. Each node then reads ca.crt, node1.crt and node1.key, with its own number, in the directory certs beside its file."
   type        = bool
   default     = false
   nullable    = false
 }
 
 variable "settings" {
-  description = "More keys of every node's file, as in { tuning = { snapshots = \"10m\" } }."
+  description = "Additional settings for every node's file, as in { tuning = { snapshots = \"10m\" } }."
   type        = any
   default     = {}
   nullable    = false
@@ -262,6 +262,6 @@ variable "settings" {
   }
   validation {
     condition     = can(keys(var.settings)) && length(setintersection(try(keys(var.settings), []), ["cluster", "node", "data", "listen", "health", "insecure"])) == 0
-    error_message = "These are keys of a node's file with their values, but not cluster, node, data, listen, health or insecure: those follow from where the node runs."
+    error_message = "Expected a map of node settings, without cluster, node, data, listen, health or insecure: those follow from where the node runs."
   }
 }

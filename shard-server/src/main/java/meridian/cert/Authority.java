@@ -39,7 +39,7 @@ public final class Authority {
     public static Validity ofDays(int days) {
       if (days < 1 || days > DAYS_MAX) {
         throw new IllegalArgumentException(
-            "a certificate lasts 1 to %d days, not %d".formatted(DAYS_MAX, days));
+            "a certificate can be valid for 1 to %d days, not %d".formatted(DAYS_MAX, days));
       }
       return of(Duration.ofDays(days));
     }
@@ -109,7 +109,7 @@ public final class Authority {
             () ->
                 new IllegalArgumentException(
                     cert
-                        + " is no authority of a cluster: if another tool has created it, issue, renew and revoke certificates with that tool"));
+                        + " is not a cluster's certificate authority: if another tool has created it, issue, renew and revoke certificates with that tool"));
   }
 
   /// The name of its cluster.
@@ -332,7 +332,10 @@ public final class Authority {
     Identity holder =
         Identity.of(old)
             .filter(is -> is.cluster().equals(cluster))
-            .orElseThrow(() -> new IllegalArgumentException(cert + " is for nobody in " + cluster));
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        cert + " does not identify a node or client of " + cluster));
     Use use =
         switch (holder) {
           case Identity.OfNode node -> Use.NODE;
@@ -372,7 +375,7 @@ public final class Authority {
   private static void checkName(String name) {
     if (!NAMES.matcher(name).matches()) {
       throw new IllegalArgumentException(
-          "'" + name + "' is no name: want letters, digits, '.', '_', '@' and '-'");
+          "'" + name + "' is not a valid name: expected letters, digits, '.', '_', '@' and '-'");
     }
   }
 

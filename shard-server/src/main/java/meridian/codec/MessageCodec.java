@@ -41,7 +41,7 @@ public final class MessageCodec {
       case CoordinatorMessage coordinator -> CoordinatorCodec.write(out, coordinator);
       case SequencerMessage sequencer -> SequencerCodec.write(out, sequencer);
       case ClientMessage client -> out.message(CLIENT, client, ClientCodec::write);
-      default -> throw new IllegalArgumentException("no message of this protocol: " + message);
+      default -> throw new IllegalArgumentException("not a message of this protocol: " + message);
     }
   }
 

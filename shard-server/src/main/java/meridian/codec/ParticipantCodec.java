@@ -198,7 +198,7 @@ final class ParticipantCodec {
     List<ShardId> participants = shards(in, 3);
     long asker = in.signed(4);
     if (asker < -1 || asker > Integer.MAX_VALUE) {
-      throw new BadMessage("no shard's number: " + asker).inField(4);
+      throw new BadMessage("invalid shard number: " + asker).inField(4);
     }
     return new QueryOrFence(
         shard,

@@ -156,7 +156,7 @@ final class Reads {
       return;
     }
     if (waiting.size() >= settings.waitersMax()) {
-      refuse(request, from, "too many reads wait at the leader", out);
+      refuse(request, from, "too many reads are waiting at the leader", out);
       return;
     }
     boolean asksMajority = request.mode() == Reading.Mode.STRICT && !request.witnessed();
@@ -190,7 +190,7 @@ final class Reads {
 
   private Optional<String> complaint(ParticipantMessage.ReadRequest request, ShardMap.Shard owned) {
     if (request.generation() != owned.generation()) {
-      return Optional.of("the shard is now of generation " + owned.generation());
+      return Optional.of("the shard is now at generation " + owned.generation());
     }
     // A disk that took the place of a lost one looks like a shard that nobody has ever written to.
     boolean isBlank = request.mode() == Reading.Mode.NEAREST && shardState.slot() == 0;
@@ -264,7 +264,7 @@ final class Reads {
     // H5).
     if (read.request.ranges().stream()
         .anyMatch(range -> voter.tail().ownership().lacks(range.keys()))) {
-      refuse(read.request, read.from, "the shard has ceded some of these keys", out);
+      refuse(read.request, read.from, "some of these keys have migrated to another shard", out);
       return true;
     }
     boolean confirmed = !read.isStrong() || read.probe <= probeConfirmed;

@@ -71,7 +71,7 @@ final class SnapshotReads {
           new CoordinatorMessage.NotLeader(
               shard, group.promised(), Optional.empty(), request.id()));
     } else if (waiting.size() >= settings.waitersMax()) {
-      refuse(request, from, "too many reads wait here", out);
+      refuse(request, from, "too many reads are waiting here", out);
     } else {
       waiting.add(new Waiting(request, from, now.monotonicMicros()));
     }
@@ -112,8 +112,8 @@ final class SnapshotReads {
       }
       if (now.monotonicMicros() - read.sinceMicros() > WAIT_MICROS) {
         String what =
-            isClosed(read.request()) ? "an undecided transaction is in" : "the present is";
-        refuse(read.request(), read.from(), what + " the way of a snapshot", out);
+            isClosed(read.request()) ? "an undecided transaction" : "its timestamp to be closed";
+        refuse(read.request(), read.from(), "the snapshot read is still waiting for " + what, out);
       } else {
         waiting.add(read);
       }
@@ -128,7 +128,7 @@ final class SnapshotReads {
   private boolean answer(ParticipantMessage.ReadRequest request, NodeId from, Effects out) {
     // What the shard closes after a migration says nothing about those keys (rule H5).
     if (request.ranges().stream().anyMatch(range -> shardState.ownership().lacks(range.keys()))) {
-      refuse(request, from, "the shard has ceded some of these keys", out);
+      refuse(request, from, "some of these keys have migrated to another shard", out);
       return true;
     }
     if (request.at().isBefore(shardState.horizon())) {

@@ -74,7 +74,7 @@ final class VoteRequests {
   void on(ParticipantMessage.PrepareTxn m, NodeId from, Timestamp clock, Effects out) {
     TxnPart part = m.part();
     if (part.hash() != part.expectedHash()) {
-      busy(part, from, "the part does not have the hash it carries", out);
+      busy(part, from, "the part does not match its hash", out);
       return;
     }
     if (answerFromRecord(part, from, out)) {
@@ -118,7 +118,7 @@ final class VoteRequests {
     if (!full.isEmpty() && Write.needRoom(part.writes())) {
       leading.refuse(part, noRoom(full), out);
     } else if (group.log().slotLast() - shardState.slot() > settings.unappliedMax()) {
-      busy(part, from, "the shard has too much under way", out);
+      busy(part, from, "the shard has too much work in progress", out);
     } else if (!group.hasMemoryForEntries()) {
       busy(part, from, "its replicas do not keep up with its log", out);
     } else if (!group.hasMemoryForWrites() && Write.needRoom(part.writes())) {
@@ -197,7 +197,7 @@ final class VoteRequests {
         busy(
             part,
             from,
-            "too many transactions wait for locks of the shard, or what is undecided is too large",
+            "too many transactions wait for locks of the shard, or its undecided ones are too large",
             out);
       }
       if (VoteReads.wants(part)) {

@@ -133,10 +133,11 @@ final class DiskWatch {
     Room now = status.room();
     if (now == Room.ENOUGH && before != Room.ENOUGH) {
       toldNone = false;
-      LOG.log(System.Logger.Level.INFO, "{0}: its disk has room again", self);
+      LOG.log(System.Logger.Level.INFO, "{0}: its disk has free space again", self);
     } else if (now != Room.ENOUGH && (before == Room.ENOUGH || (!now.isAny() && !toldNone))) {
       toldNone = !now.isAny();
-      LOG.log(System.Logger.Level.WARNING, "{0}: {1}; others are to lead", self, status.trouble());
+      LOG.log(
+          System.Logger.Level.WARNING, "{0}: {1}; handing over leadership", self, status.trouble());
     }
   }
 }

@@ -39,7 +39,7 @@ public interface NodeAdmission {
   /// Where nobody can join.
   NodeAdmission CLOSED =
       (request, number) ->
-          Future.failedFuture("this process is no server: name one of the servers");
+          Future.failedFuture("this process is not a server: name one of the servers");
 
   /// @param number that it wants, or `NodeId.NONE` for the next
   /// @return fails with a message for people if it cannot join

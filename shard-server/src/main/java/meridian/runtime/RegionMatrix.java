@@ -115,7 +115,9 @@ public final class RegionMatrix {
     Matcher matcher = OVERRIDE.matcher(override);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
-          "not a round trip: '" + override + "', want REGION-REGION=80ms or REGION-REGION=500us");
+          "not a round trip: '"
+              + override
+              + "', expected REGION-REGION=80ms or REGION-REGION=500us");
     }
     List<RegionId> pair = pair(matcher.group("pair"));
     long unit = matcher.group("unit").equals("ms") ? MICROS_PER_MILLI : 1;

@@ -6,7 +6,7 @@ public final class StoreUnusable extends RuntimeException {
   /// The last remedy in an error message, with its condition.
   public static final String START_EMPTY =
       "check that each shard of this node has other replicas. Move the data directory away and"
-          + " start again only then: the node gets everything from the others, once all of them"
+          + " start again only then: the node copies its data from the other replicas, once all of them"
           + " are up.";
 
   private static final long serialVersionUID = 1;
@@ -32,7 +32,7 @@ public final class StoreUnusable extends RuntimeException {
   /// A store that is there and this node's own, and cannot be read any more.
   public static StoreUnusable damaged(String fault) {
     return new StoreUnusable(
-        fault, ". Put back a whole copy from the node's last stop, or " + START_EMPTY);
+        fault, ". Restore a complete copy from the node's last stop, or " + START_EMPTY);
   }
 
   /// Whether it is damaged, and not just missing, in use or somebody else's: then the node may do

@@ -360,7 +360,7 @@ class VotingTest {
     for (int i = 0; i <= SCARCE.unappliedMax(); i++) {
       behind.prepare(behind.part(behind.txn(), List.of(), put("a" + i, "1")));
     }
-    refusesForNow(behind, "b", "under way");
+    refusesForNow(behind, "b", "in progress");
     behind.chooseAll();
     behind.prepared(behind.txn(), List.of(), put("b", "1"));
 

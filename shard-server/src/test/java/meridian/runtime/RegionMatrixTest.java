@@ -64,7 +64,9 @@ class RegionMatrixTest {
     for (String override : List.of("oregon-taiwan", "oregon-taiwan=fast", "oregon-taiwan=-1ms")) {
       assertComplaint(
           override,
-          "not a round trip: '" + override + "', want REGION-REGION=80ms or REGION-REGION=500us");
+          "not a round trip: '"
+              + override
+              + "', expected REGION-REGION=80ms or REGION-REGION=500us");
     }
     assertComplaint("oregon=80ms", "not two regions with a hyphen between them: oregon");
   }

@@ -81,7 +81,7 @@ public final class Admin {
       // The next plan is not the one that the operator has seen.
       local.change(
           map -> map.cuts().migrations().stage() == stage ? SplitPlanner.cancelled(map) : map);
-      local.note("an operator wants the split cancelled");
+      local.note("an operator asked to cancel the split");
     }
     return known;
   }
@@ -124,7 +124,7 @@ public final class Admin {
     record(order);
     local.order(order);
     if (isFirst) {
-      local.note("an operator wants " + order.shard() + " on " + order.members());
+      local.note("an operator asked to place " + order.shard() + " on " + order.members());
     }
   }
 
@@ -156,7 +156,7 @@ public final class Admin {
     String result = id + " is " + state.name().toLowerCase(Locale.ROOT);
     if (state == State.RETIRED && host.self().filter(id::equals).isPresent()) {
       // A retired server cannot reach the directory any more.
-      local.note("an operator wants " + id + " retired");
+      local.note("an operator asked to retire " + id);
       retire(id, false);
       return result;
     }
@@ -214,7 +214,8 @@ public final class Admin {
   private void retireUnlisted(NodeId id) throws Refused {
     if (host.self().isEmpty()) {
       // Servers do not merge the rosters of coordinators.
-      throw new Refused("the directory does not list " + id + ": give this command --at a server");
+      throw new Refused(
+          "the directory does not list " + id + ": run this command with --at set to a server");
     }
     if (host.isUp(id)) {
       throw new Refused(id + " is running, and the directory does not list it: stop it first");
@@ -279,7 +280,7 @@ public final class Admin {
             .max(Comparator.naturalOrder());
     if (newest.isPresent()) {
       throw new Refused(
-          "this node's map is too old to list %s, which is running: give this command --at %s"
+          "this node's map is too old to list %s, which is running: run this command with --at set to %s"
               .formatted(unlistedSelf.orElse(newest.get()), newest.get()));
     }
   }
@@ -362,7 +363,7 @@ public final class Admin {
                     .orElse(Optional.of("it has no replica"))
                     .map(
                         why ->
-                            "%s cannot go on from %s, because %s: %s"
+                            "%s cannot be rebuilt from %s, because %s: %s"
                                 .formatted(id, self, why, remedy(self, next))));
   }
 
@@ -437,7 +438,7 @@ public final class Admin {
             .orElseThrow(
                 () ->
                     new Refused(
-                        "a coordinator cannot rebuild s0: give this command --at a server"));
+                        "a coordinator cannot rebuild s0: run this command with --at set to a server"));
     DirectoryRebuilds rebuilds = host.census().directoryRebuilds();
     DirectoryRebuilds.Heard before = rebuilds.heard(self);
     Rebuild planned = prepareRebuild(ShardId.DIRECTORY, census(ShardId.DIRECTORY, true));

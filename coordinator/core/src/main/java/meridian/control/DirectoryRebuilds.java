@@ -58,7 +58,7 @@ final class DirectoryRebuilds {
   synchronized void decide(NodeId self, Heard before, Configuration next) throws Refused {
     if (!heard(self).equals(before)) {
       throw new Refused(
-          "another `admin rebuild s0` is under way, so this one has changed nothing: let it end,"
+          "another `admin rebuild s0` is in progress, so this one has changed nothing: let it finish,"
               + " and repeat this command if s0 still has no leader");
     }
     announced(next);

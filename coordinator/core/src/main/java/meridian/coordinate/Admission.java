@@ -102,7 +102,7 @@ final class Admission {
               ClientMessage.Code.RESOURCE_EXHAUSTED,
               "this coordinator has "
                   + underWay
-                  + " transactions under way: try again later, or another coordinator",
+                  + " transactions in progress: try again later, or another coordinator",
               FULL_RETRY_MICROS,
               now));
     }
@@ -114,7 +114,7 @@ final class Admission {
     return refused(
         id,
         ClientMessage.Code.RESOURCE_EXHAUSTED,
-        "too many large transactions wait at this coordinator: try again later, or another",
+        "too many large transactions are waiting at this coordinator: try again later, or use another",
         FULL_RETRY_MICROS,
         now);
   }
@@ -124,7 +124,7 @@ final class Admission {
     return refused(
         id,
         ClientMessage.Code.DEADLINE_EXCEEDED,
-        "other large transactions went first until its time was up: allow more time, or write less",
+        "the deadline passed while it was queued behind other large transactions: allow more time, or write less",
         0,
         now);
   }
@@ -137,7 +137,7 @@ final class Admission {
       // Where the read may be newer than this map, the same commit can succeed later.
       boolean hasCeded =
           map.migrations().count() > 0 && m.reads().stream().anyMatch(read -> isCeded(read, map));
-      String why = " is not what it was when it was read: run the transaction again";
+      String why = " has changed since it was read: run the transaction again";
       return Optional.of(
           refused(
               m.id(),
@@ -163,7 +163,7 @@ final class Admission {
         || keys.get().noneMatch(range -> map.hasMovedSince(range, txn.begin()))) {
       return Optional.empty();
     }
-    String why = "its keys have gone to another shard since it began: begin it again";
+    String why = "its keys have moved to another shard since it began: begin it again";
     return Optional.of(refused(id, ClientMessage.Code.CLOCK_SKEW, why, 0, now));
   }
 
@@ -194,7 +194,7 @@ final class Admission {
         .txn()
         .begin()
         .isAfter(hlc.peek(now.wallMicros()).plusMillis(Limits.TXN_MILLIS_MAX))) {
-      String why = "the token is of a transaction that has not begun yet: compare the clocks";
+      String why = "the token belongs to a transaction that has not begun yet: compare the clocks";
       return Optional.of(refused(m.id(), ClientMessage.Code.CLOCK_SKEW, why, 0, now));
     }
     return m.token().participants().stream()
@@ -229,7 +229,7 @@ final class Admission {
     // Every shard would refuse what comes after that.
     return seen.isAfter(clock.plusMillis(Limits.AHEAD_MILLIS_MAX))
         ? Optional.of(
-            "the client says it has seen "
+            "the client reports having seen timestamp "
                 + seen
                 + ", and the clock here is "
                 + clock
@@ -242,11 +242,11 @@ final class Admission {
     if (version != Program.VERSION) {
       return Optional.of(
           Complaint.invalid(
-              "the program is of version "
+              "the program uses version "
                   + version
-                  + " of the language, and this server knows version "
+                  + " of the language, and this server supports version "
                   + Program.VERSION
-                  + ": write it for that, or upgrade the servers"));
+                  + ": rewrite it for that version, or upgrade the servers"));
     }
     SortedSet<Key> keys = m.call().footprint().keys();
     if (keys.size() > Limits.PROGRAM_KEYS_MAX) {
@@ -275,12 +275,13 @@ final class Admission {
       }
       if (write instanceof Write.Computed) {
         return Optional.of(
-            Complaint.invalid(write.key() + " is written by a program that is not there"));
+            Complaint.invalid(
+                write.key() + " is written by a program that is missing from the request"));
       }
       if (previous.isPresent() && previous.get().compareTo(write.key()) >= 0) {
         return Optional.of(
             Complaint.invalid(
-                "writes must be in key order, a key once: "
+                "writes must be in key order, without duplicates: "
                     + write.key()
                     + " after "
                     + previous.get()));
@@ -300,7 +301,7 @@ final class Admission {
 
   /// The answer to a program that has the id of another.
   ClientMessage.Refused idInUse(ClientMessage.Execute m, Now now) {
-    String why = m.txn() + " is the id of another program: give each call an id of its own";
+    String why = m.txn() + " is the id of another program: give each call a unique id";
     return refused(m.id(), ClientMessage.Code.INVALID_ARGUMENT, why, 0, now);
   }
 

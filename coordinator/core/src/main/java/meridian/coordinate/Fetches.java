@@ -133,7 +133,7 @@ final class Fetches {
       out.send(
           client, ClientMessage.Refused.of(m.id(), complaint.get(), 0, hlc.peek(now.wallMicros())));
     } else if (inFlight() >= patience.readsMax()) {
-      String message = "this coordinator has " + inFlight() + " reads under way: try again later";
+      String message = "this coordinator has " + inFlight() + " reads in progress: try again later";
       refuse(m.id(), client, ClientMessage.Code.RESOURCE_EXHAUSTED, message, 50_000, now, out);
     } else {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
@@ -156,7 +156,7 @@ final class Fetches {
             fetch.request.id(),
             fetch.client,
             ClientMessage.Code.UNAVAILABLE,
-            "the bound on clocks has just changed",
+            "the clock bound has just changed",
             0,
             now,
             out);
@@ -183,7 +183,7 @@ final class Fetches {
     Timestamp clock = hlc.peek(now.wallMicros());
     return m.at().isAfter(clock.plusMillis(Limits.AHEAD_MILLIS_MAX))
         ? Optional.of(
-            "the state is asked for as of "
+            "the read timestamp is "
                 + m.at()
                 + ", and the clock here is "
                 + clock
@@ -195,8 +195,8 @@ final class Fetches {
     if (m.mode() == Reading.Mode.NOW) {
       return Optional.of(
           Complaint.invalid(
-              "the present cannot be read by the clock, since nobody vouches for the clocks of this"
-                  + " cluster: say how far they may differ (clocks: {bound: 10ms} in the cluster file,"
+              "the present cannot be read by the clock, because no clock bound is configured for this"
+                  + " cluster: set the maximum clock skew (clocks: {bound: 10ms} in the cluster file,"
                   + " or meridian admin settings clocks.bound=10ms), or read strictly"));
     }
     for (Reading.Range range : m.ranges()) {
@@ -447,7 +447,7 @@ final class Fetches {
               + ask.fetch.request.at()
               + " is gone: " // released backup tools match these words
               + m.shard()
-              + " remembers from "
+              + " retains versions from "
               + m.horizon()
               + " on; read as of a later time, or have servers keep snapshots for longer";
       refuse(

@@ -64,7 +64,7 @@ public final class AutoSplitter {
     }
     SplitPlanner splitPlanner = new SplitPlanner(map, new Planner(map, isUp, reports));
     if (map.cuts().merging().isPresent()) {
-      return tried(() -> splitPlanner.mergeAt(map.cuts().merging().get()), "a merge goes on");
+      return tried(() -> splitPlanner.mergeAt(map.cuts().merging().get()), "resuming a merge");
     }
     if (nowMillis < restUntilMillis) {
       return Optional.empty();
@@ -153,7 +153,7 @@ public final class AutoSplitter {
         Reports.Amount amount = isLarge ? report.bytes() : report.load();
         String why =
             "%s has %d %s"
-                .formatted(shard.id(), amount.total(), isLarge ? "bytes" : "requests a second");
+                .formatted(shard.id(), amount.total(), isLarge ? "bytes" : "requests per second");
         Optional<Step> step =
             amount
                 .middle()

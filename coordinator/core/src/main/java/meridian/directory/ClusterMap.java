@@ -221,11 +221,11 @@ public record ClusterMap(
     }
     if (nodes.containsKey(wanted)) {
       throw new Refused(
-          "the number of %s is taken for good: give the new server another".formatted(wanted));
+          "the number of %s is taken permanently: give the new server another".formatted(wanted));
     }
     long number = wanted.isServer() ? wanted.number() : Rebuilds.nextServerNumber(this);
     if (number > NodeId.SERVER_MAX) {
-      throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " numbers of nodes");
+      throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " node numbers");
     }
     return with(new Node(new NodeId(number), region, address, disk, State.IN, replaces));
   }

@@ -201,7 +201,7 @@ public final class Mover {
   private static Action begin(Step step) {
     Order order = step.order();
     String news =
-        "%s: %s is to have its replicas on %s"
+        "%s: moving the replicas of %s to %s"
             .formatted(step.why(), order.shard(), MapText.names(order.members()));
     return new Action(order, Optional.of(news));
   }

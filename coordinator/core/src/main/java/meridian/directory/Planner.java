@@ -124,7 +124,7 @@ public final class Planner {
         .orElseThrow(
             () ->
                 new Refused(
-                    "nobody else can take %s of %s: let a server join first"
+                    "no other server can take over %s from %s: add a server first"
                         .formatted(shard.shard().id(), names(leaving))));
   }
 
@@ -198,7 +198,7 @@ public final class Planner {
               .orElseThrow(
                   () ->
                       new Refused(
-                          "%d replicas want as many servers that are up, and there are %d: let one join"
+                          "%d replicas need as many running servers, but there are %d: add a server"
                               .formatted(count, members.size()))));
     }
     while (members.size() > count) {
@@ -210,7 +210,7 @@ public final class Planner {
   private static void checkCount(int count) throws Refused {
     if (count < 1 || count > REPLICAS_MAX || count % 2 == 0) {
       throw new Refused(
-          "%d replicas: want an odd number up to %d, since an even one survives no more failures"
+          "%d replicas: expected an odd number up to %d, since an even one survives no more failures"
               .formatted(count, REPLICAS_MAX));
     }
   }
@@ -246,7 +246,7 @@ public final class Planner {
     Optional<String> complaint = complaint(policy, fitted(policy, List.of(), any -> true));
     if (complaint.isPresent()) {
       throw new Refused(
-          "the servers that are up cannot meet the policy, which %s: let more join, or ask for less"
+          "the servers that are up cannot meet the policy, which %s: add servers, or relax the policy"
               .formatted(complaint.get()));
     }
   }
@@ -431,7 +431,7 @@ public final class Planner {
     if (node.state() != State.IN) {
       throw new Refused(
           node.state() == State.DRAINING
-              ? "%s is to go itself: name another node, or run `meridian admin undrain %1$s`"
+              ? "%s is draining: name another node, or run `meridian admin undrain %1$s`"
                   .formatted(node.id())
               : "%s is retired: name another node".formatted(node.id()));
     }

@@ -38,11 +38,12 @@ public record Policy(Key prefix, List<RegionId> regions, int replicas, boolean s
       return Optional.of("allows no replica in " + outside.get());
     }
     if (placed.size() != replicas) {
-      return Optional.of("wants %d replicas, not %d".formatted(replicas, placed.size()));
+      return Optional.of("requires %d replicas, not %d".formatted(replicas, placed.size()));
     }
     return survivesRegion && !survivesRegion(placed)
         ? Optional.of(
-            "wants to survive the loss of a region, and one of %s has a majority".formatted(placed))
+            "requires surviving the loss of a region, and one of %s has a majority"
+                .formatted(placed))
         : Optional.empty();
   }
 

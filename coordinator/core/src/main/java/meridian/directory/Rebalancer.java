@@ -77,14 +77,13 @@ public final class Rebalancer {
     return map.nodes().values().stream()
         .filter(node -> node.state() != State.IN)
         .flatMap(
-            node ->
-                relieved(map, planner, node.id(), Cause.DRAIN, "is to lose its replicas").stream())
+            node -> relieved(map, planner, node.id(), Cause.DRAIN, "is being drained").stream())
         .findFirst();
   }
 
   private Optional<Step> replaced(ClusterMap map, Planner planner, long nowMillis) {
     Duration after = map.automation().replaceAfter();
-    String why = "has been silent for " + after.toSeconds() + " s";
+    String why = "has been unreachable for " + after.toSeconds() + " s";
     return silentSince.entrySet().stream()
         .filter(silent -> !after.isZero() && nowMillis - silent.getValue() >= after.toMillis())
         .flatMap(silent -> relieved(map, planner, silent.getKey(), Cause.REPLACEMENT, why).stream())
@@ -144,7 +143,8 @@ public final class Rebalancer {
                 : planner.ease(shard, node);
         if (eased.isPresent()) {
           return Optional.of(
-              new Step(eased.get(), Cause.BALANCE, node.id() + " has more to bear than others"));
+              new Step(
+                  eased.get(), Cause.BALANCE, node.id() + " has more load than other servers"));
         }
       }
     }

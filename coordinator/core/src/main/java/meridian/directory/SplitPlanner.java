@@ -156,7 +156,7 @@ public final class SplitPlanner {
         map.cuts()
             .migrations()
             .plan()
-            .orElseThrow(() -> new Refused("no split is under way, and no merge"));
+            .orElseThrow(() -> new Refused("no split or merge is in progress"));
     if (plan.withdrawal() == Migrations.Withdrawal.NEVER) {
       throw new Refused(
           MapText.migration(plan)
@@ -189,7 +189,8 @@ public final class SplitPlanner {
       throw new Refused("s0 is the directory, which stays one shard: name another");
     }
     if (shards.isDissolved(id) || planner.shard(id).shard().range().isEmpty()) {
-      throw new Refused("%s has no keys: `meridian admin shards` shows who has".formatted(id));
+      throw new Refused(
+          "%s has no keys: `meridian admin shards` shows which shards do".formatted(id));
     }
     return planner.shard(id).shard().range();
   }
@@ -197,7 +198,7 @@ public final class SplitPlanner {
   private void checkIdle() throws Refused {
     if (map.cuts().isChanging()) {
       throw new Refused(
-          "another split or merge is under way: look again"
+          "another split or merge is in progress: try again"
               + " when `meridian admin shards` shows it done");
     }
   }
@@ -205,7 +206,7 @@ public final class SplitPlanner {
   static void checkLength(Key cut) throws Refused {
     if (cut.size() > CUT_BYTES_MAX) {
       throw new Refused(
-          "the key has %d bytes, and a shard begins with one of %d at most: use its beginning"
+          "the key has %d bytes, the limit for a split key is %d: use a prefix of it"
               .formatted(cut.size(), CUT_BYTES_MAX));
     }
   }

@@ -90,7 +90,7 @@ public enum LatencyKind {
               Optional.empty();
           case ClientMessage.ReadDone done when done.strong() || this == SNAPSHOT ->
               Optional.empty();
-          default -> Optional.of("nothing went wrong, and yet " + reply);
+          default -> Optional.of("unexpected reply in a run without faults: " + reply);
         };
     Invariant.check(complaint.isEmpty(), "%s", complaint.orElse(""));
   }

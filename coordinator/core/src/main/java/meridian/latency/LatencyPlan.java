@@ -37,7 +37,7 @@ public final class LatencyPlan {
               ? List.copyOf(matrix.regions())
               : wanted.stream().map(matrix::require).distinct().toList();
       if (names.size() < 3) {
-        throw new IllegalArgumentException("--regions wants three or more different ones");
+        throw new IllegalArgumentException("--regions needs three or more different regions");
       }
       return new Regions(matrix, names);
     }
@@ -50,7 +50,7 @@ public final class LatencyPlan {
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      "--load-from wants one of the regions measured, " + names + ": " + name));
+                      "--load-from must be one of the regions measured, " + names + ": " + name));
     }
   }
 

@@ -45,7 +45,8 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
       throw new BadChange("there is a user " + user.name() + " already");
     }
     if (byName.isEmpty() && !user.isAdmin()) {
-      throw new BadChange("the first user must be an administrator: nobody could add others");
+      throw new BadChange(
+          "the first user must be an administrator: only administrators can add users");
     }
     if (byName.size() >= COUNT_MAX) {
       throw new BadChange(
@@ -58,7 +59,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     SortedMap<String, User> left = new TreeMap<>(byName);
     left.remove(known(name).name());
     if (left.values().stream().noneMatch(User::isAdmin)) {
-      throw new BadChange(name + " is the last administrator: make another one first");
+      throw new BadChange(name + " is the last administrator: add another one first");
     }
     return new Users(left, roles);
   }
@@ -196,7 +197,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
   private static void checkName(String name) throws BadChange {
     if (!NAME.matcher(name).matches()) {
       throw new BadChange(
-          "'%s' cannot be a name: it has 1 to 63 letters, digits, '.', '_', '@' and '-'"
+          "'%s' is not a valid name: expected 1 to 63 letters, digits, '.', '_', '@' and '-'"
               .formatted(name));
     }
   }

@@ -223,7 +223,7 @@ class MoverTest {
     assertEquals(WITHDRAWAL, next(1_000 + REPLACE_AFTER_MILLIS));
     Mover.Action replacement = action(1_500 + REPLACE_AFTER_MILLIS).orElseThrow();
     assertEquals(new Order(S0, 0, nodes(1, 2, 4)), replacement.order());
-    assertTrue(replacement.news().orElseThrow().startsWith("n3 has been silent"));
+    assertTrue(replacement.news().orElseThrow().startsWith("n3 has been unreachable"));
   }
 
   @Test

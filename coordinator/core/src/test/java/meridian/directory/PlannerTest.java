@@ -90,7 +90,7 @@ class PlannerTest {
     refuses(() -> planner().move(S1, n(2), n(9)), "there is no n9", "admin nodes");
     refuses(() -> planner().move(S1, n(2), n(4)), "survives the loss of any region", "n1, n3, n4");
     map = map.with(node(5, "tokyo", State.DRAINING));
-    refuses(() -> planner().move(S1, n(2), n(5)), "n5 is to go itself");
+    refuses(() -> planner().move(S1, n(2), n(5)), "n5 is draining");
     map = map.with(node(5, "tokyo", State.IN));
     down.add(n(5));
     refuses(() -> planner().move(S1, n(2), n(5)), "n5 does not answer", "start it");
@@ -113,8 +113,8 @@ class PlannerTest {
     down.addAll(ids(List.of(4, 5, 6)));
     refuses(
         () -> planner().drain(ids(List.of(2))),
-        "nobody else can take s0 of n2",
-        "let a server join");
+        "no other server can take over s0 from n2",
+        "add a server");
   }
 
   /// Nodes that go together do not hand their replicas to each other.
@@ -130,7 +130,7 @@ class PlannerTest {
   void aShardGetsAnOddNumberOfReplicasAndLosesTheDeadFirst() throws Refused {
     assertEquals(List.of(), planner().replicas(S1, 3));
     assertEquals(List.of(order(S1, 1, 2, 3, 4, 5)), planner().replicas(S1, 5));
-    refuses(() -> planner().replicas(S1, 4), "want an odd number");
+    refuses(() -> planner().replicas(S1, 4), "expected an odd number");
     refuses(() -> planner().replicas(S1, 7), "there are 6");
     map = map(List.of(1, 2, 3), List.of(1, 2, 3, 4, 5));
     down.add(n(1));

@@ -78,7 +78,7 @@ class RebalancerTest {
     down.add(n(3));
     assertEquals(Optional.empty(), next(map, 0));
     assertEquals(Optional.empty(), next(map, 9));
-    assertTrue(next(map, 10).orElseThrow().why().contains("n3 has been silent for 600 s"));
+    assertTrue(next(map, 10).orElseThrow().why().contains("n3 has been unreachable for 600 s"));
     assertEquals(0, settle(map, 10).replicasOf(n(3)));
 
     down.clear();

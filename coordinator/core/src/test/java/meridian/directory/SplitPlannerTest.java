@@ -174,7 +174,7 @@ class SplitPlannerTest {
 
   @Test
   void onlyASplitThatAllServersCanWithdrawIsCancelled() throws Refused {
-    refuses(() -> SplitPlanner.cancelled(map), "no split is under way");
+    refuses(() -> SplitPlanner.cancelled(map), "no split or merge is in progress");
     refuses(
         () -> SplitPlanner.cancelled(splitPlanner().split(S1, Key.utf8("m"))), "upgrade finish");
     split(S1, "m");
@@ -218,7 +218,7 @@ class SplitPlannerTest {
     split(S1, "t");
     split(S1, "g");
     map = splitPlanner().merge(S2, S3);
-    refuses(() -> splitPlanner().split(S1, Key.utf8("b")), "look again");
+    refuses(() -> splitPlanner().split(S1, Key.utf8("b")), "try again");
     assertEquals(
         map,
         map.inherited(S2, map.shardMap().ceded(Timestamp.ZERO).migrations()),
@@ -249,12 +249,13 @@ class SplitPlannerTest {
     split(S1, "g");
     refuses(() -> split(S1, "x"), "but of s2");
     refuses(() -> split(S2, "t"), "first key");
-    refuses(() -> split(S2, "x".repeat(241)), "240 at most");
+    refuses(() -> split(S2, "x".repeat(241)), "split key is 240");
     refuses(() -> split(ShardId.DIRECTORY, "x"), "directory");
     refuses(() -> splitPlanner().merge(S1, S2), "not neighbours");
     refuses(() -> splitPlanner().merge(S1, S1), "not neighbours");
     refuses(() -> planner().check(policy("eu/", 3, "londn")), "misspelt");
-    refuses(() -> planner().check(policy("eu/", 3, "london", "paris")), "wants 3 replicas, not 2");
+    refuses(
+        () -> planner().check(policy("eu/", 3, "london", "paris")), "requires 3 replicas, not 2");
     refuses(() -> planner().check(policy("eu/", 3, "london", "oregon")), "loss of a region");
     refuses(() -> planner().check(policy("eu/", 4)), "odd");
     down.addAll(nodes(1, 2));

@@ -37,10 +37,7 @@ final class ChoreThreads implements AutoCloseable {
         LOG.log(Level.DEBUG, "the {0} has to wait: {1}", chore.name(), notNow.getMessage());
       } catch (RuntimeException failure) {
         LOG.log(
-            Level.WARNING,
-            "the {0} has failed, and tries again: {1}",
-            chore.name(),
-            failure.toString());
+            Level.WARNING, "the {0} failed and will retry: {1}", chore.name(), failure.toString());
       }
       try {
         Thread.sleep(chore.pause());

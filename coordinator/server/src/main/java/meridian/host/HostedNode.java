@@ -321,7 +321,7 @@ public final class HostedNode {
                 + address
                 + " ("
                 + reason.getMessage()
-                + "): stop what has the port, or name another address");
+                + "): stop the process that uses the port, or choose another address");
     explained.initCause(why);
     return explained;
   }

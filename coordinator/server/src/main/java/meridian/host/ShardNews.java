@@ -69,12 +69,12 @@ final class ShardNews {
       say(
           Level.WARNING,
           view,
-          "nothing is committed on "
+          "commits are stalled on "
               + words(still)
               + ": too few replicas are up, or this server does not reach them");
     }
     if (!goOn.isEmpty()) {
-      say(Level.INFO, view, "commits go on: " + words(goOn));
+      say(Level.INFO, view, "commits have resumed: " + words(goOn));
     }
   }
 

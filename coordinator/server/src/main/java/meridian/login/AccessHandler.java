@@ -28,7 +28,7 @@ public final class AccessHandler {
   public Reply answer(ChangeAccess request) throws Refused {
     if (!store.areThereUsers()) {
       throw new Refused(
-          "this cluster has no users, and everybody may do everything: see `meridian admin user --help`");
+          "this cluster has no users, so access control is off: see `meridian admin user --help`");
     }
     String result = "outcome unknown";
     try {

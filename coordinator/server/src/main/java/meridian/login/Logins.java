@@ -35,7 +35,7 @@ import meridian.txn.ClientMessage;
 /// Who has logged in to this node, by password, token or certificate, and what they may do here.
 public final class Logins implements Authenticator, Gate {
   private static final String STALE =
-      "this node has not heard lately who the users are: try another one, or again. If s0 has lost"
+      "this node's list of users is stale: try again, or use another node. If s0 has lost"
           + " its majority, see \"No administrator can log in\" in docs/operate/recovery.md";
 
   private static final String BASIC = "Basic ";

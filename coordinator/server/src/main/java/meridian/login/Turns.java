@@ -46,7 +46,7 @@ final class Turns {
       if (line != null) {
         return line.size() < waitingMax && line.add(turn)
             ? done.future()
-            : Future.failedFuture("too many log in from this address at once: try again");
+            : Future.failedFuture("too many concurrent logins from this address: try again");
       }
       lines.put(what, new ArrayDeque<>());
     }

@@ -28,7 +28,7 @@ public final class UserChanges {
   private static String hash(String password) {
     if (password.length() < PASSWORD_LEAST || password.length() > PASSWORD_MAX) {
       throw new IllegalArgumentException(
-          "a password has %d to %d characters, this one %d"
+          "a password must have %d to %d characters, not %d"
               .formatted(PASSWORD_LEAST, PASSWORD_MAX, password.length()));
     }
     return Passwords.hash(password);

@@ -116,7 +116,7 @@ public final class MetadataStore {
     // Only the operator may close the way back to an earlier release.
     if (feature.isForAll()) {
       throw new Refused(
-          "the cluster keeps %s only once its upgrade is finished: see `meridian admin upgrade finish`"
+          "the cluster stores %s only once its upgrade is finished: see `meridian admin upgrade finish`"
               .formatted(feature.label()));
     }
   }

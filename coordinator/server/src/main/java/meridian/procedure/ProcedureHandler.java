@@ -37,7 +37,7 @@ public final class ProcedureHandler implements AutoCloseable {
   public Reply answer(OfProcedures request) throws Refused {
     if (!isAllowed.getAsBoolean()) {
       throw new Refused(
-          "the cluster keeps procedures only once its upgrade is finished: see `meridian admin"
+          "the cluster stores procedures only once its upgrade is finished: see `meridian admin"
               + " upgrade finish`");
     }
     return switch (request) {

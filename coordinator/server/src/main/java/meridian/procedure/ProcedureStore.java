@@ -120,7 +120,7 @@ final class ProcedureStore implements AutoCloseable {
                   if (ProcedureRows.list(tx).size() >= Limits.PROCEDURES_MAX) {
                     throw new Refused(
                         ErrorReason.LIMIT_EXCEEDED,
-                        "the cluster keeps %d versions of procedures, which is the limit: remove old ones"
+                        "the cluster stores %d versions of procedures, which is the limit: remove old ones"
                             .formatted(Limits.PROCEDURES_MAX));
                   }
                   return ProcedureRows.add(tx, procedure);
@@ -165,8 +165,9 @@ final class ProcedureStore implements AutoCloseable {
     return new Refused(
         ErrorReason.NOT_FOUND,
         version == 0
-            ? "there is no procedure '%s': create it, or list those that there are".formatted(name)
-            : "there is no version %d of a procedure '%s': list those that there are"
+            ? "there is no procedure '%s': create it, or list the existing procedures"
+                .formatted(name)
+            : "there is no version %d of a procedure '%s': list the existing versions"
                 .formatted(version, name));
   }
 

@@ -77,9 +77,9 @@ class ShardNewsTest {
     after(60, 1, OTHER, true);
     assertEquals(
         List.of(
-            "! n1: nothing is committed on s1, s2: too few replicas are up, or this server"
+            "! n1: commits are stalled on s1, s2: too few replicas are up, or this server"
                 + " does not reach them"),
         after(1_000, 1, OTHER, false));
-    assertEquals(List.of("n1: commits go on: s1, s2"), after(60, 1, OTHER, true));
+    assertEquals(List.of("n1: commits have resumed: s1, s2"), after(60, 1, OTHER, true));
   }
 }

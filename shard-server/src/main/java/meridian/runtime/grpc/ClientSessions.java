@@ -253,13 +253,13 @@ final class ClientSessions {
       return certificates
           .flatMap(
               ours -> ours.membership().complaintAboutClient(stream.certificate().orElseThrow()))
-          .map(what -> "this client cannot take part: its certificate " + what);
+          .map(what -> "this client is rejected: its certificate " + what);
     }
 
     /// What is wrong with the first frame, if anything.
     private Optional<String> open(Optional<ClientFrame.Hello> first) {
       if (first.isEmpty()) {
-        return Optional.of("the first frame must say who speaks");
+        return Optional.of("the first frame must identify the sender");
       }
       ClientFrame.Hello hello = first.get();
       if (hello.protocol() != ClientFrame.PROTOCOL) {
@@ -270,7 +270,7 @@ final class ClientSessions {
       }
       if (Long.compareUnsigned(hello.client().number(), NodeId.DIRECTORY_CLIENT.number()) <= 0) {
         return Optional.of(
-            "a client's number is drawn at random above " + NodeId.DIRECTORY_CLIENT.number());
+            "a client's number must be random and above " + NodeId.DIRECTORY_CLIENT.number());
       }
       client = Optional.of(hello.client());
       login.begins(hello.client());
@@ -318,7 +318,7 @@ final class ClientSessions {
       return new ClientMessage.Refused(
           answer.id(),
           ClientMessage.Code.RESOURCE_EXHAUSTED,
-          "too many answers wait for their clients: try again later",
+          "too many responses are queued for clients: try again later",
           RETRY_MICROS,
           answer.clock());
     }
@@ -365,13 +365,13 @@ final class ClientSessions {
     private void giveUp() {
       LOG.log(
           Level.INFO,
-          "{0} closed the stream to client {1}, which took nothing for {2} ms while {3} bytes waited for it",
+          "{0} closed the stream to client {1}, which read nothing for {2} ms while {3} bytes were queued for it",
           self,
           client.orElse(NodeId.NONE),
           looksStill * patience.lookMillis,
           stream.untakenBytes());
       meters.add(Meter.CLIENTS_GIVEN_UP, 1);
-      stream.giveUp("it takes no answers");
+      stream.giveUp("it is not reading responses");
     }
   }
 }

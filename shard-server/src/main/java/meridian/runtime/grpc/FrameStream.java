@@ -275,7 +275,7 @@ final class FrameStream {
                         + PeerFrame.BYTES_MAX
                     : String.valueOf(invalid.getMessage())));
     stream.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
-    stream.errorHandler(error -> over("the other side has broken it off: " + error));
+    stream.errorHandler(error -> over("the other side has aborted it: " + error));
     if (!reading) {
       stream.pause();
     }
@@ -291,8 +291,7 @@ final class FrameStream {
     meters.add(Meter.BYTES_RECEIVED, frame.length);
     try {
       if (!message.encoding().equals(UNCOMPRESSED)) {
-        throw new BadMessage(
-            "compressed with " + message.encoding() + ", which is not spoken here");
+        throw new BadMessage("compressed with " + message.encoding() + ", which is not supported");
       }
       reader.read(frame);
     } catch (BadMessage unreadable) {

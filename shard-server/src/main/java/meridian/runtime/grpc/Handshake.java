@@ -52,7 +52,7 @@ record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeCl
   }
 
   private static String refusal(String node, String what) {
-    return "%s cannot take part: its certificate %s".formatted(node, what);
+    return "%s is rejected: its certificate %s".formatted(node, what);
   }
 
   private Optional<String> complaintAboutCertificate(
@@ -73,9 +73,9 @@ record Handshake(PeerFrame.Hello us, Optional<Certificates> certificates, NodeCl
           "%s and %s %s (%016x and %016x): give both the same"
               .formatted(us.node(), them.node(), OTHER_FILE, us.cluster(), them.cluster()));
     } else if (them.node().equals(us.node())) {
-      return Optional.of(us.node() + " is there already: give each node a number of its own");
+      return Optional.of(us.node() + " is already in use: give each node a unique number");
     } else if (them.node().equals(NodeId.NONE)) {
-      return Optional.of("a node's number is not 0");
+      return Optional.of("a node's number must not be 0");
     }
     return Optional.empty();
   }

@@ -85,6 +85,6 @@ public final class JoinCall {
         .admitted()
         .ifPresentOrElse(
             answer::tryComplete,
-            () -> answer.tryFail("it runs a release that nobody can join: upgrade it"));
+            () -> answer.tryFail("it runs a release without --join: upgrade it"));
   }
 }

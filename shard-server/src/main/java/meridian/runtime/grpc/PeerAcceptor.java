@@ -61,7 +61,7 @@ final class PeerAcceptor {
       if (link.isPresent()) {
         peers.received(link.get(), frame, bytes.length);
       } else if (frame.hello().isEmpty()) {
-        refuse("the first frame must say who speaks");
+        refuse("the first frame must identify the sender");
       } else if (frame.join().isPresent()) {
         NodeId number = frame.hello().get().node();
         NodeAdmission.Request wanted = frame.join().get();

@@ -116,7 +116,7 @@ final class PeerDialler {
       stream = FrameStream.calling(request, Peers.backlog(), meters, this::read, this::over);
       helloTimer =
           loop.owner()
-              .setTimer(ANSWER_MILLIS_MAX, id -> stream.giveUp("it does not say who it is"));
+              .setTimer(ANSWER_MILLIS_MAX, id -> stream.giveUp("it did not identify itself"));
       stream.offer(PeerFrame.ofHello(us));
     }
 
@@ -131,7 +131,7 @@ final class PeerDialler {
       loop.owner().cancelTimer(helloTimer);
       Optional<String> complaint =
           frame.hello().isEmpty()
-              ? Optional.of("it does not say who it is")
+              ? Optional.of("it did not identify itself")
               : complaintAbout(frame.hello().get());
       if (complaint.isPresent()) {
         stream.refuse(GrpcStatus.FAILED_PRECONDITION, complaint.get());

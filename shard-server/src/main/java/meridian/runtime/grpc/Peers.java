@@ -444,7 +444,7 @@ final class Peers {
   private void ping() {
     for (PeerLink link : links()) {
       if (link.silenceNanos() > SILENCE_NANOS_MAX) {
-        link.giveUp("nothing was heard for " + SILENCE_NANOS_MAX / 1_000_000_000L + " s");
+        link.giveUp("nothing was received for " + SILENCE_NANOS_MAX / 1_000_000_000L + " s");
       } else {
         link.sendControl(PeerFrame.ofPing(System.nanoTime() | 1));
       }

@@ -116,7 +116,7 @@ final class LogRecovery {
       throw new StoreUnusable(
           "The log in "
               + place
-              + " has a record of no known kind. If a newer version wrote it, start that. Otherwise"
+              + " has a record of an unknown kind. If a newer version wrote it, start that. Otherwise"
               + " it is damaged: "
               + StoreUnusable.START_EMPTY);
     }

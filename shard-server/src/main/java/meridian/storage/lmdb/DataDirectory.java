@@ -200,7 +200,7 @@ public final class DataDirectory implements AutoCloseable {
       }
     } catch (IOException failure) {
       throw new StoreUnusable(
-          unfinished + " cannot be made (" + failure + "). Check its disk.", failure);
+          unfinished + " cannot be created (" + failure + "). Check its disk.", failure);
     }
     keep(where, name, text);
   }
@@ -268,16 +268,17 @@ public final class DataDirectory implements AutoCloseable {
               + ". Stores of this node were damaged before, and are still in "
               + aside
               + ": the disk may be failing. Start the node with an empty data directory on another"
-              + " disk. It gets everything from the others, once all of them are up.");
+              + " disk. It copies its data from the other replicas, once all of them are up.");
     }
     try {
       long bytes = new LmdbFile(state()).bytesUsed();
       if (freeBytes(path) < bytes) {
-        throw new IOException("the disk has no room for another " + bytes + " bytes beside it");
+        throw new IOException(
+            "the disk has no free space for another " + bytes + " bytes beside it");
       }
       for (Path store : List.of(log(), state())) {
         if (!Files.getFileStore(store).equals(Files.getFileStore(path))) {
-          throw new IOException(store + " is on a disk of its own");
+          throw new IOException(store + " is on a separate disk");
         }
       }
       // Whoever can write this has the disk that the directory is on: it is not just gone.
@@ -292,7 +293,7 @@ public final class DataDirectory implements AutoCloseable {
               + ". It cannot be set aside ("
               + failure.getMessage()
               + "). Move the data directory to another disk, and start the node with an empty one: it"
-              + " gets everything from the others, once all of them are up.",
+              + " copies its data from the other replicas, once all of them are up.",
           failure);
     }
   }
@@ -319,8 +320,8 @@ public final class DataDirectory implements AutoCloseable {
 
   private static String reason(String damage) {
     return damage
-        + ".\nThe node has started anew since, and gets everything from the others. Remove this"
-        + " folder when its /healthz shows every shard applied as far as theirs does.\n";
+        + ".\nThe node has since restarted with empty stores, and copies its data from the other replicas. Remove this"
+        + " directory when its /healthz shows every shard applied as far as theirs does.\n";
   }
 
   /// How much can still be written, in bytes: to the disk, and into what was freed inside the
@@ -450,7 +451,7 @@ public final class DataDirectory implements AutoCloseable {
   private static StoreUnusable notEmpty(Path path, List<String> strange) {
     return new StoreUnusable(
         path
-            + " is no data directory, and not empty either: it has "
+            + " is neither a data directory nor empty: it contains "
             + strange
             + ". Name an empty directory, or the one that this node had before.");
   }

@@ -72,7 +72,7 @@ final class FailingDisk {
       pause.pass();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted between two tries to read");
+      throw new InterruptedIOException("interrupted between two read attempts");
     }
   }
 }

@@ -120,8 +120,8 @@ final class LmdbCells implements Cells {
               + folder
               + " ("
               + failure.getMessage()
-              + "). Check that the disk is mounted for writing, has room, and that this user owns the"
-              + " folder.",
+              + "). Check that the disk is mounted for writing, has free space, and that this user owns the"
+              + " directory.",
           failure);
     }
   }
@@ -266,7 +266,8 @@ final class LmdbCells implements Cells {
       return false;
     } catch (LmdbException failure) {
       if (isWantOfRoom(failure) && isUntouchedBy(id)) {
-        throw new LogStore.NoSpace("No room for " + folder + ": make room on its disk.");
+        throw new LogStore.NoSpace(
+            "No free space for " + folder + ": free some space on its disk.");
       }
       if (code(failure) == IO_ERROR && attempts > 1 && isUntouchedBy(id)) {
         LOG.log(
@@ -293,7 +294,7 @@ final class LmdbCells implements Cells {
     try {
       file.extend(larger);
     } catch (IOException refused) {
-      throw new LogStore.NoSpace("No room for " + folder + ": " + refused.getMessage());
+      throw new LogStore.NoSpace("No free space for " + folder + ": " + refused.getMessage());
     }
     gate.lock();
     try {

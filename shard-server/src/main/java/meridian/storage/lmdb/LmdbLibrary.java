@@ -58,8 +58,8 @@ final class LmdbLibrary {
               + refused
               + "). It is unpacked into "
               + System.getProperty("java.io.tmpdir")
-              + " for a moment, or else into the data directory. Name a folder that has room and from"
-              + " which programs may be run: MERIDIAN_JAVA_OPTS=-Djava.io.tmpdir=FOLDER",
+              + " temporarily, or else into the data directory. Name a directory that has free space and from"
+              + " which programs may be run: MERIDIAN_JAVA_OPTS=-Djava.io.tmpdir=DIR",
           refused);
     }
   }

@@ -38,16 +38,16 @@ public final class LmdbStores {
       if (!othersHaveAll) {
         throw new StoreUnusable(
             unusable.damage()
-                + ". No other node has a copy of what is in it, so nothing was changed. Put a whole"
+                + ". No other node has a copy of what is in it, so nothing was changed. Put a complete"
                 + " copy of the data directory in its place, if there is one. Otherwise copy this"
-                + " one to another disk with a tool that tries again and again, as ddrescue does.",
+                + " one to another disk with a tool that retries failed reads, such as ddrescue.",
             unusable);
       }
       Path aside = directory.setAside(unusable.damage());
       LOG.log(
           Level.WARNING,
-          "{0}. The stores of this node were set aside in {1}; it starts with new ones and gets"
-              + " everything from the others, once all of them have answered.",
+          "{0}. The stores of this node were set aside in {1}; it starts with new ones and copies"
+              + " its data from the other replicas, once all of them have answered.",
           unusable.damage(),
           aside);
       return open(directory, limits);
@@ -117,7 +117,7 @@ public final class LmdbStores {
       new LmdbFile(folder).checkPages();
       throw new StoreUnusable(
           Objects.requireNonNullElse(failure.getCause(), failure).getMessage()
-              + ". All of its file can be read, so the next start may do better. If it does not, "
+              + ". All of its file can be read, so the next start may succeed. If it does not, "
               + StoreUnusable.START_EMPTY,
           failure);
     } catch (RuntimeException refused) {

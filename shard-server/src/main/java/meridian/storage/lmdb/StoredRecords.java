@@ -59,7 +59,8 @@ public final class StoredRecords implements RecordFormat {
       return decoder.decode(bytes);
     } catch (BadMessage unreadable) {
       throw new IllegalArgumentException(
-          "a record is whole and yet not readable: was it written by a newer version?", unreadable);
+          "a record is intact but cannot be decoded: was it written by a newer version?",
+          unreadable);
     }
   }
 }

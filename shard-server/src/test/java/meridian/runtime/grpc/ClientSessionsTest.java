@@ -116,7 +116,7 @@ class ClientSessionsTest {
     var server = nodes.start(SERVER, probe);
     var client = RawStream.open(nodes.vertx, server.port(), RawStream.STORE);
     client.send(new Hello(1));
-    assertEquals("the first frame must say who speaks", client.reasonOfEnd());
+    assertEquals("the first frame must identify the sender", client.reasonOfEnd());
   }
 
   @Test
@@ -124,7 +124,7 @@ class ClientSessionsTest {
     var server = nodes.start(SERVER, probe);
     for (NodeId taken : List.of(new NodeId(2), NodeId.DIRECTORY_CLIENT)) {
       var client = RawStream.session(nodes.vertx, server.port(), taken);
-      assertEquals("a client's number is drawn at random above 65536", client.reasonOfEnd());
+      assertEquals("a client's number must be random and above 65536", client.reasonOfEnd());
     }
   }
 
@@ -209,7 +209,7 @@ class ClientSessionsTest {
     }
     client.sendCompressed("gzip", packed.toByteArray());
     assertEquals(
-        "unreadable frame: compressed with gzip, which is not spoken here", client.reasonOfEnd());
+        "unreadable frame: compressed with gzip, which is not supported", client.reasonOfEnd());
   }
 
   @Test
@@ -217,7 +217,7 @@ class ClientSessionsTest {
     var server = nodes.start(SERVER, probe);
     var peer = RawStream.open(nodes.vertx, server.port(), RawStream.PEER);
     peer.send(PeerFrame.ofPing(1));
-    assertEquals("the first frame must say who speaks", peer.reasonOfEnd());
+    assertEquals("the first frame must identify the sender", peer.reasonOfEnd());
   }
 
   private static Refused refused(long id) {

@@ -298,7 +298,7 @@ class NodeServerTest {
                     Nodes.member(b),
                     new Cluster.Member(B, new RegionId("x"), Nodes.HOST, a.port()))))
         .await(10, TimeUnit.SECONDS);
-    Nodes.await(() -> impostor.peers().get(B).trouble().contains("n1 is there already"));
+    Nodes.await(() -> impostor.peers().get(B).trouble().contains("n1 is already in use"));
   }
 
   @Test

@@ -256,14 +256,14 @@ class LmdbFaultsTest {
       try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
         open.setLength(bytes);
       }
-      assertRefused(file.toString(), "from the others");
+      assertRefused(file.toString(), "from the other replicas");
     }
   }
 
   @Test
   void aLogThatIsGoneIsNotTakenForANewOne() throws IOException {
     Files.delete(directory.log().resolve("data.mdb"));
-    assertRefused("missing", "from the others");
+    assertRefused("missing", "from the other replicas");
     assertFalse(Files.exists(directory.log().resolve("data.mdb")));
   }
 
