@@ -36,6 +36,7 @@ public record Greeting(
   public Greeting forEarlierRelease() {
     SortedSet<String> rest = new TreeSet<>(inUse);
     rest.remove(Feature.IDENTITIES.label());
+    rest.remove(Feature.COMPUTED_TUPLES.label());
     rest.remove(Feature.REBUILD_MARKS.label());
     if (!uses(Feature.MIGRATIONS)) {
       rest.remove(Feature.WITHDRAWALS.label());
@@ -45,7 +46,7 @@ public record Greeting(
   }
 
   /// The same as a peer is to get it. Withdrawn merges concern a coordinator only with migrations,
-  /// and rebuild marks never do.
+  /// and rebuild marks and computed tuples never do.
   public Greeting forPeer(Greeting theirs) {
     if (theirs.identity().isReleased()) {
       return forEarlierRelease();
@@ -54,6 +55,9 @@ public record Greeting(
     String label = Feature.MERGE_WITHDRAWALS.label();
     if (!uses(Feature.MIGRATIONS) && !theirs.known().contains(label)) {
       rest.remove(label);
+    }
+    if (!theirs.known().contains(Feature.COMPUTED_TUPLES.label())) {
+      rest.remove(Feature.COMPUTED_TUPLES.label());
     }
     if (!theirs.known().contains(Feature.REBUILD_MARKS.label())) {
       rest.remove(Feature.REBUILD_MARKS.label());

@@ -48,7 +48,10 @@ public enum Feature {
 
   /// Reads of a rebuilt shard name the rebuild. An earlier release would take that for a very late
   /// slot, and find no conflict.
-  REBUILD_MARKS("rebuild-marks", true);
+  REBUILD_MARKS("rebuild-marks", true),
+
+  /// Programs that compute tuples. An earlier release cannot read them from a log.
+  COMPUTED_TUPLES("computed-tuples", true);
 
   private final String label;
   private final boolean isForAll;

@@ -138,7 +138,7 @@ final class Samples {
 
   /// Whatever a program says, a codec of messages only passes it on.
   private ProgramCall programCall() {
-    String text = chance.nextBoolean() ? "add \"a\" 1" : "put who (get \"b\" ++ \"x\")";
+    String text = chance.nextBoolean() ? "add \"a\" 1" : "put (1, text(who)) (get \"b\" ++ \"x\")";
     return ProgramCall.of(Program.parse(text), Map.of("who", Value.wrap(someBytes())));
   }
 

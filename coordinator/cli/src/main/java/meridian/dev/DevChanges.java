@@ -118,7 +118,7 @@ final class DevChanges {
       throw new Refused(Contents.migration(plan.get()) + ": withdrawn");
     }
     return plan.map(made -> keeper.map().shardMap().owner(made.keys().start()))
-        .map(target -> target.id() + " has its keys: " + Contents.keys(target.range()))
+        .map(target -> target.id() + " has its keys: " + target.range().describe())
         .orElse("there is nothing to do");
   }
 

@@ -111,7 +111,7 @@ final class Tables {
       rows.add(
           List.of(
               shard.id().toString(),
-              shard.id().equals(ShardId.DIRECTORY) ? "(shard map)" : Contents.keys(shard.range()),
+              shard.id().equals(ShardId.DIRECTORY) ? "(shard map)" : shard.range().describe(),
               leader.map(NodeId::toString).orElse("none")
                   + leading
                       .flatMap(NodeView.Replica::pinned)

@@ -298,6 +298,14 @@ final class Admission {
         .map(Complaint::overLimit);
   }
 
+  /// The answer to a program that some server may be unable to read (rule Q16).
+  ClientMessage.Refused tuplesNotInUse(ClientMessage.Execute m, Now now) {
+    String why =
+        "programs can compute tuples only once the cluster's upgrade is finished:"
+            + " see `meridian admin upgrade finish`";
+    return refused(m.id(), ClientMessage.Code.INVALID_ARGUMENT, why, 0, now);
+  }
+
   /// The answer to a program that has the id of another.
   ClientMessage.Refused idInUse(ClientMessage.Execute m, Now now) {
     String why = m.txn() + " is the id of another program: give each call an id of its own";

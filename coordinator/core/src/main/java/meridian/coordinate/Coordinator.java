@@ -287,6 +287,7 @@ public final class Coordinator implements Node {
                   isInUse.test(Feature.PROGRAMS) && !client.equals(NodeId.DIRECTORY_CLIENT),
                   true,
                   true,
+                  true,
                   true));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {

@@ -118,6 +118,9 @@ final class Programs implements TwoPhaseCommit.Owner {
       await(program, waiter);
       return Optional.empty();
     }
+    if (!isInUse.test(Feature.COMPUTED_TUPLES) && m.call().program().computesTuples()) {
+      return Optional.of(admission.tuplesNotInUse(m, now));
+    }
     Optional<ClientMessage.Refused> refusal = admission.refusal(m, pending.size(), now);
     if (refusal.isEmpty()) {
       List<ShardId> participants = PendingProgram.participants(m.call(), router.map());

@@ -466,4 +466,14 @@ class ProgramBatchTest {
     bench.status(LOW, program, new TxnStatus.Settled(known));
     assertEquals(end, bench.takeOne(ClientMessage.Ended.class).executed().orElseThrow().end());
   }
+
+  /// Q16.
+  @Test
+  void aComputedTupleIsRefusedUntilAllServersCanReadIt() {
+    bench.unused.add(Feature.COMPUTED_TUPLES);
+    ProgramCall call = ProgramCall.of(Program.parse("put (\"job\", 1 + 1) 1"), Map.of());
+    bench.from(
+        CLIENT, new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, timeoutMicros));
+    assertTrue(bench.takeOne(ClientMessage.Refused.class).message().contains("upgrade finish"));
+  }
 }

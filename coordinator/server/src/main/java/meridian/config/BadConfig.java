@@ -10,8 +10,8 @@ public final class BadConfig extends Exception {
 
   /// @param complaints at least one; each names the place, the thing and what is wanted
   public BadConfig(List<String> complaints) {
-    super(String.join("\n", complaints));
-    this.complaints = List.copyOf(complaints);
+    super(Invisible.reveal(String.join("\n", complaints)));
+    this.complaints = complaints.stream().map(Invisible::reveal).toList();
   }
 
   public List<String> complaints() {

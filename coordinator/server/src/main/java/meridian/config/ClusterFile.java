@@ -24,6 +24,7 @@ import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardMap;
+import meridian.model.TupleParser;
 import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.runtime.Cluster;
@@ -206,17 +207,31 @@ public record ClusterFile(
     List<Key> splits = new ArrayList<>();
     for (String text : texts) {
       try {
-        Key key = key(text);
+        Key key = TupleParser.parse(text).orElseGet(() -> plainSplit(text));
         Limits.complaintAbout(key).ifPresent(why -> shards.complain("split", why));
         if (!splits.isEmpty() && splits.getLast().compareTo(key) >= 0) {
           shards.complain("split", "'" + text + "' must be greater than the previous key");
         }
         splits.add(key);
-      } catch (IllegalArgumentException notHex) {
-        shards.complain("split", "'" + text + "' is not a valid hexadecimal key");
+      } catch (IllegalArgumentException invalid) {
+        shards.complain("split", String.valueOf(invalid.getMessage()));
       }
     }
     return splits;
+  }
+
+  /// YAML cuts an unquoted tuple at its commas, and each piece would pass as a text.
+  private static Key plainSplit(String text) {
+    if (text.length() > 1 && text.startsWith("(") && !text.endsWith(")")) {
+      throw new IllegalArgumentException(
+          "'%s' has no closing bracket: quote a tuple, as in ['(\"job\", 100)'], or write \"0x%s\" for this text"
+              .formatted(text, HexFormat.of().formatHex(Key.utf8(text).unsafeBytes())));
+    }
+    try {
+      return key(text);
+    } catch (IllegalArgumentException notHex) {
+      throw new IllegalArgumentException("'" + text + "' is not a valid hexadecimal key", notHex);
+    }
   }
 
   /// A key as text, or as `0x` and hexadecimal digits.
@@ -309,6 +324,15 @@ public record ClusterFile(
         layout,
         leaders,
         Clocks.of(millis, layout, new RoundTrips(nodes, distances).betweenNodes()));
+  }
+
+  /// The shards that a new cluster starts with, as YAML comments.
+  String describeShards() {
+    return layout.map().shards().stream()
+        .map(
+            shard ->
+                "#   " + shard.id() + " on " + shard.replicas() + ": " + shard.range().describe())
+        .collect(Collectors.joining("\n", "# initial shards:\n", "\n"));
   }
 
   /// The file that says all this.

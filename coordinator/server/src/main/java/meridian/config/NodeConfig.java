@@ -182,6 +182,7 @@ public record NodeConfig(
       }
       StringBuilder effective = new StringBuilder();
       top.print("", effective);
+      effective.append(cluster.get().describeShards());
       return Optional.of(
           new NodeConfig(
               cluster.get(),

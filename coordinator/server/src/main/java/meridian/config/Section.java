@@ -206,7 +206,11 @@ public final class Section {
   Section below(String key) {
     Yaml found = fields.fields().get(key);
     if (found != null && !(found instanceof Yaml.Fields)) {
-      complain(key, "expected nested keys");
+      String text = found instanceof Yaml.Text single ? single.text() : "";
+      complain(
+          key,
+          "expected nested keys"
+              + (Invisible.reveal(text).equals(text) ? "" : ", found '" + text + "'"));
     }
     Yaml.Fields inner = found instanceof Yaml.Fields f ? f : Yaml.Fields.empty(fields.place());
     Section section = new Section(inner, path + key + ".", complaints);

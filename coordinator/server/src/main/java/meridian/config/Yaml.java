@@ -86,12 +86,18 @@ sealed interface Yaml {
         throw new BadConfig(parsing.complaints);
       }
       if (!(top instanceof Fields fields)) {
-        throw new BadConfig(List.of(top.place() + ": expected lines like 'key: value'"));
+        throw new BadConfig(
+            List.of(top.place() + ": expected lines like 'key: value'" + Invisible.hint(text)));
       }
       return fields;
     } catch (JsonProcessingException bad) {
       int line = bad.getLocation() == null ? 0 : bad.getLocation().getLineNr();
-      throw new BadConfig(List.of(new Place(name, line, folder) + ": not YAML: " + problem(bad)));
+      throw new BadConfig(
+          List.of(
+              new Place(name, line, folder)
+                  + ": not YAML: "
+                  + problem(bad)
+                  + Invisible.hint(text)));
     } catch (IOException impossible) {
       throw new IllegalStateException("reading from a string failed", impossible);
     }

@@ -45,8 +45,7 @@ public final class DirectoryServices implements AutoCloseable {
         new UserStore(() -> node.join().directory(), () -> features.isInUse(Feature.USERS));
     this.audit = new Audit(config.audit());
     this.logins = new Logins(vertx, store, audit, config.staleAfter());
-    this.procedures =
-        new ProcedureHandler(store::database, () -> features.isInUse(Feature.PROCEDURES));
+    this.procedures = new ProcedureHandler(store::database, features::isInUse);
     this.metadata = new MetadataHandler(new MetadataStore(store, node::join));
   }
 

@@ -11,6 +11,7 @@ import meridian.login.UserRows;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.program.Procedure;
 import meridian.storage.Feature;
 import meridian.txn.MetadataRow;
 import meridian.wire.BadMessage;
@@ -116,6 +117,18 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
     return new Refused(
         "this release cannot restore '%s': run the release that made the backup, or leave out the %s"
             .formatted(row.name(), row.kind()));
+  }
+
+  /// What all servers must know before this row of the family is written (rule Q16).
+  List<Feature> features(MetadataRow row) throws Refused {
+    try {
+      return decoder.decode(row.value()) instanceof Procedure procedure
+              && procedure.program().computesTuples()
+          ? List.of(feature, Feature.COMPUTED_TUPLES)
+          : List.of(feature);
+    } catch (BadMessage unreadable) {
+      throw unknown(row);
+    }
   }
 
   KeyRange keys() {

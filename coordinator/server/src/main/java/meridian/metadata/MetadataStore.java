@@ -67,7 +67,7 @@ public final class MetadataStore {
     for (MetadataRow row : rows) {
       Family family = Family.of(row);
       kinds.add(family.kind());
-      features.add(family.feature());
+      features.addAll(family.features(row));
     }
     for (Feature feature : features) {
       requireUsable(feature);

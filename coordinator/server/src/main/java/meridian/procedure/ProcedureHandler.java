@@ -1,10 +1,12 @@
 package meridian.procedure;
 
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.directory.Refused;
+import meridian.program.Procedure;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage.CreateProcedure;
 import meridian.txn.ClientMessage.FindProcedure;
 import meridian.txn.ClientMessage.ListProcedures;
@@ -17,35 +19,62 @@ import meridian.txn.ClientMessage.Reply;
 /// Handles requests about stored procedures.
 public final class ProcedureHandler implements AutoCloseable {
   private final ProcedureStore store;
-  private final BooleanSupplier isAllowed;
+  private final Predicate<Feature> isInUse;
 
   /// @param directory reaches the directory's keys
-  /// @param isAllowed whether all servers know that the directory has procedures
-  public ProcedureHandler(Supplier<Database> directory, BooleanSupplier isAllowed) {
+  /// @param isInUse whether the cluster uses a feature
+  public ProcedureHandler(Supplier<Database> directory, Predicate<Feature> isInUse) {
     this.store = new ProcedureStore(directory);
-    this.isAllowed = isAllowed;
+    this.isInUse = isInUse;
   }
 
   /// The answer, if this node has it cached. Never blocks.
   public Optional<Reply> cached(OfProcedures request) {
-    return isAllowed.getAsBoolean() && request instanceof FindProcedure find
-        ? store.known(find.name(), find.version()).map(one -> new ProcedureFound(find.id(), one))
+    return isInUse.test(Feature.PROCEDURES) && request instanceof FindProcedure find
+        ? store
+            .known(find.name(), find.version())
+            .filter(one -> canRead(find, one))
+            .map(one -> new ProcedureFound(find.id(), one))
         : Optional.empty();
   }
 
   /// Blocks until the directory has answered.
   public Reply answer(OfProcedures request) throws Refused {
-    if (!isAllowed.getAsBoolean()) {
+    if (!isInUse.test(Feature.PROCEDURES)) {
       throw new Refused(
           "the cluster keeps procedures only once its upgrade is finished: see `meridian admin"
               + " upgrade finish`");
     }
     return switch (request) {
-      case FindProcedure m -> new ProcedureFound(m.id(), store.find(m.name(), m.version()));
+      case FindProcedure m -> new ProcedureFound(m.id(), find(m));
       case ListProcedures m -> new ProceduresListed(m.id(), store.list());
-      case CreateProcedure m -> new ProcedureFound(m.id(), store.create(m.procedure()));
+      case CreateProcedure m -> new ProcedureFound(m.id(), create(m.procedure()));
       case RemoveProcedure m -> new ProceduresListed(m.id(), store.remove(m.name(), m.version()));
     };
+  }
+
+  private Procedure find(FindProcedure request) throws Refused {
+    Procedure found = store.find(request.name(), request.version());
+    if (!canRead(request, found)) {
+      throw new Refused(
+          "the procedure %s computes tuples, which this client cannot run: upgrade the client"
+              .formatted(found.name()));
+    }
+    return found;
+  }
+
+  /// An earlier client closes its stream on an instruction that it does not know (rule Q16).
+  private static boolean canRead(FindProcedure request, Procedure procedure) {
+    return request.knowsTuples() || !procedure.program().computesTuples();
+  }
+
+  private Procedure create(Procedure procedure) throws Refused {
+    if (!isInUse.test(Feature.COMPUTED_TUPLES) && procedure.program().computesTuples()) {
+      throw new Refused(
+          "procedures can compute tuples only once the cluster's upgrade is finished:"
+              + " see `meridian admin upgrade finish`");
+    }
+    return store.create(procedure);
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import meridian.model.Key;
@@ -102,6 +103,37 @@ class ShardsTest {
       BadConfig bad = assertThrows(BadConfig.class, () -> read("shards: {" + two + "}\n"));
       assertTrue(
           bad.complaints().getFirst().contains("specify only one of"), bad.complaints()::toString);
+    }
+  }
+
+  @Test
+  void aTupleNeedsQuotesAndThePrintedConfigurationShowsItsShards() throws Exception {
+    BadConfig bad = assertThrows(BadConfig.class, () -> read("shards: {split: [(\"job\", 100)]}"));
+    assertTrue(bad.getMessage().contains("quote a tuple"), bad::getMessage);
+
+    read("shards: {split: ['(\"job\", 100)', '(']}");
+    Map<String, String> flags =
+        Map.of(
+            "cluster",
+            folder.resolve("cluster.yaml").toString(),
+            "node",
+            "1",
+            "data",
+            folder.resolve("data").toString());
+    String printed = NodeConfig.server(new Overlay(Optional.empty(), flags, Map.of())).effective();
+    assertTrue(printed.contains(": (\"job\",100) <= key < \"(\"\n"), printed);
+  }
+
+  @Test
+  void aNoBreakSpaceIsNamed() {
+    for (String line :
+        List.of(
+            "shards_: {count: 2}",
+            "shards:_\n  count: 2",
+            "shards:\n  count:_2",
+            "shards: {count: 2_}")) {
+      BadConfig bad = assertThrows(BadConfig.class, () -> read(line.replace('_', '\u00a0')));
+      assertTrue(bad.complaints().toString().contains("U+00A0 NO-BREAK SPACE"), bad::getMessage);
     }
   }
 }

@@ -22,12 +22,15 @@ import meridian.client.Options;
 import meridian.client.PermanentException;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
+import meridian.directory.Refused;
 import meridian.login.UserChanges;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.procedure.ProcedureHandler;
 import meridian.program.Procedure;
+import meridian.program.Program;
 import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.runtime.NodeDriver;
@@ -35,6 +38,7 @@ import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.Nodes;
 import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,6 +163,8 @@ class ProceduresTest {
       assertRefused("not change them", () -> ada.procedures().remove("visit"));
       assertEquals(1, ada.procedures().list().size());
       assertEquals(1, visit(root, "stock"));
+      Program computed = Program.parse("put (\"job\", get \"page/1\") 1");
+      assertRefused("(\"job\",1)", () -> ada.execute(computed));
     }
   }
 
@@ -173,5 +179,30 @@ class ProceduresTest {
     List<Grant> grants = List.of(new Grant(Right.WRITE, Key.utf8("page/")));
     directory.store().change(UserChanges.add(ADA.user(), ADA.password(), false, grants));
     directory.change(Feature.USERS, users -> users);
+  }
+
+  /// Q16.
+  @Test
+  void computedTuplesAreStoredOnlyAfterTheUpgradeAndSentOnlyToNewClients() throws Exception {
+    Procedure submit =
+        Procedure.parse("submit(body text) { add \"id\" 1; put (\"job\", get \"id\") body }");
+    try (Database db = connect(Optional.empty());
+        var upgrading =
+            new ProcedureHandler(
+                node.directory().store()::database,
+                feature -> feature != Feature.COMPUTED_TUPLES)) {
+      var create = new ClientMessage.CreateProcedure(1, submit);
+      String why = assertThrows(Refused.class, () -> upgrading.answer(create)).getMessage();
+      assertTrue(why.contains("upgrade finish"), why);
+
+      db.procedures().create(submit);
+      db.call("submit", Map.of("body", Value.utf8("mail")));
+      assertEquals(Optional.of(Value.utf8("mail")), db.get(Key.tuple("job", 1)));
+
+      var ofOldClient = new ClientMessage.FindProcedure(2, "submit", 0, false);
+      why = assertThrows(Refused.class, () -> upgrading.answer(ofOldClient)).getMessage();
+      assertTrue(why.contains("upgrade the client"), why);
+      assertEquals(Optional.empty(), upgrading.cached(ofOldClient));
+    }
   }
 }

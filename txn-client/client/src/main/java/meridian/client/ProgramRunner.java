@@ -78,7 +78,10 @@ final class ProgramRunner {
     ProgramResult result = await(call);
     return switch (ended(result)) {
       case ProgramEnd.Returned(List<Returning> values) ->
-          result(result, Returned.of(values, result.batch(), result.sequencer()), startedNanos);
+          result(
+              result,
+              Returned.of(call.program(), values, result.batch(), result.sequencer()),
+              startedNanos);
       case ProgramEnd.GaveUp(String reason) -> throw new GaveUpException(reason);
       case ProgramEnd.Strayed strayed ->
           throw new IllegalStateException("it went on after it had strayed to " + strayed.key());
@@ -154,7 +157,10 @@ final class ProgramRunner {
       journal.end(result.transaction().txn(), known, Recorder.nowMicros());
       lease.giveBack();
       List<Returning> own = values.subList(reads.size(), values.size());
-      return result(result, Returned.of(own, result.batch(), result.sequencer()), startedNanos);
+      return result(
+          result,
+          Returned.of(call.program(), own, result.batch(), result.sequencer()),
+          startedNanos);
     }
     if (end instanceof TxnEnd.Unknown unknown) {
       recordUnknown(into, call, unknown, result.end(), journal);
@@ -243,7 +249,7 @@ final class ProgramRunner {
               .written()
               .forEach(
                   (key, value) -> value.ifPresentOrElse(v -> tx.put(key, v), () -> tx.delete(key)));
-          return Returned.of(values, 0, Optional.empty());
+          return Returned.of(call.program(), values, 0, Optional.empty());
         }
       }
     }

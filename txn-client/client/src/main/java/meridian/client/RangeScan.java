@@ -22,6 +22,12 @@ public final class RangeScan {
     Supplier<List<Entry>> start(KeyRange range, int limit, boolean reverse, Runnable onProgress);
   }
 
+  private static final RangeScan EMPTY =
+      new RangeScan(
+          KeyRange.NONE,
+          (range, limit, reverse) -> List.of(),
+          (range, limit, reverse, onProgress) -> List::of);
+
   private final KeyRange range;
   private final Rows rows;
   private final Pages pages;
@@ -42,9 +48,20 @@ public final class RangeScan {
 
   /// The same, of so many rows at most.
   ///
-  /// @param rowsMax 1 or more, or 0 for no limit
+  /// @param rowsMax 1 or more. Passing 0 removes the limit; that use is deprecated. Use [#take] for
+  ///   a computed number.
   public RangeScan limit(int rowsMax) {
     return new RangeScan(range, rows, pages, rowsMax, isReverse);
+  }
+
+  /// The same, of so many rows at most. With 0 it reads nothing and has no rows.
+  ///
+  /// @throws IllegalArgumentException if the number is negative
+  public RangeScan take(int rowsMax) {
+    if (rowsMax < 0) {
+      throw new IllegalArgumentException("cannot take " + rowsMax + " rows: expected 0 or more");
+    }
+    return rowsMax == 0 ? EMPTY : limit(rowsMax);
   }
 
   /// The same from the other end.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import meridian.model.NodeId;
 import meridian.model.Value;
+import meridian.program.Program;
 
 /// What a program has returned.
 ///
@@ -15,7 +16,9 @@ import meridian.model.Value;
 /// @param sequencer the node that put it in order, if that is known
 public record Returned(SequencedMap<String, Value> values, int batch, Optional<NodeId> sequencer) {
   public Returned {
-    values = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(values));
+    if (!(values instanceof ReturnedValues)) {
+      values = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(values));
+    }
   }
 
   /// By a sequencer that is not known.
@@ -31,16 +34,21 @@ public record Returned(SequencedMap<String, Value> values, int batch, Optional<N
   /// One of the values as a number; no value counts as 0.
   ///
   /// @throws java.util.NoSuchElementException if it is no number
+  /// @throws IllegalArgumentException if the program has no `return` step with this name
   public long number(String name) {
+    if (values instanceof ReturnedValues checked) {
+      checked.requireName(name);
+    }
     return get(name).map(value -> value.asNumber().orElseThrow()).orElse(0L);
   }
 
   static Returned of(
+      Program program,
       Iterable<meridian.program.ProgramEnd.Returning> returned,
       int batch,
       Optional<NodeId> sequencer) {
     SequencedMap<String, Value> values = new LinkedHashMap<>();
     returned.forEach(one -> one.value().ifPresent(value -> values.put(one.name(), value)));
-    return new Returned(values, batch, sequencer);
+    return new Returned(new ReturnedValues(values, program.returnedNames()), batch, sequencer);
   }
 }

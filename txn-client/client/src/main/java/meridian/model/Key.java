@@ -35,11 +35,11 @@ public final class Key implements Comparable<Key> {
     return wrap(Utf8.encode(text));
   }
 
-  /// A key made of several parts, texts and whole numbers: `Key.tuple("order", 42)`. Keys of tuples
-  /// are ordered by the first part, then by the second, and so on, numbers by their size. Those
-  /// that begin with the same parts are `KeyRange.prefix(Key.tuple("order"))`.
+  /// A key made of several parts: `Key.tuple("order", 42)`. Keys of tuples are ordered by the first
+  /// part, then by the second, and so on, numbers by their size. Those that begin with the same
+  /// parts are `KeyRange.tuple("order")`.
   ///
-  /// @param parts each a String without zero characters, a Long or an Integer
+  /// @param parts each a String, Long, Integer, byte array, Boolean or UUID
   /// @throws IllegalArgumentException if one is anything else
   public static Key tuple(Object... parts) {
     return wrap(Tuples.encode(parts));

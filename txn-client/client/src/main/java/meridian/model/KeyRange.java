@@ -1,5 +1,6 @@
 package meridian.model;
 
+import java.util.Arrays;
 import java.util.Optional;
 
 /// The keys from `start`, included, to `end`, excluded; without an end, to the last key there is. A
@@ -29,12 +30,21 @@ public record KeyRange(Key start, Optional<Key> end) {
     byte[] bytes = prefix.toByteArray();
     for (int i = bytes.length - 1; i >= 0; i--) {
       if (bytes[i] != (byte) 0xff) {
-        byte[] end = java.util.Arrays.copyOf(bytes, i + 1);
+        byte[] end = Arrays.copyOf(bytes, i + 1);
         end[i]++;
         return of(prefix, Key.wrap(end));
       }
     }
     return from(prefix);
+  }
+
+  /// Every tuple that begins with these parts. Unlike `prefix(Key.tuple("a"))`, `tuple("a")`
+  /// excludes longer strings that continue with a zero byte.
+  public static KeyRange tuple(Object... parts) {
+    Key start = Key.tuple(parts);
+    byte[] end = Arrays.copyOf(start.unsafeBytes(), start.size() + 1);
+    end[start.size()] = Tuples.ESCAPE;
+    return of(start, Key.wrap(end));
   }
 
   public boolean contains(Key key) {
@@ -76,6 +86,24 @@ public record KeyRange(Key start, Optional<Key> end) {
   /// Whether a key lies below the end.
   public boolean isBelowEnd(Key key) {
     return end.isEmpty() || key.compareTo(end.get()) < 0;
+  }
+
+  /// For people, and not to be parsed: `"a" <= key < "i"`.
+  public String describe() {
+    if (isEmpty()) {
+      return "none";
+    }
+    if (equals(ALL)) {
+      return "all";
+    }
+    return (start.isEmpty() ? "" : bound(start) + " <= ")
+        + "key"
+        + end.map(key -> " < " + bound(key)).orElse("");
+  }
+
+  private static String bound(Key key) {
+    String shown = key.toString();
+    return shown.equals(key.toUtf8()) ? TupleText.quoted(shown) : shown;
   }
 
   @Override

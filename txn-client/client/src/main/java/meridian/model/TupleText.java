@@ -1,8 +1,10 @@
 package meridian.model;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /// Keys of tuples as people read and type them: `("order","gala",42)`. In the quotes `\"`, `\\`,
@@ -19,9 +21,16 @@ public final class TupleText {
   }
 
   private static String text(List<Object> parts) {
-    return parts.stream()
-        .map(part -> part instanceof String text ? quoted(text) : part.toString())
-        .collect(Collectors.joining(",", "(", ")"));
+    return parts.stream().map(TupleText::part).collect(Collectors.joining(",", "(", ")"));
+  }
+
+  private static String part(Object part) {
+    return switch (part) {
+      case String text -> quoted(text);
+      case byte[] bytes -> "0x" + HexFormat.of().formatHex(bytes);
+      case UUID id -> "uuid(\"" + id + "\")";
+      default -> part.toString();
+    };
   }
 
   /// A text in double quotes, on one line.

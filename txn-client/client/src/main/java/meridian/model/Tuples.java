@@ -1,5 +1,6 @@
 package meridian.model;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -7,13 +8,24 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
-/// Texts and numbers as the bytes of a key, which are ordered as they are: by the first part, then
-/// by the second, and so on. No text begins another, since a zero byte ends it, and numbers have
-/// their sign turned round, so that negative ones come first.
+/// Encodes tuples as keys that sort part by part.
+///
+/// Booleans, UUIDs and the contents of texts and byte strings have FoundationDB's encoding: a zero
+/// byte ends a string, and one within it is followed by `0xff`. The type codes of strings differ,
+/// because stored keys use 1 for texts and 2 for numbers. A number has eight bytes, with its sign
+/// inverted so that negative ones come first.
 final class Tuples {
   private static final byte TEXT = 1;
   private static final byte NUMBER = 2;
+  private static final byte BYTES = 3;
+  private static final byte FALSE = 0x26;
+  private static final byte TRUE = 0x27;
+  private static final byte ID = 0x30;
+
+  /// No part begins with this byte.
+  static final byte ESCAPE = (byte) 0xff;
 
   private Tuples() {}
 
@@ -26,23 +38,39 @@ final class Tuples {
 
   private static byte[] encodePart(Object part) {
     return switch (part) {
-      case String text -> {
-        if (text.indexOf('\0') >= 0) {
-          throw new IllegalArgumentException("a text in a tuple has no zero character: " + text);
-        }
-        byte[] bytes = Utf8.encode(text);
-        yield ByteBuffer.allocate(bytes.length + 2).put(TEXT).put(bytes).array();
-      }
+      case String text -> escaped(TEXT, Utf8.encode(text));
+      case byte[] bytes -> escaped(BYTES, bytes);
+      case Boolean flag -> new byte[] {flag ? TRUE : FALSE};
+      case UUID id ->
+          ByteBuffer.allocate(1 + 2 * Long.BYTES)
+              .put(ID)
+              .putLong(id.getMostSignificantBits())
+              .putLong(id.getLeastSignificantBits())
+              .array();
       case Long number ->
           ByteBuffer.allocate(1 + Long.BYTES).put(NUMBER).putLong(number ^ Long.MIN_VALUE).array();
       case Integer number -> encodePart(number.longValue());
+      case null -> throw new IllegalArgumentException("a tuple cannot contain null");
       default ->
           throw new IllegalArgumentException(
-              "a tuple is made of texts and whole numbers, not of " + part.getClass());
+              "a tuple takes String, Long, Integer, byte[], Boolean and UUID, not "
+                  + part.getClass().getTypeName());
     };
   }
 
-  /// The parts of a key that was made of some; nothing if it was not.
+  private static byte[] escaped(byte code, byte[] bytes) {
+    ByteBuffer out = ByteBuffer.allocate(2 * bytes.length + 2).put(code);
+    for (byte b : bytes) {
+      out.put(b);
+      if (b == 0) {
+        out.put(ESCAPE);
+      }
+    }
+    return Arrays.copyOf(out.array(), out.position() + 1);
+  }
+
+  /// The parts of a tuple that begins with a text or a number. Others cannot be told from plain
+  /// keys: any 17 characters that begin with `0` are also a UUID.
   static Optional<List<Object>> parts(Key key) {
     byte[] bytes = key.unsafeBytes();
     if (bytes.length == 0 || (bytes[0] != TEXT && bytes[0] != NUMBER)) {
@@ -59,31 +87,41 @@ final class Tuples {
 
   static List<Object> decode(Key key) {
     List<Object> parts = new ArrayList<>();
-    byte[] bytes = key.unsafeBytes();
-    int at = 0;
-    while (at < bytes.length) {
-      int start = at + 1;
-      int end = bytes[at] == TEXT ? endOfText(bytes, start) : start + Long.BYTES;
-      if ((bytes[at] != TEXT && bytes[at] != NUMBER) || end > bytes.length) {
-        throw new IllegalArgumentException(
-            "the key is no tuple: " + Printable.of(bytes, HexFormat.of()));
+    ByteBuffer in = ByteBuffer.wrap(key.unsafeBytes());
+    try {
+      while (in.hasRemaining()) {
+        parts.add(
+            switch (in.get()) {
+              case TEXT -> new String(unescaped(in), StandardCharsets.UTF_8);
+              case NUMBER -> in.getLong() ^ Long.MIN_VALUE;
+              case BYTES -> unescaped(in);
+              case FALSE -> false;
+              case TRUE -> true;
+              case ID -> new UUID(in.getLong(), in.getLong());
+              default -> throw new IllegalArgumentException(notATuple(key));
+            });
       }
-      if (bytes[at] == TEXT) {
-        parts.add(new String(bytes, start, end - start - 1, StandardCharsets.UTF_8));
-      } else {
-        parts.add(ByteBuffer.wrap(bytes, start, Long.BYTES).getLong() ^ Long.MIN_VALUE);
-      }
-      at = end;
+    } catch (BufferUnderflowException truncated) {
+      throw new IllegalArgumentException(notATuple(key), truncated);
     }
     return parts;
   }
 
-  /// Just after its zero byte; beyond the end if there is none.
-  private static int endOfText(byte[] bytes, int start) {
-    int at = start;
-    while (at < bytes.length && bytes[at] != 0) {
-      at++;
+  private static String notATuple(Key key) {
+    return "the key is no tuple: " + Printable.of(key.unsafeBytes(), HexFormat.of());
+  }
+
+  private static byte[] unescaped(ByteBuffer in) {
+    ByteBuffer out = ByteBuffer.allocate(in.remaining());
+    while (true) {
+      byte b = in.get();
+      if (b == 0) {
+        if (!in.hasRemaining() || in.get(in.position()) != ESCAPE) {
+          return Arrays.copyOf(out.array(), out.position());
+        }
+        in.get();
+      }
+      out.put(b);
     }
-    return at + 1;
   }
 }

@@ -25,6 +25,13 @@ public sealed interface Datum {
   /// One or the other.
   record Choice(Condition condition, Datum then, Datum otherwise) implements Datum {}
 
+  /// The bytes of the key that `Key.tuple` makes of these parts. See [Syntax#tuple].
+  record Tuple(List<TuplePart> parts) implements Datum {
+    public Tuple {
+      parts = List.copyOf(parts);
+    }
+  }
+
   /// Of two numbers.
   enum Operator {
     PLUS("+"),

@@ -171,6 +171,12 @@ final class FootprintFinder {
           combine(new Datum.Arithmetic(operator, known(left), known(right)));
       case Datum.Join(Datum left, Datum right) ->
           combine(new Datum.Join(known(left), known(right)));
+      case Datum.Tuple(List<TuplePart> parts) ->
+          combine(
+              new Datum.Tuple(
+                  parts.stream()
+                      .map(part -> new TuplePart(part.type(), known(part.value())))
+                      .toList()));
       case Datum.Choice(Condition condition, Datum then, Datum otherwise) -> {
         look(condition);
         yield either(guess(then), guess(otherwise));
@@ -185,7 +191,7 @@ final class FootprintFinder {
         : new Datum.Name("");
   }
 
-  /// What two constants come to, as a run of a program tells.
+  /// What constants come to, as a run of a program tells.
   private static Guess combine(Datum datum) {
     ProgramCall call =
         new ProgramCall(

@@ -101,7 +101,7 @@ public record Procedure(Signature signature, Program program) {
         return Optional.of("the parameter %s is there twice: rename one".formatted(name));
       }
     }
-    Collection<String> unknown = new NamesUsed(program).unknown(parameters);
+    Collection<String> unknown = new ProgramSurvey(program).unknown(parameters);
     return unknown.stream()
         .findFirst()
         .map(

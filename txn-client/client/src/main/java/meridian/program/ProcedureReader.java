@@ -29,8 +29,10 @@ final class ProcedureReader {
     }
     // Blanks in place of the head, so that errors tell where they are in the whole text.
     String before = text.substring(0, head.end()).replaceAll("[^\\n]", " ");
-    Program program = Program.parse(before + text.substring(head.end(), end));
-    return Procedure.of(head.group("name"), parameters(), program);
+    List<Parameter> parameters = parameters();
+    Program program =
+        new ProgramReader(before + text.substring(head.end(), end), parameters).program();
+    return Procedure.of(head.group("name"), parameters, program);
   }
 
   private List<Parameter> parameters() {

@@ -1,6 +1,7 @@
 package meridian.program;
 
 import java.util.List;
+import java.util.Set;
 
 /// A one-shot transaction: some code over keys, which is sent whole, put in order with all others
 /// that want the same keys, and run by each replica from its log. Nobody's conflict makes it fail.
@@ -27,7 +28,17 @@ public record Program(int version, List<Step> steps) {
   ///
   /// @throws IllegalArgumentException if it is none; the message says where and what is wanted
   public static Program parse(String text) {
-    return new ProgramReader(text).program();
+    return new ProgramReader(text, List.of()).program();
+  }
+
+  /// The names of its `return` steps, whether or not a run reaches them.
+  public Set<String> returnedNames() {
+    return new ProgramSurvey(this).returned();
+  }
+
+  /// Whether it contains a [Datum.Tuple], which release 0.1.0 cannot read.
+  public boolean computesTuples() {
+    return new ProgramSurvey(this).computesTuples();
   }
 
   /// The program as text, which `parse` reads.

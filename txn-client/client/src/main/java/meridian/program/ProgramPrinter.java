@@ -79,9 +79,22 @@ final class ProgramPrinter {
       case Datum.Arithmetic(Datum.Operator operator, Datum left, Datum right) ->
           atom(left) + " " + operator.symbol() + " " + atom(right);
       case Datum.Join(Datum left, Datum right) -> atom(left) + " ++ " + atom(right);
+      case Datum.Tuple(List<TuplePart> parts) ->
+          parts.stream()
+              .map(this::part)
+              .collect(Collectors.joining(", ", "(", parts.size() > 1 ? ")" : ",)"));
       case Datum.Choice(Condition condition, Datum then, Datum otherwise) ->
           "if " + text(condition) + " then " + atom(then) + " else " + atom(otherwise);
     };
+  }
+
+  /// With its type, unless it is a quoted text.
+  private String part(TuplePart part) {
+    String value = text(part.value());
+    boolean isQuoted = part.value() instanceof Datum.Constant && value.startsWith("\"");
+    return isQuoted && part.type() == TuplePart.Type.TEXT
+        ? value
+        : part.type().label() + "(" + value + ")";
   }
 
   /// One side of a comparison.
@@ -91,7 +104,9 @@ final class ProgramPrinter {
 
   /// In brackets, unless it is one word.
   private String atom(Datum datum) {
-    return datum instanceof Datum.Constant || datum instanceof Datum.Name
+    return datum instanceof Datum.Constant
+            || datum instanceof Datum.Name
+            || datum instanceof Datum.Tuple
         ? text(datum)
         : "(" + text(datum) + ")";
   }

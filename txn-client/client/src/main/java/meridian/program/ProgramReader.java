@@ -3,6 +3,7 @@ package meridian.program;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import meridian.model.Value;
 import meridian.program.Tokens.Kind;
 import meridian.program.Tokens.Token;
@@ -24,9 +25,15 @@ final class ProgramReader {
   static final int DEPTH_MAX = 50;
 
   private final Tokens tokens;
+  private final List<Parameter> parameters;
   private int depth;
 
-  ProgramReader(String text) {
+  /// How many tuples were read.
+  private int tuples;
+
+  /// @param parameters give their types to the tuple parts that name them
+  ProgramReader(String text, List<Parameter> parameters) {
+    this.parameters = parameters;
     this.tokens = new Tokens(text);
   }
 
@@ -255,9 +262,44 @@ final class ProgramReader {
     if (!token.text().equals("(")) {
       throw noDatum();
     }
-    Datum inner = datum();
+    Datum inner = tokens.isInTuple() ? tuple() : datum();
     tokens.expect(")");
     return inner;
+  }
+
+  private Datum tuple() {
+    List<TuplePart> parts = new ArrayList<>();
+    do {
+      parts.add(part());
+    } while (tokens.take(",") && !tokens.peek().is(")"));
+    tuples++;
+    return Syntax.tuple(parts.toArray());
+  }
+
+  private TuplePart part() {
+    Optional<TuplePart.Type> stated = TuplePart.Type.of(tokens.peek().text());
+    if (stated.isPresent() && tokens.isCall()) {
+      tokens.take();
+      return new TuplePart(stated.get(), factor());
+    }
+    Token first = tokens.peekInsideBrackets();
+    int tuplesBefore = tuples;
+    Datum value = datum();
+    if (tuples > tuplesBefore
+        && (value instanceof Datum.Constant || value instanceof Datum.Tuple)) {
+      throw tokens.wrong(first.at(), "tuples do not nest: list the parts in one tuple");
+    }
+    return switch (value) {
+      case Datum.Constant text when first.kind() == Kind.TEXT -> Syntax.textPart(text);
+      case Datum.Constant bytes when first.kind() == Kind.HEX -> Syntax.bytesPart(bytes);
+      case Datum.Name(String name) when name.equals("true") || name.equals("false") ->
+          Syntax.booleanPart(Syntax.text(name));
+      case Datum.Name(String name) when parameters.contains(Parameter.text(name)) ->
+          Syntax.textPart(value);
+      case Datum.Name(String name) when parameters.contains(Parameter.bytes(name)) ->
+          Syntax.bytesPart(value);
+      default -> TuplePart.computed(value);
+    };
   }
 
   private IllegalArgumentException noDatum() {

@@ -167,9 +167,37 @@ final class ProgramRun {
       case Datum.Arithmetic(Datum.Operator operator, Datum left, Datum right) ->
           number(calculate(operator, numberOf(value(left)), numberOf(value(right))));
       case Datum.Join(Datum left, Datum right) -> join(value(left), value(right));
+      case Datum.Tuple(List<TuplePart> parts) -> Optional.of(tuple(parts));
       case Datum.Choice(Condition condition, Datum then, Datum otherwise) ->
           value(holds(condition) ? then : otherwise);
     };
+  }
+
+  private Value tuple(List<TuplePart> parts) throws GiveUp {
+    List<Key> all = new ArrayList<>();
+    int bytes = 0;
+    for (TuplePart part : parts) {
+      Optional<Value> value = value(part.value());
+      // Checked before encoding too, so that a large value costs no work.
+      checkTupleSize(value.map(Value::size).orElse(0));
+      Optional<Key> encoded = part.type().encode(value);
+      if (encoded.isEmpty()) {
+        throw new GiveUp(
+            "a tuple part of type %s cannot be %s: correct the value, or state its type, as in text(...)"
+                .formatted(part.type().label(), value.map(v -> "'" + v + "'").orElse("nothing")));
+      }
+      all.add(encoded.get());
+      bytes += encoded.get().size();
+      checkTupleSize(bytes);
+    }
+    work(bytes);
+    return TuplePart.concatenate(all);
+  }
+
+  private static void checkTupleSize(int bytes) throws GiveUp {
+    if (bytes > Limits.KEY_BYTES_MAX) {
+      throw new GiveUp("a tuple has more than " + Limits.KEY_BYTES_MAX + " bytes: shorten it");
+    }
   }
 
   private Optional<Value> join(Optional<Value> left, Optional<Value> right) throws GiveUp {

@@ -1,7 +1,9 @@
 package meridian.program;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.Value;
 
@@ -34,6 +36,44 @@ public final class Syntax {
   /// The bytes of a key, to make another one of it.
   public static Datum key(Key key) {
     return value(Value.of(key.toByteArray()));
+  }
+
+  /// A tuple key whose parts may be computed: `tuple("job", get(next))`.
+  ///
+  /// @param parts each a constant as in [Key#tuple], a [TuplePart], or a computed [Datum]. A `join`
+  ///   is a text, and any other Datum is a number.
+  /// @throws IllegalArgumentException if one is anything else
+  public static Datum tuple(Object... parts) {
+    List<TuplePart> typed = Stream.of(parts).map(TuplePart::of).toList();
+    List<Key> encoded = new ArrayList<>();
+    for (TuplePart part : typed) {
+      Optional<Key> constant = part.constant();
+      if (constant.isEmpty()) {
+        return new Datum.Tuple(typed);
+      }
+      encoded.add(constant.get());
+    }
+    return value(TuplePart.concatenate(encoded)); // Every release can run a constant.
+  }
+
+  /// A tuple part that is a text.
+  public static TuplePart textPart(Datum value) {
+    return new TuplePart(TuplePart.Type.TEXT, value);
+  }
+
+  /// A tuple part that is a byte string.
+  public static TuplePart bytesPart(Datum value) {
+    return new TuplePart(TuplePart.Type.BYTES, value);
+  }
+
+  /// A tuple part that is a boolean, from the text `true` or `false`.
+  public static TuplePart booleanPart(Datum value) {
+    return new TuplePart(TuplePart.Type.BOOLEAN, value);
+  }
+
+  /// A tuple part that is a UUID, from its text.
+  public static TuplePart uuidPart(Datum value) {
+    return new TuplePart(TuplePart.Type.UUID, value);
   }
 
   /// No value: what a key holds that is not there.

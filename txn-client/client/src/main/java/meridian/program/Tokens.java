@@ -167,6 +167,34 @@ final class Tokens {
     return false;
   }
 
+  /// Whether the bracket that was just taken holds a comma, outside of inner ones.
+  boolean isInTuple() {
+    for (int at = next; at < tokens.size() && !tokens.get(at).is(")"); at = after(at)) {
+      if (tokens.get(at).is(",")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int after(int at) {
+    return (tokens.get(at).is("(") ? closing(at) : at) + 1;
+  }
+
+  /// The next token that is not an opening bracket.
+  Token peekInsideBrackets() {
+    int at = next;
+    while (tokens.get(at).is("(")) {
+      at++;
+    }
+    return tokens.get(at);
+  }
+
+  /// Whether an opening bracket follows the next token.
+  boolean isCall() {
+    return next + 1 < tokens.size() && tokens.get(next + 1).is("(");
+  }
+
   /// Whether the bracket after an opening one closes right before that one does.
   private boolean isClosedTogether(int outer) {
     int end = closing(outer + 1);

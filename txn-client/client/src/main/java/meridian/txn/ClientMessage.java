@@ -201,7 +201,14 @@ public sealed interface ClientMessage extends Message {
   /// Wants a procedure.
   ///
   /// @param version 0 for the newest
-  record FindProcedure(long id, String name, int version) implements OfProcedures {}
+  /// @param knowsTuples whether the client can read programs with computed tuples
+  record FindProcedure(long id, String name, int version, boolean knowsTuples)
+      implements OfProcedures {
+    /// Of a client of this release.
+    public FindProcedure(long id, String name, int version) {
+      this(id, name, version, true);
+    }
+  }
 
   /// Wants to know which procedures there are.
   record ListProcedures(long id) implements OfProcedures {}
@@ -232,6 +239,7 @@ public sealed interface ClientMessage extends Message {
   /// @param knowsProcedures whether it knows what concerns procedures
   /// @param knowsAccess whether it knows ChangeAccess
   /// @param knowsMetadata whether it backs up and restores metadata
+  /// @param knowsTuples whether it can read programs with computed tuples
   record Welcome(
       long id,
       Timestamp clock,
@@ -240,8 +248,31 @@ public sealed interface ClientMessage extends Message {
       boolean runsPrograms,
       boolean knowsProcedures,
       boolean knowsAccess,
-      boolean knowsMetadata)
+      boolean knowsMetadata,
+      boolean knowsTuples)
       implements Reply {
+    /// Of a coordinator that cannot read computed tuples.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures,
+        boolean knowsAccess,
+        boolean knowsMetadata) {
+      this(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          knowsProcedures,
+          knowsAccess,
+          knowsMetadata,
+          false);
+    }
+
     /// Of a coordinator that knows neither ChangeAccess nor metadata.
     public Welcome(
         long id,

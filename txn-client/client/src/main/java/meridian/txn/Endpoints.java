@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import meridian.model.Digest;
 import meridian.model.RegionId;
+import meridian.program.Program;
 
 /// The coordinators a session can turn to, the nearest first, and which of them seem to live.
 ///
@@ -42,6 +43,7 @@ final class Endpoints {
     private boolean knowsProcedures;
     private boolean knowsAccess;
     private boolean knowsMetadata;
+    private boolean knowsTuples;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -126,6 +128,7 @@ final class Endpoints {
     endpoint.knowsProcedures = welcome.knowsProcedures();
     endpoint.knowsAccess = welcome.knowsAccess();
     endpoint.knowsMetadata = welcome.knowsMetadata();
+    endpoint.knowsTuples = welcome.knowsTuples();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
@@ -215,7 +218,10 @@ final class Endpoints {
   /// Whether an endpoint knows such a request.
   boolean knows(int index, ClientMessage.Request request) {
     return switch (request) {
-      case ClientMessage.Execute execute -> endpoints.get(index).runsPrograms;
+      case ClientMessage.Execute execute ->
+          endpoints.get(index).runsPrograms && canRead(index, execute.call().program());
+      case ClientMessage.CreateProcedure create ->
+          endpoints.get(index).knowsProcedures && canRead(index, create.procedure().program());
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
       case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
       case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
@@ -225,6 +231,17 @@ final class Endpoints {
       case ClientMessage.Resolve resolve -> true;
       case ClientMessage.KeepSnapshot keep -> true;
     };
+  }
+
+  /// Whether the endpoint that would be asked now, if there is one, cannot read a program.
+  boolean cannotRead(Program program, long nowMicros) {
+    return program.computesTuples()
+        && choose(nowMicros).stream().anyMatch(index -> !canRead(index, program));
+  }
+
+  /// An earlier release closes the stream on an instruction that it does not know (rule Q16).
+  private boolean canRead(int index, Program program) {
+    return endpoints.get(index).knowsTuples || !program.computesTuples();
   }
 
   Optional<RegionId> region(int index) {

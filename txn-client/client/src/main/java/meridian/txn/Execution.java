@@ -62,6 +62,9 @@ final class Execution implements Underway {
           }
           if (!session.requests().endpoints().runPrograms(nowMicros())) {
             runHere();
+          } else if (session.requests().endpoints().cannotRead(call.program(), nowMicros())) {
+            String why = "the coordinator runs a release without computed tuples: upgrade it";
+            finish(new TxnEnd.Aborted(AbortReason.of(Kind.INVALID, why)));
           } else if (call.mayStray()) {
             scout();
           } else {

@@ -21,6 +21,7 @@ public final class StoredProcedures {
   private record Known(Procedure procedure, long askedMicros) {}
 
   private final Questions questions;
+  private final Questions questionsWithTuples;
   private final Requests requests;
 
   /// By what was asked for: a name, `@` and a version, 0 being the newest.
@@ -28,6 +29,7 @@ public final class StoredProcedures {
 
   StoredProcedures(Session session, Requests requests) {
     this.questions = new Questions(session, requests, "keeps no procedures");
+    this.questionsWithTuples = new Questions(session, requests, "has no computed tuples");
     this.requests = requests;
   }
 
@@ -54,7 +56,8 @@ public final class StoredProcedures {
 
   /// Has one kept. To do that again changes nothing.
   public void create(Procedure procedure, long timeoutMicros, Consumer<Answer<Procedure>> done) {
-    questions.ask(
+    Questions asking = procedure.program().computesTuples() ? questionsWithTuples : questions;
+    asking.ask(
         id -> new ClientMessage.CreateProcedure(id, procedure),
         timeoutMicros,
         new Asked<>(StoredProcedures::found, created -> known.clear(), done));

@@ -207,6 +207,7 @@ public final class ClientCodec {
     out.flag(6, welcome.knowsProcedures());
     out.flag(7, welcome.knowsAccess());
     out.flag(8, welcome.knowsMetadata());
+    out.flag(9, welcome.knowsTuples());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -218,7 +219,8 @@ public final class ClientCodec {
         in.flag(5),
         in.flag(6),
         in.flag(7),
-        in.flag(8));
+        in.flag(8),
+        in.flag(9));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -75,10 +75,11 @@ public final class ProcedureCodec {
     out.number(1, find.id());
     out.text(2, find.name());
     out.number(3, find.version());
+    out.flag(4, find.knowsTuples());
   }
 
   static FindProcedure find(WireReader in) throws BadMessage {
-    return new FindProcedure(in.number(1), in.text(2), in.smallNatural(3));
+    return new FindProcedure(in.number(1), in.text(2), in.smallNatural(3), in.flag(4));
   }
 
   static void list(WireWriter out, ListProcedures list) {

@@ -17,6 +17,7 @@ import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
 import meridian.program.Step;
+import meridian.program.TuplePart;
 
 /// The words of `program.proto`. One codec is for one thing: it counts how deep that is nested.
 public final class ProgramCodec {
@@ -24,6 +25,7 @@ public final class ProgramCodec {
   static final int DEPTH_MAX = 200;
 
   private static final Datum.Operator[] OPERATORS = Datum.Operator.values();
+  private static final TuplePart.Type[] PART_TYPES = TuplePart.Type.values();
 
   private int depth;
 
@@ -192,6 +194,8 @@ public final class ProgramCodec {
       case Datum.Join(Datum left, Datum right) ->
           out.message(6, List.of(left, right), this::twoData);
       case Datum.Choice choice -> out.message(7, choice, this::choice);
+      case Datum.Tuple(List<TuplePart> parts) ->
+          out.message(8, parts, (to, all) -> to.list(1, all, this::part));
     }
     depth--;
   }
@@ -218,10 +222,20 @@ public final class ProgramCodec {
           case 7 ->
               in.message(
                   7, body -> new Datum.Choice(condition(body, 1), datum(body, 2), datum(body, 3)));
+          case 8 -> in.message(8, body -> new Datum.Tuple(body.list(1, this::part)));
           default -> throw ModelCodec.unknownCase(in);
         };
     depth--;
     return datum;
+  }
+
+  private void part(WireWriter out, TuplePart part) {
+    out.choice(1, part.type());
+    out.message(2, part.value(), this::datum);
+  }
+
+  private TuplePart part(WireReader in) throws BadMessage {
+    return new TuplePart(in.choice(1, PART_TYPES), datum(in, 2));
   }
 
   private void twoData(WireWriter out, List<Datum> data) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,14 +21,17 @@ import meridian.client.fake.InMemoryTransport;
 import meridian.history.Recorder;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Outcome;
 import meridian.model.Value;
+import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Commit;
 import meridian.txn.ClientMessage.Execute;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -176,5 +180,42 @@ class DatabaseProgramTest {
     Result<Returned> result =
         database.with(Options.defaults().withAttemptsMax(1)).execute(TAKE, take(0));
     assertEquals(2, result.attempts());
+  }
+
+  @Test
+  void onlyANameThatTheProgramNeverReturnsIsAnError() {
+    Returned returned =
+        database
+            .execute(Program.parse("return absent = get \"a\"; if 1 = 2 { return left = 1 }"))
+            .value();
+    assertEquals(0, returned.number("absent"));
+    assertEquals(0, returned.number("left"));
+    assertEquals(
+        "the program never returns 'lefft'; it returns [absent, left]",
+        assertThrows(IllegalArgumentException.class, () -> returned.number("lefft")).getMessage());
+  }
+
+  /// Q16. The fake coordinator does not announce computed tuples.
+  @Test
+  void anEarlierCoordinatorIsSentNoComputedTuple() {
+    Procedure procedure = Procedure.parse("f() { put (\"job\", 1 + 1) 1 }");
+    for (Executable call :
+        List.<Executable>of(
+            () -> database.execute(procedure.program()),
+            () -> database.procedures().create(procedure))) {
+      String message = assertThrows(PermanentException.class, call).getMessage();
+      assertTrue(message.contains("computed tuples: upgrade"), message);
+    }
+  }
+
+  @Test
+  void takingNoRowsReturnsNone() {
+    database.execute(Program.parse("put (\"job\", 1) 1; put (\"job\", 2) 1"));
+    RangeScan jobs = database.scan(KeyRange.tuple("job"));
+    assertEquals(List.of(), jobs.take(0).reverse().list());
+    assertEquals(0, jobs.take(0).stream().count());
+    assertEquals(1, jobs.take(1).list().size());
+    assertEquals(2, jobs.limit(0).list().size());
+    assertThrows(IllegalArgumentException.class, () -> jobs.take(-1));
   }
 }

@@ -1,13 +1,17 @@
 package meridian.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -53,9 +57,9 @@ class KeyTest {
 
   @Test
   void whatIsNoTupleIsRefused() {
-    assertThrows(IllegalArgumentException.class, () -> Key.tuple("a\0b"));
+    assertThrows(IllegalArgumentException.class, () -> Key.tuple("a", null));
     assertThrows(IllegalArgumentException.class, () -> Key.tuple(1.5));
-    for (byte[] other : new byte[][] {{7}, {1, 'a'}, {2, 0, 0}}) {
+    for (byte[] other : new byte[][] {{7}, {1, 'a'}, {2, 0, 0}, {1, 0, -1}, {0x30, 1}}) {
       assertThrows(IllegalArgumentException.class, () -> Key.of(other).toTuple());
     }
     assertTrue(Key.EMPTY.toTuple().isEmpty());
@@ -82,5 +86,37 @@ class KeyTest {
       assertThrows(IllegalArgumentException.class, () -> Key.tuple(half));
       assertThrows(IllegalArgumentException.class, () -> Value.utf8(half));
     }
+  }
+
+  @Test
+  void everyTypeOfPartIsPrintedAndParsed() {
+    Key key = Key.tuple("a\0", -1, new byte[] {0, -1}, true, false, new UUID(1, 2));
+    String text = "(\"a\\x00\",-1,0x00ff,true,false,uuid(\"" + new UUID(1, 2) + "\"))";
+    assertEquals(text, key.toString());
+    assertEquals(Optional.of(key), TupleParser.parse(text));
+    assertThrows(IllegalArgumentException.class, () -> TupleParser.parse("(uuid('1-1-1-1-1'))"));
+    for (String plain : List.of("&", "0123456789abcdefg")) {
+      assertEquals(plain, Key.utf8(plain).toString());
+    }
+  }
+
+  @Test
+  void releasedTuplesKeepTheirBytes() {
+    assertEquals(
+        "01610002800000000000002a", HexFormat.of().formatHex(Key.tuple("a", 42).toByteArray()));
+  }
+
+  @Test
+  void aTupleRangeExcludesLongerStrings() {
+    assertTrue(KeyRange.tuple("a").contains(Key.tuple("a")));
+    assertTrue(KeyRange.tuple("a").contains(Key.tuple("a", new UUID(-1, -1))));
+    assertFalse(KeyRange.tuple("a").contains(Key.tuple("a\0b")));
+  }
+
+  @Test
+  void rangesAreDescribedAsComparisons() {
+    assertEquals("\"!\" <= key < \"i\"", KeyRange.of(Key.utf8("!"), Key.utf8("i")).describe());
+    assertEquals("key < (\"i\")", KeyRange.of(Key.EMPTY, Key.tuple("i")).describe());
+    assertEquals("0xff <= key", KeyRange.from(Key.of(new byte[] {-1})).describe());
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import meridian.model.Value;
 
 /// Random programs.
@@ -50,7 +51,7 @@ public final class Programs {
   }
 
   private static Datum datum(RandomGenerator random, int depth) {
-    return switch (random.nextInt(depth > 0 ? 9 : 4)) {
+    return switch (random.nextInt(depth > 0 ? 10 : 4)) {
       case 0 -> Syntax.number(random.nextInt(7) - 3);
       case 1 -> Syntax.text(KEYS[random.nextInt(KEYS.length)]);
       case 2 -> new Datum.Name(pick(random, NAMES));
@@ -65,11 +66,20 @@ public final class Programs {
               pick(random, List.of(Datum.Operator.values())),
               datum(random, depth - 1),
               datum(random, depth - 1));
-      case 7 -> datum(random, depth - 1).join(datum(random, depth - 1));
+      case 7 ->
+          Syntax.tuple(
+              Stream.generate(() -> part(random, depth - 1))
+                  .limit(1L + random.nextInt(3))
+                  .toArray());
+      case 8 -> datum(random, depth - 1).join(datum(random, depth - 1));
       default ->
           new Datum.Choice(
               condition(random, depth - 1), datum(random, depth - 1), datum(random, depth - 1));
     };
+  }
+
+  private static TuplePart part(RandomGenerator random, int depth) {
+    return new TuplePart(pick(random, List.of(TuplePart.Type.values())), datum(random, depth));
   }
 
   private static Condition condition(RandomGenerator random, int depth) {

@@ -176,7 +176,7 @@ final class Lexer {
     return Word.quoted(bytes.toByteArray());
   }
 
-  private static String readable(String written) {
+  static String readable(String written) {
     if (written.indexOf(LOST) >= 0) {
       throw ShellError.usage(
           "not UTF-8: "

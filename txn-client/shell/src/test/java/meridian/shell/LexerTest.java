@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
+import meridian.model.Key;
 import org.junit.jupiter.api.Test;
 
 class LexerTest {
@@ -77,5 +79,11 @@ class LexerTest {
     return Lexer.commands(text).stream()
         .map(command -> command.stream().map(Word::text).toList())
         .toList();
+  }
+
+  @Test
+  void aTupleTakesEveryTypeOfPart() {
+    Key key = Key.tuple("a\0", new byte[] {0}, true, new UUID(1, 2));
+    assertEquals(key, word(key.toString()).key());
   }
 }

@@ -5,13 +5,23 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Which names a program uses, and which it gives values to; wherever that happens.
-final class NamesUsed {
+/// The names and instructions that occur in a program, in any branch.
+final class ProgramSurvey {
   private final SortedSet<String> used = new TreeSet<>();
   private final SortedSet<String> given = new TreeSet<>();
+  private final SortedSet<String> returned = new TreeSet<>();
+  private boolean computesTuples;
 
-  NamesUsed(Program program) {
+  ProgramSurvey(Program program) {
     look(program.steps());
+  }
+
+  SortedSet<String> returned() {
+    return returned;
+  }
+
+  boolean computesTuples() {
+    return computesTuples;
   }
 
   /// Names that can have no value, whatever happens.
@@ -48,7 +58,10 @@ final class NamesUsed {
         look(condition);
         look(otherwise);
       }
-      case Step.Return(String name, Datum value) -> look(value);
+      case Step.Return(String name, Datum value) -> {
+        returned.add(name);
+        look(value);
+      }
     }
   }
 
@@ -81,6 +94,10 @@ final class NamesUsed {
       case Datum.Get(Datum key) -> look(key);
       case Datum.Arithmetic(Datum.Operator operator, Datum left, Datum right) -> look(left, right);
       case Datum.Join(Datum left, Datum right) -> look(left, right);
+      case Datum.Tuple(List<TuplePart> parts) -> {
+        computesTuples = true;
+        parts.forEach(part -> look(part.value()));
+      }
       case Datum.Choice(Condition condition, Datum then, Datum otherwise) -> {
         look(condition);
         look(then, otherwise);

@@ -1,0 +1,93 @@
+package meridian.program;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.TupleParser;
+import meridian.model.Value;
+
+/// One part of a [Datum.Tuple]. Values have no types, so the program states the type: the text
+/// `"42"` and the number 42 are the same value, but different parts.
+public record TuplePart(Type type, Datum value) {
+  /// How a value becomes a part.
+  public enum Type {
+    /// Decimal text; no value counts as 0.
+    NUMBER,
+    /// UTF-8.
+    TEXT,
+    /// Any value.
+    BYTES,
+    /// The text `true` or `false`.
+    BOOLEAN,
+    /// Text in the 36-character form.
+    UUID;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    static Optional<Type> of(String label) {
+      return Stream.of(values()).filter(type -> type.label().equals(label)).findFirst();
+    }
+
+    /// The tuple of this one part; empty if the value does not have this type.
+    Optional<Key> encode(Optional<Value> value) {
+      Optional<?> part =
+          switch (this) {
+            case NUMBER -> value.orElse(Value.number(0)).asNumber().stream().boxed().findFirst();
+            case TEXT -> value.filter(Parameter.Type.TEXT::holds).map(Value::toUtf8);
+            case BYTES -> value.map(Value::unsafeBytes);
+            case BOOLEAN ->
+                value
+                    .map(Value::toUtf8)
+                    .filter(text -> text.equals("true") || text.equals("false"))
+                    .map(Boolean::valueOf);
+            case UUID -> value.map(Value::toUtf8).flatMap(TupleParser::uuid);
+          };
+      return part.map(Key::tuple);
+    }
+  }
+
+  /// An argument of [Syntax#tuple].
+  static TuplePart of(Object part) {
+    return switch (part) {
+      case TuplePart typed -> typed;
+      case Datum.Constant constant ->
+          throw new IllegalArgumentException(
+              "a constant Datum has no type: pass the String, number or byte[] itself to tuple()");
+      case Datum computed -> computed(computed);
+      case String text -> new TuplePart(Type.TEXT, Syntax.text(text));
+      case Long number -> new TuplePart(Type.NUMBER, Syntax.number(number));
+      case Integer number -> of(number.longValue());
+      case byte[] bytes -> new TuplePart(Type.BYTES, Syntax.value(Value.of(bytes)));
+      case Boolean flag -> new TuplePart(Type.BOOLEAN, Syntax.text(flag.toString()));
+      case UUID id -> new TuplePart(Type.UUID, Syntax.text(id.toString()));
+      case null, default ->
+          throw new IllegalArgumentException(
+              "a tuple takes a Datum, a TuplePart or a part of Key.tuple, not " + part);
+    };
+  }
+
+  /// A part whose type the program does not state.
+  static TuplePart computed(Datum value) {
+    return new TuplePart(value instanceof Datum.Join ? Type.TEXT : Type.NUMBER, value);
+  }
+
+  /// Its bytes, if it is a valid constant.
+  Optional<Key> constant() {
+    return value instanceof Datum.Constant constant
+        ? type.encode(constant.value())
+        : Optional.empty();
+  }
+
+  /// The tuple of these encoded parts.
+  static Value concatenate(List<Key> parts) {
+    ByteBuffer out = ByteBuffer.allocate(parts.stream().mapToInt(Key::size).sum());
+    parts.forEach(part -> out.put(part.unsafeBytes()));
+    return Value.wrap(out.array());
+  }
+}
