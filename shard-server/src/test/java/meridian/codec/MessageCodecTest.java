@@ -142,7 +142,7 @@ class MessageCodecTest {
     var out = new WireWriter();
     out.message(39, "", (fields, nothing) -> {});
     assertRefused(out.toByteArray(), "unknown case 39");
-    assertRefused(new byte[0], "empty, where one of several cases is wanted");
+    assertRefused(new byte[0], "empty, but one of several cases is required");
   }
 
   @Test

@@ -99,11 +99,11 @@ class TlsConfigTest {
   @Test
   void whatCannotBeUsedIsNamed() throws Exception {
     refused("tls: certs/node7\n", "node1.yaml:4: tls:", "there is no file", "node7.crt");
-    refused("tls: certs/node2\n", "meridian:shop/node/oregon/2 is another node's");
-    refused("tls: certs/ana\n", "meridian:shop/client/ana is a client's");
+    refused("tls: certs/node2\n", "meridian:shop/node/oregon/2 belongs to another node");
+    refused("tls: certs/ana\n", "meridian:shop/client/ana is a client certificate");
     refused("tls: {ca: certs/ca.crt}\n", "requires its own certificate");
-    refused("tls: {ca: certs/ca.crt, cert: certs/node1.crt}\n", "name the key as well");
-    refused("tls: {crt: certs/ca.crt}\n", "want ca=FILE,cert=FILE,key=FILE");
+    refused("tls: {ca: certs/ca.crt, cert: certs/node1.crt}\n", "specify the key as well");
+    refused("tls: {crt: certs/ca.crt}\n", "expected ca=FILE,cert=FILE,key=FILE");
     refused(
         "tls: {ca: certs/ca.crt, cert: certs/node1.crt, key: certs/node2.key}\n",
         "node2.key is not the key of the certificate");

@@ -125,7 +125,7 @@ class ScarceDiskIT {
       Files.delete(disk.resolve("ballast"));
       Look.await("it leads again", this::leads);
       putInEveryShard();
-      assertTrue(processes.said("n3").contains("its disk has room again"));
+      assertTrue(processes.said("n3").contains("its disk has free space again"));
     } finally {
       processes.close();
       run("umount", disk.toString());

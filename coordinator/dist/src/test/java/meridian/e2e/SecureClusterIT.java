@@ -107,7 +107,7 @@ class SecureClusterIT {
     assertTrue(nodes.contains(runner.onFreePorts("127.0.0.1:7101")), nodes);
     // On a busy machine, a short timeout expires before the server has refused the connection.
     String shell = "./meridian shell --connect 127.0.0.1:7101 --timeout ";
-    String hint = "it may want TLS";
+    String hint = "it may require TLS";
     var quick = runner.attempt(shell + 1, "get alice");
     var plain = quick.err().contains(hint) ? quick : runner.attempt(shell + 15, "get alice");
     assertEquals(UNAVAILABLE, plain.exitCode(), plain::err);

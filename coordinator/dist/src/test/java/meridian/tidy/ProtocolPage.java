@@ -155,7 +155,7 @@ final class ProtocolPage {
   /// The same by the source of a family of messages.
   static SortedMap<String, Boolean> messages(String family, String source) {
     SortedMap<String, Boolean> messages = new TreeMap<>();
-    Pattern.compile("record (\\w+)\\([^{]*?\\)\\s+implements (?:" + family + "|ToHeir)\\b")
+    Pattern.compile("record (\\w+)\\([^{]*?\\)\\s+implements (?:" + family + "|ToTarget)\\b")
         .matcher(source)
         .results()
         .forEach(message -> messages.put(message.group(1), false));

@@ -242,7 +242,7 @@ public final class NodeServer {
         request -> {
           refusals.refused(
               request.remoteAddress().host(),
-              "it does not speak HTTP/2; it may want TLS, and this side has no certificates");
+              "it does not speak HTTP/2; it may require TLS, and this side has no certificates");
           HttpServerRequest.DEFAULT_INVALID_REQUEST_HANDLER.handle(request);
         });
   }

@@ -106,19 +106,19 @@ class TlsTest {
 
   @Test
   void aClientsCertificateIsNoNodes() throws Exception {
-    String why = "meridian:shop/client/ana is a client's, and a node's is needed";
+    String why = "meridian:shop/client/ana is a client certificate, but a node certificate is required";
     refused(files("shop/ana"), why, why);
   }
 
   @Test
   void aNodeOfAnotherRegionIsRefused() throws Exception {
-    String why = "meridian:shop/node/region-n1/2 is for another region than region-n2";
+    String why = "meridian:shop/node/region-n1/2 is not valid for region region-n2";
     refused(files("shop/other-region"), why, why);
   }
 
   @Test
   void anotherNodesCertificateIsRefused() throws Exception {
-    String why = "meridian:shop/node/region-n2/3 is another node's";
+    String why = "meridian:shop/node/region-n2/3 belongs to another node";
     refused(files("shop/other-number"), why, why);
   }
 
@@ -130,20 +130,20 @@ class TlsTest {
             folder.resolve("week/b.crt"),
             folder.resolve("week/b.key")),
         "O=week, which is not trusted here",
-        "it does not accept this side's certificate, CN=b,O=week");
+        "the peer does not accept this side's certificate, CN=b,O=week");
   }
 
   @Test
   void whoeverDialsRefusesAnotherAuthorityToo() throws Exception {
     refused(
         files("week/b"),
-        "it does not accept this side's certificate, CN=a,O=shop",
+        "the peer does not accept this side's certificate, CN=a,O=shop",
         "O=shop, which is not trusted here");
   }
 
   @Test
   void plainTextAndTlsDoNotMeet() throws Exception {
-    refused(TlsFiles.NONE, "it speaks plain text, and this side TLS", "it may want TLS");
+    refused(TlsFiles.NONE, "the peer uses plain text, but this side uses TLS", "it may require TLS");
   }
 
   @Test
@@ -151,8 +151,8 @@ class TlsTest {
     var a = start(A, TlsFiles.NONE);
     var b = start(B, files("shop/b"));
     b.join(new Cluster(List.of(Nodes.member(a)))).await(10, TimeUnit.SECONDS);
-    said.await("it may want TLS");
-    Nodes.await(() -> b.peers().get(A).trouble().contains("it speaks plain text"));
+    said.await("it may require TLS");
+    Nodes.await(() -> b.peers().get(A).trouble().contains("the peer uses plain text"));
   }
 
   @Test
@@ -185,11 +185,11 @@ class TlsTest {
   void aClientIsToldWhatIsWrong() throws Exception {
     String address = "127.0.0.1:" + start(A, files("shop/a")).port();
     String ca = folder.resolve("shop/ca.crt").toString();
-    clientHears(address, "it may want TLS");
-    clientHears(address + "?ca=" + ca, "it wants a certificate from this side");
+    clientHears(address, "it may require TLS");
+    clientHears(address + "?ca=" + ca, "the peer requires a certificate from this side");
     clientHears(
         address + "?ca=" + folder.resolve("week/ca.crt"), "O=shop, which is not trusted here");
-    clientHears("localhost" + address.substring(9) + "?ca=" + ca, "it wants a certificate");
+    clientHears("localhost" + address.substring(9) + "?ca=" + ca, "the peer requires a certificate");
   }
 
   private static void clientHears(String uri, String reason) {

@@ -153,7 +153,7 @@ class WithdrawnTrustTest {
     rotation.begin(DAY);
     rotation.renew(name -> {});
     rotation.finish();
-    bothConnectionsEnd("is from CN=authority");
+    bothConnectionsEnd("was issued by CN=authority");
   }
 
   @Test

@@ -312,7 +312,7 @@ class AccessTest {
     admin("root", "user add fay --no-password --role typo").refused("there is no role typo");
     admin("root", "role add r --read 0xabc").refused("two hexadecimal digits");
     admin("root", "role add r --read " + "k".repeat(4097)).refused("4097 bytes");
-    admin("root", "role add a/b").refused("'a/b' cannot be a name");
+    admin("root", "role add a/b").refused("'a/b' is not a valid name");
     admin("root", "token add root --for 367d").refused("366d");
     assertEquals(before, node.directory().store().users());
   }

@@ -194,7 +194,7 @@ class HealthTest {
     for (BindException refusal : List.of(ofNode, ofHealth)) {
       String message = String.valueOf(refusal.getMessage());
       assertTrue(message.startsWith("cannot listen on " + taken + " ("), message);
-      assertTrue(message.contains("Address already in use): stop what has the port"), message);
+      assertTrue(message.contains("Address already in use): stop the process"), message);
       assertEquals(message.indexOf(taken.toString()), message.lastIndexOf(taken.toString()));
     }
   }

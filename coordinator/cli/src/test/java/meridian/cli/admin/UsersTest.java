@@ -317,7 +317,7 @@ class UsersTest {
     await(() -> node.directory().logins().isStale());
     HttpResponse<String> answer = ask(Optional.of(ROOT), "GET", "/users", new JsonObject());
     assertEquals(503, answer.statusCode());
-    assertTrue(answer.body().contains("not heard lately"), answer::body);
+    assertTrue(answer.body().contains("users is stale"), answer::body);
     assertTrue(!RecordJson.write(HealthRoutes.report(node)).getBoolean("fit"));
     node.server().driver().resume();
     await(() -> !node.directory().logins().isStale());
