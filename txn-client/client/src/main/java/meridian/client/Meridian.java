@@ -2,16 +2,18 @@ package meridian.client;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import meridian.history.Recorder;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
 
-/// Where to begin: connects to a store.
+/// The entry point: connects to a store.
 public final class Meridian {
   private Meridian() {}
 
@@ -22,7 +24,7 @@ public final class Meridian {
     return connect(uri, Options.defaults());
   }
 
-  /// Connects to the first coordinator that answers. The others are turned to when it does not.
+  /// Connects to the first coordinator that answers. The others are used for failover.
   ///
   /// @param uri `meridian://host:port,host:port`, the nearest coordinator first; for TLS with
   ///   `?ca=FILE&cert=FILE&key=FILE` after them, which win over those in the options; for a cluster
@@ -34,15 +36,23 @@ public final class Meridian {
   ///   interrupted
   public static Database connect(String uri, Options options) {
     Address address = Address.parse(uri, options.tls());
-    return connect(
-        new GrpcTransport(address.endpoints(), options.region(), address.tls(), address.login()),
-        options);
+    var observer = ConnectionObservers.find(address.endpoints(), options);
+    var transport =
+        new GrpcTransport(address.endpoints(), options.region(), address.tls(), address.login());
+    Optional<Recorder> recorder = observer.map(one -> one.recorder(options)).or(options::recorder);
+    Database database = database(start(transport, options), options, recorder);
+    observer.ifPresent(one -> one.connected(database));
+    return database;
   }
 
   /// Connects over another transport.
   ///
   /// @throws RetriableException if no coordinator answers in time
   public static Database connect(Transport transport, Options options) {
+    return over(start(transport, options), options);
+  }
+
+  private static StreamHost start(Transport transport, Options options) {
     var chance = new SecureRandom();
     long incarnation = chance.nextLong();
     while (Long.compareUnsigned(incarnation, NodeId.SERVER_MAX) <= 0) {
@@ -53,14 +63,18 @@ public final class Meridian {
         new StreamHost(new Session(config, incarnation, new Random(chance.nextLong())), transport);
     host.start(incarnation);
     awaitConnection(host, options.connectTimeout());
-    return over(host, options);
+    return host;
   }
 
-  /// The library over a session that somebody else runs, such as the simulator.
+  /// A database over a session that the caller hosts, as the simulator does.
   public static Database over(SessionHost host, Options options) {
+    return database(host, options, options.recorder());
+  }
+
+  private static Database database(SessionHost host, Options options, Optional<Recorder> recorder) {
     var driver = new Driver(host);
     return new Database(
-        driver, driver.tell(Session::memory), options, options.recorder().map(Recording::new));
+        driver, driver.tell(Session::memory), options, recorder.map(Recording::new));
   }
 
   private static void awaitConnection(StreamHost host, Duration timeout) {

@@ -1,24 +1,31 @@
 package meridian.history;
 
-import java.io.BufferedWriter;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /// Appends events to a file as they end. For any number of threads at once; each line is whole, and
 /// is with the operating system before `record` returns, so that a killed process loses none.
 public final class Recorder implements AutoCloseable {
-  private final ReentrantLock lock = new ReentrantLock();
-  private final BufferedWriter out;
-  private int sessions;
+  private final IntSupplier sessions;
+  private final Consumer<Event> sink;
+  private final Closeable resource;
 
-  private Recorder(BufferedWriter out, int sessions) {
-    this.out = out;
+  private Recorder(IntSupplier sessions, Consumer<Event> sink, Closeable resource) {
     this.sessions = sessions;
+    this.sink = sink;
+    this.resource = resource;
+  }
+
+  /// Passes events to a consumer instead of a file. Both arguments must be thread-safe.
+  ///
+  /// @param sessions supplies unique session numbers
+  public static Recorder forwarding(IntSupplier sessions, Consumer<Event> sink) {
+    return new Recorder(sessions, sink, () -> {});
   }
 
   /// Appends to a file, which is made if it is not there.
@@ -33,10 +40,8 @@ public final class Recorder implements AutoCloseable {
   /// @param firstSession above all that the other processes use
   public static Recorder to(Path file, int firstSession) {
     try {
-      var out =
-          Files.newBufferedWriter(
-              file, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-      return new Recorder(out, firstSession);
+      var out = new HistoryFile(file);
+      return new Recorder(new AtomicInteger(firstSession)::getAndIncrement, out::append, out);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot record to " + file + ": " + e.getMessage(), e);
     }
@@ -44,12 +49,7 @@ public final class Recorder implements AutoCloseable {
 
   /// A number that no other session of this recorder has.
   public int newSession() {
-    lock.lock();
-    try {
-      return sessions++;
-    } finally {
-      lock.unlock();
-    }
+    return sessions.getAsInt();
   }
 
   /// Writes an event down. Those of one session must come in its order.
@@ -57,17 +57,7 @@ public final class Recorder implements AutoCloseable {
   /// @throws UncheckedIOException if it cannot be written: what follows would be a history with
   ///   holes
   public void record(Event event) {
-    String line = event.toJson();
-    lock.lock();
-    try {
-      out.write(line);
-      out.write('\n');
-      out.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot record: " + e.getMessage(), e);
-    } finally {
-      lock.unlock();
-    }
+    sink.accept(event);
   }
 
   /// What times in events are of: this machine's monotonic clock, in microseconds.
@@ -77,13 +67,10 @@ public final class Recorder implements AutoCloseable {
 
   @Override
   public void close() {
-    lock.lock();
     try {
-      out.close();
+      resource.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } finally {
-      lock.unlock();
     }
   }
 }

@@ -29,6 +29,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private final DevCluster cluster;
   private final ConcurrentLinkedQueue<String> failures;
+  private int failuresRepaired;
 
   private LocalCluster(DevCluster cluster, ConcurrentLinkedQueue<String> failures) {
     this.cluster = cluster;
@@ -78,6 +79,29 @@ public final class LocalCluster implements AutoCloseable {
   /// To kill and restart nodes, to cut them off, and to make their clocks wrong.
   public DevCluster control() {
     return cluster;
+  }
+
+  /// Reverts partitions, delays, pauses and clock offsets, restarts the nodes that are down, and
+  /// waits until every shard has a leader.
+  ///
+  /// @throws IOException if a node does not start, or a shard elects no leader
+  public void repair() throws IOException, InterruptedException {
+    cluster.wan().heal();
+    cluster.wan().clearDelays();
+    nodes().forEach(node -> cluster.setClockOffset(node, 0));
+    if (failures.size() > failuresRepaired) {
+      // A node that has stopped itself still counts as running, and its failure does not name it.
+      nodes().forEach(cluster::kill);
+      failuresRepaired = failures.size();
+    }
+    cluster.nodes().forEach(node -> node.server().driver().resume());
+    for (NodeId node : nodes()) {
+      cluster.restart(node);
+    }
+    List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS_MAX);
+    if (!without.isEmpty()) {
+      throw new IOException("no leader for " + without + " after repairing the cluster");
+    }
   }
 
   /// The ids of all nodes, those that are down too.

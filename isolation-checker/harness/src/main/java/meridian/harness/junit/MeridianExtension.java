@@ -20,14 +20,25 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   private static final Namespace OURS = Namespace.create(MeridianExtension.class);
 
   @Override
-  public void beforeEach(ExtensionContext context) throws IOException {
+  public void beforeEach(ExtensionContext context) throws IOException, InterruptedException {
     Shared shared = shared(context);
-    context.getStore(OURS).put(Recorded.class, new Recorded(shared, test(context)));
-    shared.empty();
+    shared.cluster().repair();
+    var recorded = new Recorded(shared, test(context), why -> reportNotChecked(context, why));
+    context.getStore(OURS).put(Recorded.class, recorded);
+  }
+
+  /// Also logs the reason, because build tools do not show report entries by default.
+  private static void reportNotChecked(ExtensionContext context, String why) {
+    context.publishReportEntry("meridian.not-checked", why);
+    System.getLogger(MeridianTest.class.getName())
+        .log(System.Logger.Level.WARNING, test(context) + ": not checked: " + why);
   }
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
+    if (context.getStore(OURS).get(Recorded.class) == null) {
+      return; // the setup failed, and JUnit reports why
+    }
     boolean hasFailed = context.getExecutionException().isPresent();
     MeridianTest settings = settings(context);
     // Whether each got what it asked for is always found out.
@@ -40,8 +51,8 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
     // A constructor is called before there is a test to record.
-    return context.getTestMethod().isPresent()
-        && (type == Database.class || type == LocalCluster.class);
+    return type == LocalCluster.class
+        || (type == Database.class && context.getTestMethod().isPresent());
   }
 
   @Override
@@ -58,8 +69,20 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   }
 
   private static MeridianTest settings(ExtensionContext context) {
-    return AnnotationSupport.findAnnotation(context.getRequiredTestClass(), MeridianTest.class)
-        .orElseThrow(() -> new IllegalStateException("the class has no @MeridianTest"));
+    return AnnotationSupport.findAnnotation(annotated(context).getTestClass(), MeridianTest.class)
+        .orElseThrow();
+  }
+
+  /// The context of the innermost class that has the annotation.
+  private static ExtensionContext annotated(ExtensionContext context) {
+    if (context.getTestMethod().isEmpty()
+        && AnnotationSupport.isAnnotated(context.getTestClass(), MeridianTest.class)) {
+      return context;
+    }
+    return annotated(
+        context
+            .getParent()
+            .orElseThrow(() -> new IllegalStateException("the class has no @MeridianTest")));
   }
 
   /// The recording of this test.
@@ -68,12 +91,12 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
         .orElseThrow(() -> new IllegalStateException("a Database is for test methods only"));
   }
 
-  /// The cluster of the class, which is started when first asked for, and closed with the class.
+  /// The cluster, which starts on first use and is closed with the context that owns it.
   private static Shared shared(ExtensionContext context) {
-    ExtensionContext ofClass = context.getParent().orElse(context);
-    int nodes = settings(context).nodes();
-    return ofClass
-        .getStore(OURS)
-        .computeIfAbsent(Shared.class, key -> Shared.start(nodes), Shared.class);
+    MeridianTest settings = settings(context);
+    ExtensionContext owner = settings.sharedCluster() ? context.getRoot() : annotated(context);
+    return owner
+        .getStore(OURS.append(settings.sharedCluster()))
+        .computeIfAbsent(settings.nodes(), Shared::start, Shared.class);
   }
 }

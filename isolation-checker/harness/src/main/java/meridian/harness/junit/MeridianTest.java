@@ -10,7 +10,7 @@ import meridian.checker.Level;
 import meridian.checker.Options;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// The tests of a class get a cluster, and what they do to it is checked.
+/// Starts a cluster for a test class and checks the history of each test.
 ///
 /// ```java
 /// @MeridianTest
@@ -22,12 +22,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// }
 /// ```
 ///
-/// The cluster runs in this process and is shared by the tests of the class; each begins with an
-/// empty store. A test may ask for any number of parameters of type [meridian.client.Database],
-/// each a connection of its own, whose transactions are written down; and for the
-/// [meridian.harness.cluster.LocalCluster], to break it. After the test its history must satisfy a
-/// level: where it does not the test fails, and where nobody can tell it is reported as aborted,
-/// never as passed. A test during which a node stops by itself fails, too.
+/// The cluster runs in this process and is shared by the class and its `@Nested` classes. Before
+/// each test, faults are repaired and all keys and procedures are removed. Each parameter of type
+/// [meridian.client.Database] is a separate connection. A [meridian.harness.cluster.LocalCluster]
+/// parameter provides the endpoints and injects faults. Connections that the application opens to
+/// these endpoints in this JVM are recorded too.
+///
+/// A test fails if its history violates the expected level or a node stops unexpectedly. It is
+/// aborted if the verdict is unknown. If nothing was recorded, or keys have unrecorded writers, a
+/// warning and the report entry `meridian.not-checked` say so.
 @Documented
 @Inherited
 @Target(ElementType.TYPE)
@@ -37,13 +40,17 @@ public @interface MeridianTest {
   /// The level that each test's history must satisfy.
   Level expect() default Level.STRICT_SERIALIZABLE;
 
-  /// Whether each transaction and read must only have got the level that it asked for, in place of
-  /// `expect`: for applications that read snapshots, or whatever is near.
+  /// Whether to check each transaction at the level that it requested, instead of `expect`. Use it
+  /// for applications that read snapshots or the nearest replica.
   boolean expectAsked() default false;
 
-  /// How many nodes the cluster has.
+  /// The number of nodes.
   int nodes() default 3;
 
-  /// How many conflicts the checker may meet before nobody can tell.
+  /// Whether to use one cluster for all classes that set this and have the same `nodes`. Use it
+  /// when connections outlive a class, as in a cached Spring context. Do not run them in parallel.
+  boolean sharedCluster() default false;
+
+  /// The number of search conflicts after which the checker's verdict is unknown.
   long budget() default Options.DEFAULT_BUDGET;
 }

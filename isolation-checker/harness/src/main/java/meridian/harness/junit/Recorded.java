@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.checker.Checker;
 import meridian.checker.Level;
 import meridian.checker.Report;
@@ -15,33 +16,57 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.history.Recorder;
+import meridian.model.Timestamp;
+import meridian.sql.catalog.Catalog;
 import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
 
 /// What one test does, written down.
 final class Recorded {
+  private static final int KEYS_SHOWN = 5;
+
   private final Shared shared;
   private final Path folder;
   private final Path history;
-  private final Recorder recorder;
+  private final TestHistory events;
+  private final Consumer<String> notChecked;
+  private final Timestamp emptied;
+  private final long emptiedMicros;
+  private final long startMicros;
   private final List<Database> connections = new ArrayList<>();
 
   /// How many nodes had stopped by themselves before.
   private final int failuresBefore;
 
-  /// @param shared emptied before anybody connects
-  Recorded(Shared shared, String test) throws IOException {
+  /// Empties the store and starts recording.
+  ///
+  /// @param notChecked receives the reason if the test, or part of it, cannot be checked
+  Recorded(Shared shared, String test, Consumer<String> notChecked) throws IOException {
     this.shared = shared;
+    this.notChecked = notChecked;
+    this.failuresBefore = shared.cluster().failures().size();
+    this.events = shared.application().startRecording();
+    Optional<Catalog> catalog = shared.nextCatalog();
+    shared.empty();
+    this.emptied = shared.cleaner().seen();
+    this.emptiedMicros = Recorder.nowMicros();
     this.folder = Files.createTempDirectory("meridian-history-");
     this.history = folder.resolve(test + ".jsonl");
-    this.recorder = Recorder.to(history);
-    this.failuresBefore = shared.cluster().failures().size();
+    catalog.ifPresent(
+        next ->
+            connect()
+                .transact(
+                    tx -> {
+                      next.write(tx, Catalog.EMPTY);
+                    }));
+    this.startMicros = Recorder.nowMicros();
   }
 
   /// A connection more.
   Database connect() {
     Database database =
-        Meridian.connect(shared.cluster().endpoints(), Options.defaults().withRecorder(recorder));
+        Meridian.connect(
+            shared.cluster().endpoints(), Options.defaults().withRecorder(events.recorder()));
     connections.add(database);
     // Else a snapshot would be of a second ago, and show what the test before has left.
     database.saw(shared.cleaner().seen());
@@ -55,10 +80,24 @@ final class Recorded {
   /// @param hasFailed whether the test has failed for a reason of its own
   void end(meridian.checker.Options expected, boolean hasFailed) throws IOException {
     connections.forEach(Database::close);
-    recorder.close();
+    shared.application().stopRecording();
+    TestHistory.Checkable checkable = events.checkable(emptiedMicros, emptied);
+    try (Recorder file = Recorder.to(history)) {
+      checkable.events().forEach(file::record);
+    }
     requireThatNodesWentOn();
-    if (Files.size(history) > 0) {
-      judge(expected);
+    var excluded = checkable.excludedKeys();
+    if (!excluded.isEmpty()) {
+      notChecked.accept(
+          "unrecorded writers exist (another process, or a transaction that overlapped the start"
+              + " or end of the test); %d key(s) were left out of the check, including %s"
+                  .formatted(excluded.size(), excluded.stream().limit(KEYS_SHOWN).toList()));
+    }
+    if (checkable.events().stream()
+        .anyMatch(event -> event.invokeMicros() >= startMicros && !event.ops().isEmpty())) {
+      judge(expected, checkable.hasWeakRequests());
+    } else if (excluded.isEmpty()) {
+      notChecked.accept("no read or write was recorded");
     }
     if (!hasFailed) {
       Shared.delete(folder);
@@ -74,7 +113,7 @@ final class Recorded {
     }
   }
 
-  private void judge(meridian.checker.Options how) throws IOException {
+  private void judge(meridian.checker.Options how, boolean hasWeakRequests) throws IOException {
     Report report = Checker.check(Recording.read(history).history(), how);
     Optional<Level> expected = how.levels().stream().findFirst();
     String wanted = expected.map(Level::label).orElse("what each transaction asked for");
@@ -85,28 +124,37 @@ final class Recorded {
             .orElse(new Verdict.Unknown("no transaction committed"));
     switch (verdict) {
       case Verdict.Holds holds -> {}
+      case Verdict.Violated _ when hasWeakRequests && holdsAsRequested(report) ->
+          notChecked.accept(
+              "the application's connections requested weaker levels, so "
+                  + wanted
+                  + " was not enforced; every transaction got the level that it requested");
       case Verdict.Violated violated ->
           throw new AssertionFailedError(
-              "what this test did is not %s: %s%n%s(%s)"
+              "the history of this test is not %s: %s%n%s%s%n(%s)"
                   .formatted(
                       wanted,
                       expected.map(report::explain).orElseGet(report::explainAsked),
                       expected.isPresent() ? hint(report) : "",
+                      "Unrecorded writers, such as other processes, can also cause this.",
                       whereItIs()));
       case Verdict.Unknown unknown ->
           throw new TestAbortedException(
-              "whether what this test did is %s is unknown: %s (%s)"
+              "whether the history of this test is %s is unknown: %s (%s)"
                   .formatted(wanted, unknown.reason(), whereItIs()));
     }
   }
 
   /// An application may read the past, or what is near, and mean it.
   private static String hint(Report report) {
-    boolean areContent = report.asked().filter(Verdict.Holds.class::isInstance).isPresent();
-    return areContent
-        ? "Each transaction and read got the level that it asked for. If that is meant to do, say"
+    return holdsAsRequested(report)
+        ? "Each transaction and read got the level that it asked for. If that is sufficient, use"
             + " @MeridianTest(expectAsked = true).%n".formatted()
         : "";
+  }
+
+  private static boolean holdsAsRequested(Report report) {
+    return report.asked().filter(Verdict.Holds.class::isInstance).isPresent();
   }
 
   private String whereItIs() {

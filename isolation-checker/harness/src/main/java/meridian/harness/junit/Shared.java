@@ -6,25 +6,38 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.client.Batch;
+import meridian.client.ConnectionObservers;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.ReadOptions;
 import meridian.harness.cluster.LocalCluster;
 import meridian.model.KeyRange;
+import meridian.sql.catalog.Catalog;
 import meridian.txn.Entry;
 
 /// The cluster of a test class, with its files in a folder that is gone afterwards.
 ///
 /// @param cleaner what empties the store, unrecorded
-record Shared(LocalCluster cluster, Database cleaner, Path folder) implements AutoCloseable {
+record Shared(
+    LocalCluster cluster, Database cleaner, ApplicationConnections application, Path folder)
+    implements AutoCloseable {
   private static final int ROWS = 500;
 
   static Shared start(int nodes) {
     try {
       Path folder = Files.createTempDirectory("meridian-test-");
       LocalCluster cluster = LocalCluster.start(folder, nodes);
-      return new Shared(cluster, Meridian.connect(cluster.endpoints()), folder);
+      Database cleaner = Meridian.connect(cluster.endpoints());
+      var application = new ApplicationConnections(cluster.endpoints());
+      ConnectionObservers.add(application);
+      return new Shared(cluster, cleaner, application, folder);
+    } catch (RuntimeException | LinkageError failure) {
+      JvmOptions.requireAll(failure);
+      throw failure;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException interrupted) {
@@ -33,19 +46,37 @@ record Shared(LocalCluster cluster, Database cleaner, Path folder) implements Au
     }
   }
 
-  /// Takes away all that earlier tests have left.
+  /// The empty SQL catalog that the next test needs, if a JDBC connection may have survived. Such a
+  /// connection caches definitions by version and number, so neither may start again from zero.
+  Optional<Catalog> nextCatalog() {
+    if (!application.anyOpen()) {
+      return Optional.empty();
+    }
+    return Optional.of(cleaner.read(ReadOptions.STRICT, Catalog::read))
+        .filter(last -> last.version() > 0)
+        .map(last -> new Catalog(last.version() + 1, last.numberLast(), new TreeMap<>()));
+  }
+
+  /// Removes the keys and procedures of earlier tests.
   void empty() {
     List<Entry> rows = cleaner.scan(KeyRange.ALL).limit(ROWS).list();
     while (!rows.isEmpty()) {
       Batch batch = new Batch();
       rows.forEach(row -> batch.delete(row.key()));
       cleaner.batch(batch);
-      rows = cleaner.scan(KeyRange.ALL).limit(ROWS).list();
+      // A single pass ends even if the application keeps rewriting its keys.
+      var rest = new KeyRange(rows.getLast().key().next(), Optional.empty());
+      rows = rows.size() < ROWS ? List.of() : cleaner.scan(rest).limit(ROWS).list();
     }
+    cleaner.procedures().list().stream()
+        .map(procedure -> procedure.name())
+        .distinct()
+        .forEach(cleaner.procedures()::remove);
   }
 
   @Override
   public void close() throws IOException {
+    ConnectionObservers.remove(application);
     cleaner.close();
     cluster.close();
     delete(folder);

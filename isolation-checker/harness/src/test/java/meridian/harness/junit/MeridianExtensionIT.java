@@ -154,7 +154,7 @@ class MeridianExtensionIT {
   }
 
   /// The file that a failure names.
-  private static Path history(String why) {
+  static Path history(String why) {
     return Path.of(why.replaceAll("(?s).* (/\\S+\\.jsonl).*", "$1"));
   }
 

@@ -1,0 +1,131 @@
+package meridian.harness.junit;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntSupplier;
+import meridian.checker.Level;
+import meridian.history.Event;
+import meridian.history.Op;
+import meridian.history.Recorder;
+import meridian.model.Timestamp;
+
+/// Collects the events of one test, and selects the part of them that can be checked.
+final class TestHistory {
+  private final Queue<Attempt> attempts = new ConcurrentLinkedQueue<>();
+  private final Recorder recorder;
+
+  /// The part of a history that can be checked.
+  ///
+  /// @param excludedKeys keys with unrecorded writers; `events` has no operation on them
+  /// @param hasWeakRequests whether an application's connection requested less than strict
+  ///   serializability
+  record Checkable(List<Event> events, SortedSet<String> excludedKeys, boolean hasWeakRequests) {}
+
+  private record Attempt(Event event, boolean isFromApplication) {
+    boolean isWeakRequest() {
+      return isFromApplication && !event.level().equals(Level.STRICT_SERIALIZABLE.label());
+    }
+  }
+
+  private record Version(String key, Timestamp ts) {}
+
+  TestHistory(IntSupplier sessions) {
+    recorder = Recorder.forwarding(sessions, event -> attempts.add(new Attempt(event, false)));
+  }
+
+  /// The recorder for the test's `Database` parameters.
+  Recorder recorder() {
+    return recorder;
+  }
+
+  void addFromApplication(Event event) {
+    attempts.add(new Attempt(event, true));
+  }
+
+  /// @param startMicros when the store had been emptied, by the recorder's clock
+  /// @param emptied the same as a timestamp of the store
+  Checkable checkable(long startMicros, Timestamp emptied) {
+    SortedSet<String> excluded = new TreeSet<>();
+    List<Attempt> during = new ArrayList<>();
+    for (Attempt attempt : List.copyOf(attempts)) {
+      Event event = attempt.event();
+      if (event.invokeMicros() >= startMicros) {
+        during.add(attempt);
+      } else if (event.outcome() != Event.Outcome.ABORTED) {
+        // Emptying the store may or may not have removed these writes.
+        event.ops().stream().filter(Op::isUpdate).forEach(op -> excluded.add(op.key()));
+      }
+    }
+    excluded.addAll(keysWithUnrecordedWriters(during, emptied));
+    List<Event> events = new ArrayList<>();
+    for (Attempt attempt : during) {
+      List<Op> ops =
+          attempt.event().ops().stream()
+              .filter(op -> !excluded.contains(op.key()))
+              .filter(op -> !(attempt.isWeakRequest() && readsEarlierTest(op, emptied)))
+              .toList();
+      events.add(copy(attempt.event(), attempt.event().session(), ops));
+    }
+    return new Checkable(events, excluded, during.stream().anyMatch(Attempt::isWeakRequest));
+  }
+
+  /// A wrong value under a recorded version, or an aborted write, is left for the checker to
+  /// report.
+  private static Set<String> keysWithUnrecordedWriters(List<Attempt> during, Timestamp emptied) {
+    Set<Op> writes = new HashSet<>();
+    Set<Op> withoutTimestamp = new HashSet<>();
+    Set<Version> versions = new HashSet<>();
+    for (Attempt attempt : during) {
+      Optional<Timestamp> ts = attempt.event().ts();
+      for (Op op : attempt.event().ops().stream().filter(Op::isUpdate).toList()) {
+        writes.add(op);
+        ts.ifPresentOrElse(
+            at -> versions.add(new Version(op.key(), at)), () -> withoutTimestamp.add(op));
+      }
+    }
+    Set<String> keys = new HashSet<>();
+    for (Attempt attempt : during) {
+      for (Op op : attempt.event().ops()) {
+        if (op instanceof Op.Read(var key, var value, var version) && value.isPresent()) {
+          var write = new Op.Write(key, value);
+          boolean isUnrecorded =
+              version
+                  .map(
+                      at ->
+                          at.isAfter(emptied)
+                              && !versions.contains(new Version(key, at))
+                              && !withoutTimestamp.contains(write))
+                  .orElse(attempt.isFromApplication() && !writes.contains(write));
+          if (isUnrecorded) {
+            keys.add(key);
+          }
+        }
+      }
+    }
+    return keys;
+  }
+
+  private static boolean readsEarlierTest(Op op, Timestamp emptied) {
+    return op instanceof Op.Read read
+        && read.version().filter(at -> !at.isAfter(emptied)).isPresent();
+  }
+
+  static Event copy(Event event, int session, List<Op> ops) {
+    return new Event(
+        session,
+        event.txn(),
+        event.invokeMicros(),
+        event.completeMicros(),
+        event.outcome(),
+        event.ts(),
+        event.level(),
+        ops);
+  }
+}

@@ -1,0 +1,40 @@
+package meridian.client;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import meridian.history.Recorder;
+
+/// Internal: lets the test harness record the connections that an application opens itself.
+/// Consulted once per connection, never per transaction.
+///
+/// @hidden
+public final class ConnectionObservers {
+  private static final List<Observer> OBSERVERS = new CopyOnWriteArrayList<>();
+
+  /// Observes the connections to one cluster.
+  public interface Observer {
+    /// Whether a new connection is one to observe.
+    boolean observes(List<Endpoint> endpoints, Options options);
+
+    /// The recorder that the connection uses instead of the one in its options.
+    Recorder recorder(Options options);
+
+    /// Called before the application receives the connection.
+    void connected(Database database);
+  }
+
+  private ConnectionObservers() {}
+
+  public static void add(Observer observer) {
+    OBSERVERS.add(observer);
+  }
+
+  public static void remove(Observer observer) {
+    OBSERVERS.remove(observer);
+  }
+
+  static Optional<Observer> find(List<Endpoint> endpoints, Options options) {
+    return OBSERVERS.stream().filter(one -> one.observes(endpoints, options)).findFirst();
+  }
+}
