@@ -93,7 +93,7 @@ public final class Meridian {
     host.close();
     if (host.notLetIn().isPresent()) {
       throw new PermanentException(
-          ErrorReason.UNAUTHENTICATED, "not let in: " + host.notLetIn().get());
+          ErrorReason.UNAUTHENTICATED, "authentication failed: " + host.notLetIn().get());
     }
     String trouble = host.lastTrouble().isEmpty() ? "" : "; " + host.lastTrouble();
     throw new RetriableException(

@@ -17,8 +17,8 @@ import meridian.model.ShardId;
 import meridian.paxos.FastPath;
 import meridian.runtime.Cluster;
 
-/// Nodes in this process, each in a region of its own, on real files and streams; without the
-/// delays of the wide area.
+/// An in-process cluster with one region per node. It uses real files and sockets, without
+/// wide-area latency.
 public final class LocalCluster implements AutoCloseable {
   private static final List<String> REGIONS =
       List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
@@ -38,28 +38,29 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Starts nodes and waits until every shard has a leader.
   ///
-  /// @param folder for their files
+  /// @param folder the data directory
   public static LocalCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
     return start(folder, nodes, Optional.empty());
   }
 
-  /// The same, with other shards.
+  /// Starts nodes with custom shard boundaries.
   ///
-  /// @param splits the first key of each shard but the first; nothing for the usual ones
+  /// @param splits the first key of each shard but the first; empty for the default
   public static LocalCluster start(Path folder, int nodes, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
     if (nodes < 1 || nodes > REGIONS.size()) {
-      throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " nodes, not " + nodes);
+      throw new IllegalArgumentException(
+          "expected 1 to " + REGIONS.size() + " nodes, not " + nodes);
     }
     ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
     DevPlan plan = new DevPlan(file(nodes, splits), folder, Optional.empty(), FastPath.always(0));
     DevCluster cluster =
-        DevCluster.start(plan, why -> failures.add("a node could not go on: " + why));
+        DevCluster.start(plan, why -> failures.add("a node stopped unexpectedly: " + why));
     List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS_MAX);
     if (!without.isEmpty()) {
       cluster.close();
-      throw new IOException("nobody leads " + without);
+      throw new IOException("no leader for " + without);
     }
     return new LocalCluster(cluster, failures);
   }
@@ -76,7 +77,7 @@ public final class LocalCluster implements AutoCloseable {
         : ClusterFile.anew("local", members, SHARDS, replicas);
   }
 
-  /// To kill and restart nodes, to cut them off, and to make their clocks wrong.
+  /// Injects faults: kills, restarts and partitions nodes, and skews their clocks.
   public DevCluster control() {
     return cluster;
   }
@@ -104,19 +105,19 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// The ids of all nodes, those that are down too.
+  /// The ids of all nodes, including those that are down.
   public List<NodeId> nodes() {
     return cluster.members().stream().map(Cluster.Member::id).toList();
   }
 
-  /// All addresses, as a client wants them.
+  /// All addresses, comma-separated, for `Meridian.connect`.
   public String endpoints() {
     return cluster.members().stream()
         .map(member -> member.address().toString())
         .collect(Collectors.joining(","));
   }
 
-  /// Why nodes have stopped by themselves, if any have.
+  /// The cause of each unexpected node stop.
   public List<String> failures() {
     return List.copyOf(failures);
   }

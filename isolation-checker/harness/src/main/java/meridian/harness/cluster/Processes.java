@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
-/// Commands of `meridian` as processes of their own, which may be killed. Each writes what it says
-/// to a file of its name. All of them end with this process, however it ends.
+/// Runs `meridian` commands as child processes. Each writes its output to a file named after it.
+/// All of them end with this process, however it ends.
 public final class Processes implements AutoCloseable {
   private static final long END_SECONDS_MAX = 30;
   private static final long LOOK_MILLIS = 20;
@@ -47,14 +47,14 @@ public final class Processes implements AutoCloseable {
     start(name, Map.of(), arguments);
   }
 
-  /// Starts a command with variables that it finds in its environment. Options for its JVM in
-  /// `MERIDIAN_JAVA_OPTS` win over ours, as they do over those of the launcher.
+  /// Starts a command with additional environment variables. Options for its JVM in
+  /// `MERIDIAN_JAVA_OPTS` override the defaults, as with the launcher.
   public void start(String name, Map<String, String> environment, String... arguments)
       throws IOException {
     start(name, environment, new File("/dev/null"), arguments);
   }
 
-  /// Starts a command and gives it a script to read, a line a command.
+  /// Starts a command and gives it a script to read, one command per line.
   public void startWithInput(String name, List<String> script, String... arguments)
       throws IOException {
     Path input = folder.resolve(name + ".in");
@@ -90,10 +90,11 @@ public final class Processes implements AutoCloseable {
 
   private Process process(String name) {
     return Optional.ofNullable(running.get(name))
-        .orElseThrow(() -> new IllegalArgumentException("nobody has started " + name));
+        .orElseThrow(
+            () -> new IllegalArgumentException("no process was started with the name " + name));
   }
 
-  /// The number of a process that was started.
+  /// The PID of a process that was started.
   public long pid(String name) {
     return process(name).pid();
   }
@@ -102,23 +103,23 @@ public final class Processes implements AutoCloseable {
     return folder.resolve(name + ".log");
   }
 
-  /// What a process has said up to now, in all its lives.
+  /// The output of a process so far, across restarts.
   public String said(String name) throws IOException {
     return Files.exists(log(name)) ? Files.readString(log(name)) : "";
   }
 
-  /// Waits until a process has said something.
+  /// Waits until a process has printed the text.
   public void awaitSaid(String name, String text) throws IOException, InterruptedException {
     awaitSaid(name, text, END_SECONDS_MAX);
   }
 
-  /// Waits so long until a process has said something.
+  /// Waits, with a timeout, until a process has printed the text.
   public void awaitSaid(String name, String text, long seconds)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     while (!said(name).contains(text)) {
       if (System.nanoTime() > end || !process(name).isAlive()) {
-        throw new IOException(name + " does not say '" + text + "' but\n" + said(name));
+        throw new IOException(name + " did not print '" + text + "'; its output:\n" + said(name));
       }
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
     }
@@ -129,17 +130,17 @@ public final class Processes implements AutoCloseable {
     return exitCode(name, END_SECONDS_MAX);
   }
 
-  /// Waits so long for the end of a process.
+  /// Waits, with a timeout, for the end of a process.
   public int exitCode(String name, long seconds) throws IOException, InterruptedException {
     Process process = process(name);
     if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new IOException(name + " does not end; it says\n" + said(name));
+      throw new IOException(name + " did not exit; its output:\n" + said(name));
     }
     return process.exitValue();
   }
 
-  /// Whether a process has ended, or ends within so many seconds.
+  /// Whether a process has ended, or ends within the timeout.
   public boolean endsWithin(String name, long seconds) throws InterruptedException {
     return process(name).waitFor(seconds, TimeUnit.SECONDS);
   }
@@ -154,7 +155,7 @@ public final class Processes implements AutoCloseable {
     return process != null && process.isAlive();
   }
 
-  /// SIGKILL: it gets no chance to do anything any more.
+  /// Sends SIGKILL.
   public void kill(String name) throws InterruptedException {
     process(name).destroyForcibly().waitFor();
   }
@@ -169,7 +170,7 @@ public final class Processes implements AutoCloseable {
     long pid = process(name).pid();
     int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(pid)).start().waitFor();
     if (code != 0) {
-      throw new IOException("kill -" + signal + " " + pid + " ends with " + code);
+      throw new IOException("kill -" + signal + " " + pid + " exited with code " + code);
     }
   }
 
@@ -195,7 +196,7 @@ public final class Processes implements AutoCloseable {
     running.values().forEach(Process::destroyForcibly);
   }
 
-  /// Ports that nobody has at the moment.
+  /// Ports that are currently free.
   public static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     List<Integer> ports = new ArrayList<>();

@@ -20,8 +20,8 @@ import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;
 
 /// A cluster that another process runs. Some take commands from outside, as `meridian dev` does:
-/// then its nodes can be killed, paused and cut off, and whatever is still broken when this is
-/// closed, or when this process is told to end, is mended.
+/// then its nodes can be killed, paused and cut off, and remaining faults are reverted on close or
+/// JVM shutdown.
 public final class RemoteCluster implements AutoCloseable {
   private static final long ANSWER_SECONDS_MAX = 30;
   private static final int NODE_COLUMN = 0;
@@ -42,14 +42,14 @@ public final class RemoteCluster implements AutoCloseable {
     this.addresses.addAll(addresses);
   }
 
-  /// A cluster that is only used.
+  /// A cluster without fault injection.
   public static RemoteCluster of(List<String> addresses) {
     return new RemoteCluster(addresses);
   }
 
-  /// A cluster that is to be told things.
+  /// A cluster that accepts fault injection commands.
   ///
-  /// @throws IOException if nobody answers, or it takes no commands
+  /// @throws IOException if no node responds, or it accepts no commands
   public static RemoteCluster withCommands(List<String> addresses)
       throws IOException, InterruptedException {
     RemoteCluster cluster = new RemoteCluster(addresses);
@@ -79,10 +79,10 @@ public final class RemoteCluster implements AutoCloseable {
     return List.copyOf(addresses);
   }
 
-  /// Has a command carried out, by whichever node answers.
+  /// Runs a command on the first node that responds.
   ///
-  /// @return what came of it
-  /// @throws IOException if it was not done
+  /// @return its result
+  /// @throws IOException if the command failed
   public String run(String command) throws IOException, InterruptedException {
     IOException last = new IOException("no address");
     for (int i = 0; i < addresses.size(); i++) {
@@ -120,16 +120,16 @@ public final class RemoteCluster implements AutoCloseable {
       throw new IOException(
           takesNone
               ? address
-                  + " takes no commands that break its cluster: `meridian dev` does, servers do"
-                  + " not; without --connect, torture starts servers of its own and breaks those"
-              : "nobody answers at " + address + ": " + failed.getCause(),
+                  + " does not accept fault injection commands: `meridian dev` does, servers do"
+                  + " not; without --connect, torture starts its own servers and injects faults"
+              : "no response from " + address + ": " + failed.getCause(),
           failed);
     } catch (TimeoutException late) {
-      throw new IOException(address + " does not answer to " + command, late);
+      throw new IOException(address + " did not respond to " + command, late);
     }
   }
 
-  /// Ends whatever may have been broken. What was not is no reason to complain.
+  /// Reverts all faults, ignoring those that are not active.
   private void mend() {
     List<String> commands = new ArrayList<>(List.of("\\heal"));
     for (String node : nodes) {

@@ -14,15 +14,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.model.Key;
 
-/// Servers, and if wanted a coordinator of its own, as processes on loopback. Each server is in a
-/// region of its own; the shards split the small letters. Their wall clocks can be made wrong.
+/// Servers, and optionally a standalone coordinator, as processes on loopback. Each server is in a
+/// region of its own; the shards divide the lowercase letters. Their wall clocks can be skewed.
 ///
-/// A slot is an address. The founders have the slots of their numbers. A server that joins takes a
-/// spare slot, or that of a server that is gone.
+/// A slot is an address. The initial servers have the slots of their numbers. A server that joins
+/// takes a spare slot, or that of a server that is gone.
 public final class ServerCluster implements AutoCloseable {
   public static final String COORDINATOR = "coordinator";
 
-  /// As many servers can there be.
+  /// The maximum number of servers.
   public static final int NODES_MAX = 6;
 
   private static final List<String> REGIONS =
@@ -58,20 +58,20 @@ public final class ServerCluster implements AutoCloseable {
 
   /// Writes the files and starts servers.
   ///
-  /// @throws IOException if one of them does not come to listen
+  /// @throws IOException if one of them does not start listening
   public static ServerCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
     return start(folder, nodes, Extra.NOTHING, false, DEFAULT_SPLITS);
   }
 
-  /// The same, with the ways between them leading through this process, so that it can cut them.
-  /// Needs all addresses of 127.0.0.0/16, which Linux has.
+  /// Starts servers whose traffic is proxied by this process, so that it can partition them. Needs
+  /// all addresses of 127.0.0.0/16, which Linux has.
   public static ServerCluster startWithLinks(Path folder, int nodes)
       throws IOException, InterruptedException {
     return start(folder, nodes, Extra.NOTHING, true, DEFAULT_SPLITS);
   }
 
-  /// The same, and a coordinator of its own.
+  /// Starts servers and a standalone coordinator.
   public static ServerCluster startWithCoordinator(Path folder, int nodes)
       throws IOException, InterruptedException {
     return start(folder, nodes, Extra.COORDINATOR, false, DEFAULT_SPLITS);
@@ -79,14 +79,14 @@ public final class ServerCluster implements AutoCloseable {
 
   /// Starts servers, with or without links.
   ///
-  /// @param splits the first key of each shard but the first; nothing for the small letters
+  /// @param splits the first key of each shard but the first; empty for the default
   public static ServerCluster start(
       Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
     return start(folder, nodes, Extra.NOTHING, withLinks, splits.orElse(DEFAULT_SPLITS));
   }
 
-  /// The same, with a spare slot, `nodes + 1`, for a server that joins.
+  /// Starts servers with a spare slot, `nodes + 1`, for a server that joins.
   public static ServerCluster startWithSpareSlot(
       Path folder, int nodes, boolean withLinks, List<Key> splits)
       throws IOException, InterruptedException {
@@ -103,7 +103,7 @@ public final class ServerCluster implements AutoCloseable {
       Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits)
       throws IOException, InterruptedException {
     if (nodes < 1 || nodes > NODES_MAX) {
-      throw new IllegalArgumentException("want 1 to " + NODES_MAX + " servers, not " + nodes);
+      throw new IllegalArgumentException("expected 1 to " + NODES_MAX + " servers, not " + nodes);
     }
     List<Integer> ports = Processes.freePorts(nodes + (extra == Extra.NOTHING ? 0 : 1));
     Optional<Links> links = withLinks ? Optional.of(Links.open(ports)) : Optional.empty();
@@ -147,12 +147,12 @@ public final class ServerCluster implements AutoCloseable {
         .formatted(members, splits, replicas);
   }
 
-  /// How many servers it has, dead or alive.
+  /// The number of initial servers, running or not.
   public int nodes() {
     return nodes;
   }
 
-  /// What the process of a server is called, counted from 1.
+  /// The process name of a server; servers are numbered from 1.
   public static String name(int node) {
     return "n" + node;
   }
@@ -161,7 +161,7 @@ public final class ServerCluster implements AutoCloseable {
     return processes;
   }
 
-  /// The region of a founder.
+  /// The region of an initial server.
   public static String region(int node) {
     return REGIONS.get(node - 1);
   }
@@ -243,7 +243,7 @@ public final class ServerCluster implements AutoCloseable {
     return "clock-" + node;
   }
 
-  /// Makes a server's wall clock wrong by so many milliseconds, soon; also if it is started again.
+  /// Sets a server's wall clock offset, asynchronously. The offset survives restarts.
   public void setClockOffset(int node, long millis) throws IOException {
     Path written = Files.writeString(folder.resolve(clock(node) + ".new"), String.valueOf(millis));
     // In one step, so that the server never sees half a number.
@@ -257,7 +257,7 @@ public final class ServerCluster implements AutoCloseable {
     links.orElseThrow(() -> new IllegalStateException("there are no links to cut")).cut(slot);
   }
 
-  /// Mends all cuts.
+  /// Heals all partitions.
   public void heal() {
     links.ifPresent(Links::heal);
   }
@@ -274,12 +274,12 @@ public final class ServerCluster implements AutoCloseable {
         address(nodes + 1));
   }
 
-  /// Where a server listens, or behind the servers the coordinator.
+  /// The address of a server; number `nodes + 1` is the coordinator.
   public String address(int number) {
     return (links.isPresent() ? Links.address(number) : "127.0.0.1") + ":" + ports.get(number - 1);
   }
 
-  /// All addresses, one of them first.
+  /// All addresses, starting with that of `first`.
   public String addresses(int first) {
     int count = ports.size();
     return IntStream.range(0, count)

@@ -1,4 +1,3 @@
-/// Clusters to be broken: of processes, which can be killed, and in this process, where a node can
-/// also be cut off.
+/// Clusters for fault injection: in-process, in child processes, or remote.
 @org.jspecify.annotations.NullMarked
 package meridian.harness.cluster;

@@ -21,7 +21,7 @@ final class Chart {
 
   static String svg(Report report) {
     List<String> panels = new ArrayList<>();
-    panels.add(panel(report, 0, "commits a second", Unit.COUNT, List.of(rate(report))));
+    panels.add(panel(report, 0, "commits per second", Unit.COUNT, List.of(rate(report))));
     for (Gauge gauge : Gauge.values()) {
       List<Line> lines = report.watches().stream().map(watch -> line(watch, gauge)).toList();
       panels.add(panel(report, panels.size(), gauge.label, gauge.unit, lines));

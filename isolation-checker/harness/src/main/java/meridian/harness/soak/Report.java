@@ -69,7 +69,8 @@ record Report(
     for (Event event : events) {
       text.append("%5.0f s  %s%n".formatted(event.second, event.what));
     }
-    text.append("%n%-8s %-26s %10s %10s  %-8s%n".formatted("", "", "measured", "allowed", "is"));
+    text.append(
+        "%n%-8s %-26s %10s %10s  %-8s%n".formatted("", "", "measured", "allowed", "result"));
     for (Row row : rows) {
       text.append(
           "%-8s %-26s %10s %10s  %-8s %s%n"
@@ -85,7 +86,7 @@ record Report(
     return text.append(
             String.format(
                 Locale.ROOT,
-                "%n%s after %.0f s, %.0f commits a second: %s%n",
+                "%n%s after %.0f s, %.0f commits per second: %s%n",
                 isStopped ? "stopped" : "ended",
                 seconds,
                 all / Math.max(1, seconds),

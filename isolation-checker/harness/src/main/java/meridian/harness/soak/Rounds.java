@@ -102,7 +102,7 @@ final class Rounds {
   /// @param isHurried whether to do without it
   void finish(boolean isHurried) throws InterruptedException {
     if (!isHurried && !thread.join(Duration.ofSeconds(LAST_SECONDS_MAX))) {
-      note(new Round(0, Optional.empty(), Optional.of("the last did not end")));
+      note(new Round(0, Optional.empty(), Optional.of("the last round did not finish")));
     }
     thread.interrupt();
     thread.join(Duration.ofSeconds(INTERRUPTED_SECONDS_MAX));

@@ -136,7 +136,7 @@ final class Soak {
           watch.look(seconds());
         } catch (IOException silent) {
           if (over.getCount() > 0) {
-            note(watch.name() + " does not say how it is: " + silent.getMessage());
+            note(watch.name() + " could not be sampled: " + silent.getMessage());
           }
         }
       }
@@ -151,13 +151,13 @@ final class Soak {
     }
     try {
       LargeAnswers.write(cluster.endpoints());
-      note("there is something large to read");
+      note("large values are loaded");
       while (true) {
         try {
           sleepers.freeze();
-          note("client " + sleepers.count() + " stands still");
+          note("client " + sleepers.count() + " stalls");
         } catch (IOException unanswered) {
-          note("a client gets no large answer");
+          note("a client received no large response");
         }
         Thread.sleep(settings.freezeEvery());
       }

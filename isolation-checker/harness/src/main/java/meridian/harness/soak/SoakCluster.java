@@ -155,7 +155,7 @@ final class SoakCluster implements AutoCloseable {
                 .filter(line -> line.startsWith("meridian: ") && line.contains("cannot go on"))
                 .findFirst()
                 .orElse(said.substring(Math.max(0, said.length() - LAST_WORDS)).strip());
-        casualties.add(name(node) + " has ended by itself: " + words);
+        casualties.add(name(node) + " exited unexpectedly: " + words);
       }
     }
     return casualties;

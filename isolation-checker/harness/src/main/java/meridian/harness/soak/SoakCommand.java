@@ -26,30 +26,30 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "soak",
     description = {
-      "Runs a broken cluster for an hour, and says what grew and whether writes went on.",
+      "Runs a degraded cluster for an hour, and reports resource growth and write pauses.",
       "",
-      "Starts three servers on loopback. One has a disk that is full by its own rule, one is killed"
-          + " after 5 s and stays dead, and again and again a client stands still in the middle of"
-          + " large answers. Meanwhile each shard has a queue that is written to, and workloads are"
+      "Starts three servers on loopback. One has less free space than its headroom, one is killed"
+          + " after 5 s and stays dead, and a client repeatedly stalls during"
+          + " large responses. Meanwhile each shard has an active queue, and workloads are"
           + " recorded and checked half a minute at a time.",
       "",
-      "Growth is measured after the warm-up, in eight equal parts of the time. Of each part the"
-          + " lowest value counts; growth is the median of the slopes between any two parts, times"
-          + " seven. A live heap is what a full collection leaves. A class leaks if each part has"
-          + " more instances of it than the part before.",
+      "Growth is measured after the warm-up, in eight equal intervals. In each interval the"
+          + " lowest value counts; growth is the median slope between any two intervals, times"
+          + " seven. Live heap is measured after a full GC. A class leaks if each interval has"
+          + " more instances of it than the previous one.",
       "",
-      "Writes into one folder: report.json, soak.svg, and logs and files of the servers."
+      "Writes to one directory: report.json, soak.svg, and logs and files of the servers."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     subcommands = LargeAnswers.class,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:nothing grew, writes went on, and what clients saw was strictly serializable",
-      " 1:one of these is not so, or a server ended by itself",
-      " 2:nobody can tell, as when it ran too short",
+      " 0:nothing grew, writes continued, and the history was strictly serializable",
+      " 1:one of these checks failed, or a server exited unexpectedly",
+      " 2:inconclusive, for example because the run was too short",
       ExitCode.HELP_USAGE,
-      "69:the cluster does not start, or this Java is no whole JDK",
+      "69:the cluster does not start, or this Java is not a full JDK",
       ExitCode.HELP_INTERNAL,
       ExitCode.HELP_IO
     },
@@ -61,44 +61,50 @@ public final class SoakCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Option(names = "--minutes", paramLabel = "M", description = "For how long (60).")
+  @Option(names = "--minutes", paramLabel = "M", description = "Duration in minutes (default: 60).")
   private double minutes = 60;
 
   @Option(
       names = "--faults",
       split = ",",
       paramLabel = "NAME",
-      description = "Some of dead, full, frozen, or none (all).")
+      description = "Any of dead, full, frozen, or none (default: all).")
   private List<String> faults = Fault.labels();
 
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "Seconds before growth is measured (half the time, at most 300).")
+      description = "Seconds before growth is measured (default: half the run, at most 300).")
   private Optional<Integer> warmUp = Optional.empty();
 
   @Option(
       names = "--freeze-every",
       paramLabel = "S",
-      description = "Seconds from one client that stands still to the next (180).")
+      description = "Seconds between client stalls (default: 180).")
   private int freezeEvery = 180;
 
   @Option(
       names = "--pause-max",
       paramLabel = "S",
-      description = "Seconds for which a shard may take no write (10).")
+      description = "Longest allowed write pause per shard, in seconds (default: 10).")
   private int pauseMax = 10;
 
-  @Option(names = "--heap", paramLabel = "MIB", description = "Of each server (256).")
+  @Option(
+      names = "--heap",
+      paramLabel = "MIB",
+      description = "Heap size of each server (default: 256).")
   private int heap = 256;
 
-  @Option(names = "--rate", paramLabel = "N", description = "Recorded transactions a second (60).")
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description = "Recorded transactions per second (default: 60).")
   private int rate = 60;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where everything goes (a new folder soak-TIME).")
+      description = "Output directory (default: soak-TIME).")
   private Optional<Path> out = Optional.empty();
 
   @Option(names = "--format", paramLabel = "FORMAT", description = "table, json, csv or svg.")
@@ -112,7 +118,8 @@ public final class SoakCommand implements Callable<Integer> {
     Progress progress =
         new Progress(err, System.console() != null && System.console().isTerminal());
     if (!RemoteHeap.isSupported()) {
-      err.println("meridian: this Java cannot look into another: set MERIDIAN_JAVA_HOME to a JDK");
+      err.println(
+          "meridian: this Java cannot attach to other JVMs: set MERIDIAN_JAVA_HOME to a JDK");
       return ExitCode.UNAVAILABLE;
     }
     Soak soak = new Soak(settings, progress);
@@ -151,7 +158,7 @@ public final class SoakCommand implements Callable<Integer> {
     Duration usual = time.dividedBy(2).compareTo(WARM_UP_MAX) < 0 ? time.dividedBy(2) : WARM_UP_MAX;
     Duration warm = warmUp.map(Duration::ofSeconds).orElse(usual);
     if (warm.isNegative() || warm.compareTo(time) >= 0) {
-      throw wrong("--warm-up: 0 or more, and less than the whole time");
+      throw wrong("--warm-up: 0 or more, and less than the run's duration");
     }
     if (freezeEvery < 1 || pauseMax < 1 || rate < 1) {
       throw wrong("--freeze-every, --pause-max and --rate: 1 or more");
@@ -183,7 +190,7 @@ public final class SoakCommand implements Callable<Integer> {
                 .orElseThrow(
                     () ->
                         wrong(
-                            "--faults: there is no %s; there are none, %s"
+                            "--faults: unknown value %s; expected none, %s"
                                 .formatted(name, String.join(", ", Fault.labels())))));
       }
     }

@@ -100,7 +100,7 @@ final class Watch {
     try (BufferedReader said = du.inputReader(StandardCharsets.UTF_8)) {
       String line = said.readLine();
       if (line == null) {
-        throw new IOException("du does not say how large " + folder + " is");
+        throw new IOException("du did not report the size of " + folder);
       }
       return KIB * Long.parseLong(line.substring(0, line.indexOf('\t')));
     }

@@ -54,7 +54,7 @@ final class ConnectedTarget implements Target {
         yield fault("clock of " + node + " wrong by " + wrong, clock + wrong, clock + "0ms");
       }
       case KILL_ALL ->
-          throw new IllegalArgumentException("nobody would be left to take the command to restart");
+          throw new IllegalArgumentException("no node would be left to accept the restart command");
     };
   }
 

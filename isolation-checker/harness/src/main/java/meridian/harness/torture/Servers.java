@@ -199,7 +199,7 @@ final class Servers {
         isAlive(server) || killed.contains(server) || wasNotAdmitted(server) || hasRetired(server);
     return isExpected
         ? Optional.empty()
-        : Optional.of(server.name() + " has ended by itself; its last words: " + lastWords(server));
+        : Optional.of(server.name() + " exited unexpectedly; its log ends: " + lastWords(server));
   }
 
   String lastWords(Server server) {

@@ -31,7 +31,7 @@ final class Summary {
     result.troubles().forEach(trouble -> out.println("TROUBLE: " + trouble));
     out.printf(
         Locale.ROOT,
-        "the checker, of %,d transactions: strongest level that holds is %s%n",
+        "checked %,d transactions: strongest level that holds is %s%n",
         verdict.transactions(),
         String.join(", ", verdict.strongest()));
     for (Level level : settings.levels()) {
@@ -43,7 +43,7 @@ final class Summary {
     if (!verdict.asked().isEmpty()) {
       out.println("  as each transaction asked: " + verdict.asked());
     }
-    out.println("everything is in " + settings.out());
+    out.println("results are in " + settings.out());
     out.flush();
     return result.standing(settings).and(verdict.standing());
   }

@@ -27,7 +27,7 @@ interface Target extends AutoCloseable {
   /// @throws IllegalArgumentException if it cannot be changed
   default Optional<String> change(Change change, Random random, Consumer<String> step)
       throws IOException, InterruptedException {
-    throw new IllegalArgumentException(about() + " cannot be given " + change.label());
+    throw new IllegalArgumentException(about() + " does not support " + change.label());
   }
 
   /// Nodes that have ended by themselves, with their last words.

@@ -168,7 +168,7 @@ final class Torture {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error surprise) {
-      surprises.add("client " + Thread.currentThread().getName() + " was told " + surprise);
+      surprises.add("client " + Thread.currentThread().getName() + " failed with " + surprise);
     }
   }
 
@@ -196,7 +196,7 @@ final class Torture {
     List<Result.Done> done = new ArrayList<>();
     try (Store last = connect(0)) {
       for (Active active : workloads) {
-        progress.say("looking at " + active.workload.name() + " once more");
+        progress.say("reading the final state of " + active.workload.name());
         done.add(
             new Result.Done(active.workload.name(), active.tally, active.workload.close(last)));
       }
@@ -205,7 +205,7 @@ final class Torture {
         active
             .workload
             .findings()
-            .unknown("the end could not be seen: " + unreachable.getMessage());
+            .unknown("the final state could not be read: " + unreachable.getMessage());
         done.add(new Result.Done(active.workload.name(), active.tally, active.workload.findings()));
       }
     }

@@ -26,19 +26,19 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "torture",
     description = {
-      "Runs workloads against a cluster that is being broken, and checks what its clients saw.",
+      "Runs workloads against a cluster under fault injection, and checks the history.",
       "",
-      "Writes into one folder: history.jsonl, what every client saw; history.edn, the same for"
-          + " Jepsen's Elle; verdict.json and report.html, what the checker makes of it;"
-          + " workloads.json, what each workload's own invariant comes to, and the faults. An"
-          + " outcome that nobody told stays unknown."
+      "Writes to one directory: history.jsonl, what every client saw; history.edn, the same for"
+          + " Jepsen's Elle; verdict.json and report.html, the checker's verdict;"
+          + " workloads.json, the result of each workload's invariant, and the faults. An"
+          + " outcome that the cluster never reported stays unknown."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:every level that was asked for holds, and so does every invariant",
-      " 1:one is violated, a node ended by itself, or a change did not finish",
+      " 0:every requested level holds, and so does every invariant",
+      " 1:one is violated, a node exited unexpectedly, or a change did not finish",
       " 2:the result is unknown, or a kind of change never succeeded",
       ExitCode.HELP_USAGE,
       "69:the cluster cannot be reached, or does not start",

@@ -36,20 +36,20 @@ final class TortureOptions {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "A cluster that is running. A nemesis, none by default, breaks it by its own commands:"
-              + " `meridian dev` has them, servers have not.")
+          "Use a running cluster. Nemeses (default: none) need fault injection commands:"
+              + " `meridian dev` has them, servers do not.")
   private List<String> connect = List.of();
 
   @Option(
       names = "--processes",
       paramLabel = "N",
-      description = "Start so many servers as processes on loopback (default: 3).")
+      description = "Start this many servers as processes on loopback (default: 3).")
   private Optional<Integer> processes = Optional.empty();
 
   @Option(
       names = "--in-process",
       paramLabel = "N",
-      description = "Start so many nodes in this process.")
+      description = "Start this many nodes in this process.")
   private Optional<Integer> inProcess = Optional.empty();
 
   @Option(
@@ -57,7 +57,7 @@ final class TortureOptions {
       split = ",",
       paramLabel = "NAME",
       completionCandidates = WorkloadNames.class,
-      description = "Some of ${COMPLETION-CANDIDATES} (default: all).")
+      description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
   private List<String> workloads = List.of();
 
   @Option(
@@ -72,13 +72,13 @@ final class TortureOptions {
       split = ",",
       paramLabel = "NAME",
       description = {
-        "Some of these, or none (default: kill,pause; in one process kill,partition,clock).",
+        "Any of these, or none (default: kill,pause; in one process kill,partition,clock).",
         "kill: SIGKILL to a server, which starts again from its files; in one process, a crash.",
         "kill-all: the same to all at once.",
         "pause: SIGSTOP to a server, later SIGCONT; not --in-process.",
-        "partition: a node can neither send to the others nor hear them; what processes send stands"
-            + " still meanwhile, and comes later. Processes need Linux for it.",
-        "clock: a node's wall clock is up to half a second wrong.",
+        "partition: a node is isolated from the others; traffic between processes is"
+            + " delayed until the partition heals. Processes need Linux for it.",
+        "clock: a node's wall clock is skewed by up to half a second.",
         "These change a cluster of processes while the others strike:",
         "split, merge: a shard is split at a key of the workloads; two neighbours are merged.",
         "join: a server joins; another is drained and retired.",
@@ -86,10 +86,10 @@ final class TortureOptions {
       })
   private List<String> nemeses = List.of();
 
-  @Option(names = "--seconds", paramLabel = "S", description = "For how long (default: 30).")
+  @Option(names = "--seconds", paramLabel = "S", description = "Duration in seconds (default: 30).")
   private Optional<Integer> seconds = Optional.empty();
 
-  @Option(names = "--minutes", paramLabel = "M", description = "For how long, in minutes.")
+  @Option(names = "--minutes", paramLabel = "M", description = "Duration in minutes.")
   private Optional<Integer> minutes = Optional.empty();
 
   @Option(
@@ -104,22 +104,21 @@ final class TortureOptions {
   @Option(
       names = "--clients",
       paramLabel = "N",
-      description = "Clients of each workload (default: ${DEFAULT-VALUE}).")
+      description = "Clients per workload (default: ${DEFAULT-VALUE}).")
   private int clients = 3;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Steps a second, of all clients together; 0 for as many as they can (default:"
-              + " ${DEFAULT-VALUE}).")
+          "Steps per second, across all clients; 0 for unlimited (default:" + " ${DEFAULT-VALUE}).")
   private int rate = 400;
 
   @Option(
       names = "--level",
       split = ",",
       paramLabel = "LEVEL",
-      description = "Levels that must hold, if not one alone. All eleven are checked.")
+      description = "Levels that must hold, if more than one. All eleven are checked.")
   private List<String> levels = List.of();
 
   @Option(
@@ -131,15 +130,15 @@ final class TortureOptions {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where everything goes (default: a new folder torture-SEED).")
+      description = "Output directory (default: torture-SEED).")
   private Optional<Path> out = Optional.empty();
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       description =
-          "Names what clients and nemesis choose (default: any). Threads and network are as they"
-              + " are: the same seed is not the same run.")
+          "Seed for clients and nemesis (default: random). Thread and network timing"
+              + " varies, so a seed does not reproduce a run.")
   private Optional<Long> seed = Optional.empty();
 
   /// For the help.
@@ -215,7 +214,7 @@ final class TortureOptions {
 
   private void refuse(String option, String name, List<String> known) {
     throw wrong(
-        "%s: there is no %s; there are %s".formatted(option, name, String.join(", ", known)));
+        "%s: unknown value %s; expected %s".formatted(option, name, String.join(", ", known)));
   }
 
   private List<Nemesis> nemeses() {
@@ -237,7 +236,7 @@ final class TortureOptions {
     Nemesis kind = Nemesis.named(name).orElseThrow(() -> noNemesis(name));
     if (!able.contains(kind)) {
       throw wrong(
-          "--nemesis: %s is not for this cluster; it takes %s"
+          "--nemesis: %s is not supported by this cluster; expected %s"
               .formatted(name, String.join(", ", able.stream().map(Nemesis::label).toList())));
     }
     return kind;
@@ -245,7 +244,7 @@ final class TortureOptions {
 
   private ParameterException noNemesis(String name) {
     return wrong(
-        "--nemesis: there is no %s; there are none, %s, %s"
+        "--nemesis: unknown value %s; expected none, %s, %s"
             .formatted(
                 name, String.join(", ", Nemesis.labels()), String.join(", ", Change.labels())));
   }
@@ -263,7 +262,7 @@ final class TortureOptions {
         .orElseThrow(
             () ->
                 wrong(
-                    "no level is called %s; there are %s"
+                    "unknown level %s; expected %s"
                         .formatted(
                             name,
                             String.join(
@@ -298,14 +297,14 @@ final class TortureOptions {
             .filter(given -> given)
             .count();
     if (ways > 1) {
-      throw wrong("one of --connect, --processes and --in-process");
+      throw wrong("use only one of --connect, --processes and --in-process");
     }
     Stream.of(processes, inProcess)
         .flatMap(Optional::stream)
         .filter(nodes -> nodes < 1 || nodes > ServerCluster.NODES_MAX)
         .forEach(
             nodes -> {
-              throw wrong("want 1 to " + ServerCluster.NODES_MAX + " nodes, not " + nodes);
+              throw wrong("expected 1 to " + ServerCluster.NODES_MAX + " nodes, not " + nodes);
             });
     for (String address : connect) {
       try {

@@ -42,7 +42,7 @@ record Verdict(Standing standing, JsonNode json) {
         });
     int code = check.execute(arguments.toArray(String[]::new));
     if (code != HOLDS && code != VIOLATED && code != UNKNOWN) {
-      throw new IOException("the checker ends with " + code + ": " + complaints);
+      throw new IOException("the checker exited with code " + code + ": " + complaints);
     }
     Files.writeString(folder.resolve("verdict.json"), said.toString());
     JsonNode json = new ObjectMapper().readTree(said.toString());

@@ -146,7 +146,8 @@ final class ListAppend extends Workload {
         findings()
             .add(
                 Level.READ_COMMITTED,
-                "%s is in %s, where nobody put it or twice".formatted(element, list.key));
+                "%s is in %s, but was never appended or appears twice"
+                    .formatted(element, list.key));
       } else if (fate == Tries.Fate.ABORTED) {
         findings()
             .add(Level.READ_COMMITTED, "%s is in %s, and aborted".formatted(element, list.key));

@@ -100,7 +100,7 @@ final class Monotonic extends Workload {
       findings()
           .add(
               Level.PARALLEL_SNAPSHOT,
-              "two increments of %s came to %d".formatted(counter.key, value));
+              "two increments of %s both returned %d".formatted(counter.key, value));
     }
   }
 

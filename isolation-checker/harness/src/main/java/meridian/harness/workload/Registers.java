@@ -184,7 +184,9 @@ final class Registers extends Workload {
     Written by = written.get(value);
     if (by == null || !by.key.equals(key)) {
       findings()
-          .add(Level.READ_COMMITTED, "%s was %s, which nobody wrote there".formatted(key, value));
+          .add(
+              Level.READ_COMMITTED,
+              "%s was %s, which no transaction wrote there".formatted(key, value));
     } else if (by.fate == Tries.Fate.ABORTED) {
       findings().add(Level.READ_COMMITTED, "%s was %s, whose writer aborted".formatted(key, value));
     } else if (!by.isLast) {

@@ -69,7 +69,7 @@ public abstract class Workload {
         return Optional.of(value);
       }
     }
-    findings.unknown("the last look at " + what + " did not commit");
+    findings.unknown("the final read of " + what + " did not commit");
     return Optional.empty();
   }
 }

@@ -81,7 +81,7 @@ final class WriteSkew extends Workload {
     findings()
         .add(
             Level.SERIALIZABLE,
-            "both %s and %s were written, each by one that saw neither"
+            "both %s and %s were written, each by a transaction that saw neither"
                 .formatted(key(pair, 0), key(pair, 1)));
   }
 

@@ -191,7 +191,7 @@ class MeridianExtensionIT {
     var result = run(Breakdown.class).get("unnoticed");
     assertEquals(Status.FAILED, result.getStatus(), result::toString);
     String why = result.getThrowable().orElseThrow().getMessage();
-    assertTrue(why.contains("a node could not go on"), why);
+    assertTrue(why.contains("a node stopped unexpectedly"), why);
     Shared.delete(history(why).getParent());
   }
 
