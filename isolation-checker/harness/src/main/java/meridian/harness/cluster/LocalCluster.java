@@ -17,8 +17,8 @@ import meridian.model.ShardId;
 import meridian.paxos.FastPath;
 import meridian.runtime.Cluster;
 
-/// Nodes in this process, each in a region of its own, on real files and streams; without the
-/// delays of the wide area.
+/// An in-process cluster with one region per node. It uses real files and sockets, without
+/// wide-area latency.
 public final class LocalCluster implements AutoCloseable {
   private static final List<String> REGIONS =
       List.of("oregon", "belgium", "taiwan", "iowa", "montreal", "sydney");
@@ -29,6 +29,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private final DevCluster cluster;
   private final ConcurrentLinkedQueue<String> failures;
+  private int failuresRepaired;
 
   private LocalCluster(DevCluster cluster, ConcurrentLinkedQueue<String> failures) {
     this.cluster = cluster;
@@ -37,28 +38,29 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Starts nodes and waits until every shard has a leader.
   ///
-  /// @param folder for their files
+  /// @param folder the data directory
   public static LocalCluster start(Path folder, int nodes)
       throws IOException, InterruptedException {
     return start(folder, nodes, Optional.empty());
   }
 
-  /// The same, with other shards.
+  /// Starts nodes with custom shard boundaries.
   ///
-  /// @param splits the first key of each shard but the first; nothing for the usual ones
+  /// @param splits the first key of each shard but the first; empty for the default
   public static LocalCluster start(Path folder, int nodes, Optional<List<Key>> splits)
       throws IOException, InterruptedException {
     if (nodes < 1 || nodes > REGIONS.size()) {
-      throw new IllegalArgumentException("want 1 to " + REGIONS.size() + " nodes, not " + nodes);
+      throw new IllegalArgumentException(
+          "expected 1 to " + REGIONS.size() + " nodes, not " + nodes);
     }
     ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
     DevPlan plan = new DevPlan(file(nodes, splits), folder, Optional.empty(), FastPath.always(0));
     DevCluster cluster =
-        DevCluster.start(plan, why -> failures.add("a node could not go on: " + why));
+        DevCluster.start(plan, why -> failures.add("a node stopped unexpectedly: " + why));
     List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS_MAX);
     if (!without.isEmpty()) {
       cluster.close();
-      throw new IOException("nobody leads " + without);
+      throw new IOException("no leader for " + without);
     }
     return new LocalCluster(cluster, failures);
   }
@@ -75,24 +77,47 @@ public final class LocalCluster implements AutoCloseable {
         : ClusterFile.anew("local", members, SHARDS, replicas);
   }
 
-  /// To kill and restart nodes, to cut them off, and to make their clocks wrong.
+  /// Injects faults: kills, restarts and partitions nodes, and skews their clocks.
   public DevCluster control() {
     return cluster;
   }
 
-  /// The ids of all nodes, those that are down too.
+  /// Reverts partitions, delays, pauses and clock offsets, restarts the nodes that are down, and
+  /// waits until every shard has a leader.
+  ///
+  /// @throws IOException if a node does not start, or a shard elects no leader
+  public void repair() throws IOException, InterruptedException {
+    cluster.wan().heal();
+    cluster.wan().clearDelays();
+    nodes().forEach(node -> cluster.setClockOffset(node, 0));
+    if (failures.size() > failuresRepaired) {
+      // A node that has stopped itself still counts as running, and its failure does not name it.
+      nodes().forEach(cluster::kill);
+      failuresRepaired = failures.size();
+    }
+    cluster.nodes().forEach(node -> node.server().driver().resume());
+    for (NodeId node : nodes()) {
+      cluster.restart(node);
+    }
+    List<ShardId> without = cluster.awaitLeaders(LEADERS_MILLIS_MAX);
+    if (!without.isEmpty()) {
+      throw new IOException("no leader for " + without + " after repairing the cluster");
+    }
+  }
+
+  /// The ids of all nodes, including those that are down.
   public List<NodeId> nodes() {
     return cluster.members().stream().map(Cluster.Member::id).toList();
   }
 
-  /// All addresses, as a client wants them.
+  /// All addresses, comma-separated, for `Meridian.connect`.
   public String endpoints() {
     return cluster.members().stream()
         .map(member -> member.address().toString())
         .collect(Collectors.joining(","));
   }
 
-  /// Why nodes have stopped by themselves, if any have.
+  /// The cause of each unexpected node stop.
   public List<String> failures() {
     return List.copyOf(failures);
   }

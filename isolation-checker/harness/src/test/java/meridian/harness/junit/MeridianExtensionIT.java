@@ -154,7 +154,7 @@ class MeridianExtensionIT {
   }
 
   /// The file that a failure names.
-  private static Path history(String why) {
+  static Path history(String why) {
     return Path.of(why.replaceAll("(?s).* (/\\S+\\.jsonl).*", "$1"));
   }
 
@@ -191,7 +191,7 @@ class MeridianExtensionIT {
     var result = run(Breakdown.class).get("unnoticed");
     assertEquals(Status.FAILED, result.getStatus(), result::toString);
     String why = result.getThrowable().orElseThrow().getMessage();
-    assertTrue(why.contains("a node could not go on"), why);
+    assertTrue(why.contains("a node stopped unexpectedly"), why);
     Shared.delete(history(why).getParent());
   }
 
