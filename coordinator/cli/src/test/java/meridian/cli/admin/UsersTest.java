@@ -170,7 +170,7 @@ class UsersTest {
     for (String other : List.of("", "ada:wrong-password@", "eve:battery%20staple@")) {
       String why =
           String.valueOf(assertThrows(PermanentException.class, () -> connect(other)).getMessage());
-      assertTrue(why.contains("not let in"), why);
+      assertTrue(why.contains("authentication failed"), why);
     }
     assertTrue(System.nanoTime() - began < PATIENCE_NANOS, "told at once, and not in the end");
     try (Database root = connect(ROOT)) {

@@ -39,7 +39,7 @@ class SoakIT {
 
   @Test
   void whatMakesNoSenseIsRefused() throws Exception {
-    assertTrue(soak(64, "--faults", "dead,fire").contains("there is no fire"));
+    assertTrue(soak(64, "--faults", "dead,fire").contains("unknown value fire"));
     assertTrue(soak(64, "--minutes", "1", "--warm-up", "60").contains("--warm-up"));
     assertTrue(soak(64, "--format", "png").contains("--format"));
   }

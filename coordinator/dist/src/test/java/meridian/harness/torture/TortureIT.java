@@ -144,10 +144,10 @@ class TortureIT {
 
   @Test
   void whatMakesNoSenseIsRefusedAndWhatIsNotThereIsNamed() throws Exception {
-    assertTrue(torture(64, "--workload", "chess").contains("there is no chess"));
+    assertTrue(torture(64, "--workload", "chess").contains("unknown value chess"));
     assertTrue(
         torture(64, "--in-process", "3", "--nemesis", "pause")
-            .contains("it takes kill, kill-all, partition, clock"));
+            .contains("expected kill, kill-all, partition, clock"));
     assertTrue(torture(64, "--in-process=3", "--nemesis=split").contains("use --processes"));
     assertTrue(torture(64, "--processes=2", "--nemesis=replace-disk").contains("only replica"));
     assertTrue(torture(64, "--processes", "3", "--connect", "a:1").contains("one of"));
