@@ -1,27 +1,17 @@
 package meridian.frameworks;
 
 import jakarta.persistence.TemporalType;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import org.hibernate.Version;
 import org.hibernate.boot.model.FunctionContributions;
-import org.hibernate.boot.model.TypeContributions;
-import org.hibernate.dialect.DatabaseVersion;
 import org.hibernate.dialect.Dialect;
-import org.hibernate.dialect.H2Dialect;
 import org.hibernate.dialect.aggregate.AggregateSupport;
 import org.hibernate.dialect.aggregate.H2AggregateSupport;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolver;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.exception.spi.ViolatedConstraintNameExtractor;
-import org.hibernate.metamodel.mapping.EntityMappingType;
 import org.hibernate.metamodel.mapping.SqlTypedMapping;
-import org.hibernate.metamodel.spi.RuntimeModelCreationContext;
 import org.hibernate.persister.entity.mutation.EntityMutationTarget;
 import org.hibernate.query.common.TemporalUnit;
-import org.hibernate.query.sqm.mutation.internal.inline.InlineMutationStrategy;
-import org.hibernate.query.sqm.mutation.spi.SqmMultiTableMutationStrategy;
-import org.hibernate.service.ServiceRegistry;
 import org.hibernate.sql.ast.SqlAstTranslator;
 import org.hibernate.sql.ast.SqlAstTranslatorFactory;
 import org.hibernate.sql.ast.spi.StandardSqlAstTranslatorFactory;
@@ -29,25 +19,12 @@ import org.hibernate.sql.ast.tree.Statement;
 import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.hibernate.sql.model.MutationOperation;
 import org.hibernate.sql.model.internal.OptionalTableUpdate;
-import org.hibernate.type.SqlTypes;
-import org.hibernate.type.descriptor.jdbc.SmallIntJdbcType;
-import org.hibernate.type.descriptor.jdbc.VarcharJdbcType;
-import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
 import org.hibernate.type.spi.TypeConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/// H2's dialect without the types and temporary tables that Meridian lacks.
-public final class HibernateDialect extends H2Dialect {
-  /// Of the H2 that parses the statements; the connection reports Meridian's.
-  private static final DatabaseVersion VERSION = DatabaseVersion.make(2, 5, 252);
-
-  /// Finds the name in "unique constraint NAME on TABLE(COLUMNS)", or the kind if it has no name.
-  private static final Pattern DUPLICATE =
-      Pattern.compile("(?:(?:unique constraint|primary key) (?!on ))?(.+?) on ");
-
-  public HibernateDialect() {
-    super(VERSION);
-  }
+/// The dialect for Hibernate 7, which also adapts functions and the translation of queries.
+public final class HibernateDialect extends HibernateBaseDialect {
+  public HibernateDialect() {}
 
   /// The seconds include their fraction already, which H2's pattern would add again.
   @Override
@@ -89,16 +66,6 @@ public final class HibernateDialect extends H2Dialect {
     HibernateFunctions.register(this, functions);
   }
 
-  /// On PostgreSQL both binary types are BYTEA, so a mapping need not say which a column has.
-  @Override
-  public boolean equivalentTypes(int first, int second) {
-    return super.equivalentTypes(varying(first), varying(second));
-  }
-
-  private static int varying(int type) {
-    return type == SqlTypes.BINARY ? SqlTypes.VARBINARY : type;
-  }
-
   @Override
   protected int getMaximumArraySize() {
     return HibernateTranslator.NO_LIMIT;
@@ -114,42 +81,6 @@ public final class HibernateDialect extends H2Dialect {
   public MutationOperation createOptionalTableUpdateOperation(
       EntityMutationTarget target, OptionalTableUpdate update, SessionFactoryImplementor factory) {
     return new HibernateTranslator<>(factory, update).createMergeOperation(update);
-  }
-
-  /// The message of a duplicate key differs from H2's.
-  @Override
-  public ViolatedConstraintNameExtractor getViolatedConstraintNameExtractor() {
-    ViolatedConstraintNameExtractor ofH2 = super.getViolatedConstraintNameExtractor();
-    return error -> {
-      String name = ofH2.extractConstraintName(error);
-      if (name == null) {
-        return null;
-      }
-      Matcher duplicate = DUPLICATE.matcher(name);
-      return duplicate.lookingAt() ? duplicate.group(1) : name;
-    };
-  }
-
-  /// To truncate the tables, Hibernate then drops the foreign keys and adds them again.
-  @Override
-  public boolean canDisableConstraints() {
-    return false;
-  }
-
-  @Override
-  public @Nullable String getDisableConstraintsStatement() {
-    return null;
-  }
-
-  @Override
-  public @Nullable String getEnableConstraintsStatement() {
-    return null;
-  }
-
-  /// Tables have no row identifier, so an UPDATE or DELETE with a join matches rows by their keys.
-  @Override
-  public @Nullable String rowId(String name) {
-    return null;
   }
 
   @Override
@@ -191,37 +122,12 @@ public final class HibernateDialect extends H2Dialect {
 
     @Override
     public @Nullable Dialect resolveDialect(DialectResolutionInfo info) {
-      return "Meridian".equals(info.getDatabaseName()) ? new HibernateDialect() : null;
+      if (!"Meridian".equals(info.getDatabaseName())) {
+        return null;
+      }
+      return Version.getVersionString().startsWith("6.")
+          ? new HibernateBaseDialect()
+          : new HibernateDialect();
     }
-  }
-
-  /// The names that the metadata reports, so that schema validation finds what it created.
-  @Override
-  protected String columnType(int sqlTypeCode) {
-    return switch (sqlTypeCode) {
-      case SqlTypes.TINYINT -> "smallint";
-      case SqlTypes.BLOB -> "binary varying";
-      case SqlTypes.CLOB, SqlTypes.NCLOB -> "character varying";
-      default -> super.columnType(sqlTypeCode);
-    };
-  }
-
-  @Override
-  public void contributeTypes(TypeContributions types, ServiceRegistry services) {
-    super.contributeTypes(types, services);
-    JdbcTypeRegistry registry = types.getTypeConfiguration().getJdbcTypeRegistry();
-    registry.addDescriptor(SqlTypes.ENUM, VarcharJdbcType.INSTANCE);
-    registry.addDescriptor(SqlTypes.ORDINAL_ENUM, SmallIntJdbcType.INSTANCE);
-  }
-
-  @Override
-  public boolean supportsStandardArrays() {
-    return false;
-  }
-
-  @Override
-  public SqmMultiTableMutationStrategy getFallbackSqmMutationStrategy(
-      EntityMappingType entity, RuntimeModelCreationContext context) {
-    return new InlineMutationStrategy(this);
   }
 }

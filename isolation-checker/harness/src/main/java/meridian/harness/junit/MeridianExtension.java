@@ -69,11 +69,12 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   }
 
   /// The cluster of the class, which is started when first asked for, and closed with the class.
+  @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
   private static Shared shared(ExtensionContext context) {
     ExtensionContext ofClass = context.getParent().orElse(context);
     int nodes = settings(context).nodes();
     return ofClass
         .getStore(OURS)
-        .computeIfAbsent(Shared.class, key -> Shared.start(nodes), Shared.class);
+        .getOrComputeIfAbsent(Shared.class, key -> Shared.start(nodes), Shared.class);
   }
 }

@@ -13,11 +13,14 @@ import meridian.client.Meridian;
 import meridian.harness.cluster.LocalCluster;
 import meridian.model.KeyRange;
 import meridian.txn.Entry;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /// The cluster of a test class, with its files in a folder that is gone afterwards.
 ///
 /// @param cleaner what empties the store, unrecorded
-record Shared(LocalCluster cluster, Database cleaner, Path folder) implements AutoCloseable {
+@SuppressWarnings("deprecation") // before 5.13, JUnit closes only a CloseableResource
+record Shared(LocalCluster cluster, Database cleaner, Path folder)
+    implements AutoCloseable, ExtensionContext.Store.CloseableResource {
   private static final int ROWS = 500;
 
   static Shared start(int nodes) {
