@@ -32,6 +32,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
 
+    <spdx.version>2.0.1</spdx.version>
     <vertx.version>5.0.7</vertx.version>
     <protobuf.version>4.32.1</protobuf.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
@@ -88,12 +89,12 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>dev.meridian</groupId>
+        <groupId>dev.meridian.internal</groupId>
         <artifactId>meridian-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>dev.meridian</groupId>
+        <groupId>dev.meridian.internal</groupId>
         <artifactId>meridian-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -133,7 +134,7 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
-        <groupId>dev.meridian</groupId>
+        <groupId>dev.meridian.internal</groupId>
         <artifactId>meridian-harness</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -21,7 +21,7 @@
 
   <dependencies>
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-client</artifactId>
     </dependency>
     <dependency>
@@ -70,7 +70,7 @@
       </activation>
       <dependencies>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

@@ -23,4 +23,19 @@
     <module>backup</module>
     <module>examples</module>
   </modules>
+
+  <profiles>
+    <!-- The launcher's build leaves out the published libraries. -->
+    <profile>
+      <id>published</id>
+      <activation>
+        <property>
+          <name>!archive.skip</name>
+        </property>
+      </activation>
+      <modules>
+        <module>published</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

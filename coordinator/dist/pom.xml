@@ -29,7 +29,7 @@
       <artifactId>meridian-simulator</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-harness</artifactId>
     </dependency>
     <dependency>
@@ -93,7 +93,7 @@
                 <artifactItem>
                   <groupId>org.spdx</groupId>
                   <artifactId>java-spdx-library</artifactId>
-                  <version>2.0.1</version>
+                  <version>${spdx.version}</version>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <destFileName>spdx.jar</destFileName>
                 </artifactItem>
@@ -117,6 +117,41 @@
               <target>
                 <copy file="${maven.multiModuleProjectDirectory}/${target.folder}/built-from" todir="${project.build.directory}/lib"
                       preservelastmodified="true" overwrite="true" failonerror="false"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The archive has no sources except examples, so its pages refer to them differently. -->
+            <id>release-contents</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${archive.skip}</skip>
+              <target>
+                <delete dir="${project.build.directory}/release"/>
+                <copy todir="${project.build.directory}/release" encoding="UTF-8">
+                  <fileset dir="${maven.multiModuleProjectDirectory}" includes="README.md docs/**/*.md"/>
+                  <filterchain>
+                    <tokenfilter>
+                      <replaceregex pattern="(txn-client|isolation-checker)/[\w/]+/examples?/(\w+\.java)" replace="examples/\2" flags="g"/>
+                      <replacestring from="txn-client/examples/job-queue" to="examples/job-queue"/>
+                      <replaceregex pattern="\[([^]]+)]\((\.\./)*(coordinator|isolation-checker|shard-server|txn-client)/[^)]*\)"
+                                    replace="\1" flags="g"/>
+                      <replaceregex pattern="^(    +)mvn (?!.*examples/)" replace="\1# In a source checkout:${line.separator}\0"/>
+                    </tokenfilter>
+                  </filterchain>
+                </copy>
+                <copy todir="${project.build.directory}/release/examples" flatten="true">
+                  <fileset dir="${maven.multiModuleProjectDirectory}" excludes="**/package-info.java">
+                    <include name="txn-client/examples/src/main/**/*.java"/>
+                    <include name="isolation-checker/*/src/test/**/example/AccountsIT.java"/>
+                    <include name="isolation-checker/*/src/test/**/example/RecordJdbc.java"/>
+                  </fileset>
+                </copy>
+                <copy file="${maven.multiModuleProjectDirectory}/txn-client/published/sql/${target.folder}/meridian-sql-${project.version}-standalone.jar"
+                      todir="${project.build.directory}/release/driver"/>
               </target>
             </configuration>
           </execution>
@@ -150,6 +185,8 @@
         <configuration>
           <systemPropertyVariables>
             <meridian.archive>${project.build.directory}/meridian-${project.version}.tar.gz</meridian.archive>
+            <meridian.target>${target.folder}</meridian.target>
+            <maven.settings>${session.request.userSettingsFile.path}</maven.settings>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
             <meridian.libraries>${maven.multiModuleProjectDirectory}/target/launcher/${launcher.current}</meridian.libraries>
@@ -175,7 +212,6 @@
                 <classpath/>
                 <argument>${project.basedir}/src/main/assembly/ThirdParty.java</argument>
                 <argument>${project.basedir}/src/main/assembly/libraries.txt</argument>
-                <argument>${project.build.directory}/lib</argument>
                 <argument>${project.build.directory}/spdx.jar</argument>
                 <argument>${project.build.directory}/THIRD-PARTY.txt</argument>
               </arguments>
@@ -208,4 +244,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The launcher's build leaves out the published libraries. -->
+    <profile>
+      <id>published</id>
+      <activation>
+        <property>
+          <name>!archive.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Only orders the build: relocated classes must stay off the class path. -->
+        <dependency>
+          <groupId>dev.meridian</groupId>
+          <artifactId>meridian-harness</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -21,7 +21,7 @@
       <artifactId>meridian-coordinator</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-sql</artifactId>
     </dependency>
     <dependency>
@@ -60,7 +60,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

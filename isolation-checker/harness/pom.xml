@@ -10,6 +10,8 @@
     <version>0.2.0</version>
   </parent>
 
+  <!-- Applications use the artifact that txn-client/published makes from this one. -->
+  <groupId>dev.meridian.internal</groupId>
   <artifactId>meridian-harness</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: harness</name>
@@ -44,13 +46,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -10,10 +10,15 @@
     <version>0.2.0</version>
   </parent>
 
+  <!-- Applications use the artifact that txn-client/published makes from this one. -->
+  <groupId>dev.meridian.internal</groupId>
   <artifactId>meridian-client</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: client library</name>
   <description>Keys, timestamps, transactions, and the public API over the wire contracts.</description>
+
+  <properties>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -55,10 +60,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
       <plugin>
         <!-- The fake store and its coordinators, for the tests of whatever is built on the client; and the tests
              that the bank of mutants runs. -->

@@ -18,7 +18,7 @@
   <dependencies>
     <!-- All that an application needs. -->
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-client</artifactId>
     </dependency>
 
@@ -42,7 +42,7 @@
       </activation>
       <dependencies>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

@@ -17,11 +17,11 @@
 
   <dependencies>
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-sql</artifactId>
     </dependency>
     <dependency>
@@ -63,7 +63,7 @@
       </activation>
       <dependencies>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

@@ -10,6 +10,8 @@
     <version>0.2.0</version>
   </parent>
 
+  <!-- Applications use the artifact that txn-client/published makes from this one. -->
+  <groupId>dev.meridian.internal</groupId>
   <artifactId>meridian-sql</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: SQL</name>
@@ -21,7 +23,7 @@
 
   <dependencies>
     <dependency>
-      <groupId>dev.meridian</groupId>
+      <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-client</artifactId>
     </dependency>
     <dependency>
@@ -160,22 +162,13 @@
       </activation>
       <dependencies>
         <dependency>
-          <groupId>dev.meridian</groupId>
+          <groupId>dev.meridian.internal</groupId>
           <artifactId>meridian-client</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
       </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
     </profile>
   </profiles>
 </project>

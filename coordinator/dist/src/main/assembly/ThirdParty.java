@@ -1,22 +1,27 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.core.JsonFactory;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /// Writes the licence file of a release: each third-party jar, the notices inside the jars, and the
 /// text of each licence. Most jars contain no licence, so the texts come from the SPDX list.
 ///
-/// `java ThirdParty.java libraries.txt LIB_FOLDER SPDX_JAR OUTPUT`, with Jackson on the class path.
+/// `java ThirdParty.java libraries.txt SPDX_JAR OUTPUT` describes the jars on its class path, which
+/// must include Jackson.
 public final class ThirdParty {
   private static final Pattern NOTICE =
       Pattern.compile("(?i)(META-INF/)?[^/]*(licen[cs]e|notice)[^/]*(?<!\\.class)");
@@ -48,8 +53,11 @@ public final class ThirdParty {
     ThirdParty file = new ThirdParty();
     file.section(
         "Third-party libraries in Meridian",
-        "The folder lib contains these libraries, unmodified. Each has its own licence.");
-    for (Path jar : thirdPartyJars(Path.of(args[1]))) {
+        """
+        Meridian uses these libraries, each under its own licence. A release's lib folder has them
+        unmodified. Copies inside Meridian's jars are relocated to the package meridian.shaded.
+        """);
+    for (Path jar : thirdPartyJars()) {
       String unknown = "add %s and its licence to %s".formatted(jar.getFileName(), args[0]);
       file.add(
           jar,
@@ -59,17 +67,16 @@ public final class ThirdParty {
               .orElseThrow(() -> new IllegalStateException(unknown)));
     }
     file.notices.forEach((notice, places) -> file.section(String.join("\n", places), notice));
-    file.addLicenceTexts(Path.of(args[2]));
-    Files.writeString(Path.of(args[3]), file.text.toString().stripLeading());
+    file.addLicenceTexts(Path.of(args[1]));
+    Files.writeString(Path.of(args[2]), file.text.toString().stripLeading());
   }
 
-  private static List<Path> thirdPartyJars(Path folder) throws IOException {
-    try (var files = Files.list(folder)) {
-      return files
-          .filter(file -> file.getFileName().toString().matches("(?!meridian-).*\\.jar"))
-          .sorted()
-          .toList();
-    }
+  private static List<Path> thirdPartyJars() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .map(Path::of)
+        .filter(file -> file.getFileName().toString().matches("(?!meridian-).*\\.jar"))
+        .sorted(Comparator.comparing(Path::getFileName))
+        .toList();
   }
 
   private void add(Path jar, Library library) throws IOException {
@@ -100,10 +107,20 @@ public final class ThirdParty {
         if (entry == null) {
           throw new IllegalStateException(id + " is not an SPDX licence identifier");
         }
-        var licence = new ObjectMapper().readTree(spdx.getInputStream(entry));
-        section("Licence " + id, licence.required("licenseText").asText());
+        section("Licence " + id, licenceText(spdx.getInputStream(entry)));
       }
     }
+  }
+
+  private static String licenceText(InputStream json) throws IOException {
+    try (var parser = new JsonFactory().createParser(json)) {
+      while (parser.nextToken() != null) {
+        if ("licenseText".equals(parser.currentName())) {
+          return parser.nextTextValue();
+        }
+      }
+    }
+    throw new IOException("an SPDX licence has no text");
   }
 
   private void section(String title, String body) {

@@ -7,25 +7,14 @@
     <format>tar.gz</format>
   </formats>
   <fileSets>
-    <!-- The sources and the manual, so that every link and command works as it does in a checkout. The launcher
-         runs what is in lib, and builds nothing.
-
-         This lists what belongs in a release, by kind of file. A checkout also holds what was run in it: private
+    <!-- This lists what belongs in a release, by kind of file. A checkout also holds what was run in it: private
          keys, passwords, Terraform state and variables, data directories. The build does not need Git. -->
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory/>
       <includes>
         <include>LICENSE</include>
-        <include>README.md</include>
-        <include>%regex[docs/.*\.(md|svg)]</include>
-        <include>pom.xml</include>
-        <include>.mvn/*.config</include>
-        <include>.mvn/*.java</include>
-        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?pom\.xml]</include>
-        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(java|kt|clj|proto)]</include>
-        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*\.(txt|csv|sql|xml|properties|jsonl|gz|zst)]</include>
-        <include>%regex[(coordinator|isolation-checker|shard-server|txn-client)/(.*/)?src/.*/META-INF/(services/[^/]*|spring\.factories)]</include>
+        <include>docs/**/*.svg</include>
         <include>%regex[terraform/.*\.(md|tf|tftest\.hcl|tfmock\.hcl|sh|service|timer|java)]</include>
       </includes>
       <excludes>
@@ -40,12 +29,10 @@
       <outputDirectory/>
       <includes>
         <include>meridian</include>
-        <include>.ci/run</include>
         <include>terraform/check</include>
         <include>terraform/image/build</include>
         <include>terraform/tests/image/run</include>
         <include>terraform/tests/machine/boot</include>
-        <include>txn-client/sql/examples/*.sh</include>
       </includes>
       <fileMode>0755</fileMode>
     </fileSet>
@@ -55,6 +42,26 @@
       <includes>
         <include>THIRD-PARTY.txt</include>
         <include>lib/*.jar</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/txn-client/examples/job-queue</directory>
+      <outputDirectory>examples/job-queue</outputDirectory>
+      <includes>
+        <include>pom.xml</include>
+        <include>src/**/*.java</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <!-- Prepared by the execution release-contents. -->
+    <fileSet>
+      <directory>${project.build.directory}/release</directory>
+      <outputDirectory/>
+      <includes>
+        <include>**/*.md</include>
+        <include>driver/*.jar</include>
+        <include>examples/*.java</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -44,19 +44,18 @@ class ReleaseArchiveIT {
         var top = Files.list(folder)) {
       assertEquals(1, top.count());
       var names = inTop.map(file -> file.getFileName().toString()).sorted().toList();
-      var program = List.of("LICENSE", "README.md", "THIRD-PARTY.txt", "lib", "meridian");
-      var sources =
+      assertEquals(
           List.of(
-              ".ci",
-              ".mvn",
-              "coordinator",
+              "LICENSE",
+              "README.md",
+              "THIRD-PARTY.txt",
               "docs",
-              "isolation-checker",
-              "pom.xml",
-              "shard-server",
-              "terraform",
-              "txn-client");
-      assertEquals(Stream.of(program, sources).flatMap(List::stream).sorted().toList(), names);
+              "driver",
+              "examples",
+              "lib",
+              "meridian",
+              "terraform"),
+          names);
     }
   }
 
@@ -75,18 +74,18 @@ class ReleaseArchiveIT {
     }
   }
 
-  /// The descriptor lists kinds of files, so a source file of a new kind would be left out.
+  /// The descriptor lists kinds of files, so a file of a new kind would be left out.
   @Test
-  void holdsEveryTrackedFile() throws Exception {
+  void holdsEveryTrackedPageAndTerraformFile() throws Exception {
     Path checkout = TypedTest.script().toRealPath().getParent();
     assumeTrue(Files.exists(checkout.resolve(".git")), "this is not a Git checkout");
-    Ran tracked = run(Map.of(), "git", "-C", checkout.toString(), "ls-files");
+    Ran tracked = run(Map.of(), "git", "-C", checkout.toString(), "ls-files", "docs", "terraform");
     assertEquals(0, tracked.exitCode(), tracked::output);
     List<String> missing =
         tracked
             .output()
             .lines()
-            .filter(file -> !file.endsWith(".gitignore") && !file.equals(".editorconfig"))
+            .filter(file -> !file.endsWith(".gitignore"))
             .filter(file -> Files.exists(checkout.resolve(file)))
             .filter(file -> Files.notExists(folder.resolve(TOP).resolve(file)))
             .toList();
@@ -114,12 +113,13 @@ class ReleaseArchiveIT {
             "n1/FORMAT");
     String example = "terraform/examples/three-regions/";
     for (String place :
-        List.of("", ".mvn/", example, "coordinator/", "coordinator/core/src/test/resources/")) {
+        List.of("", "docs/", example, "target/release/", "txn-client/examples/job-queue/src/")) {
       for (String secret : secrets) {
         write(tree.resolve(place + secret), "secret");
       }
     }
     write(tree.resolve(example + "main.tf"), "");
+    Files.createDirectory(tree.resolve(".mvn"));
     write(tree.resolve("target/lib/a.jar"), "");
     write(
         tree.resolve("pom.xml"),
@@ -130,7 +130,10 @@ class ReleaseArchiveIT {
         <configuration><descriptors><descriptor>%s</descriptor></descriptors></configuration>
         </plugin></plugins></build></project>
         """
-            .formatted(folder.resolve(TOP + "/coordinator/dist/src/main/assembly/release.xml")));
+            .formatted(
+                TypedTest.script()
+                    .toRealPath()
+                    .resolveSibling("coordinator/dist/src/main/assembly/release.xml")));
     Ran built =
         run(
             Map.of(
@@ -147,7 +150,7 @@ class ReleaseArchiveIT {
     assertEquals(0, built.exitCode(), built::output);
     Ran packed = run(Map.of(), "tar", "-tzf", tree.resolve("target/a-0-release.tar.gz").toString());
     assertEquals(
-        List.of("a-0/lib/a.jar", "a-0/pom.xml", "a-0/" + example + "main.tf"),
+        List.of("a-0/lib/a.jar", "a-0/" + example + "main.tf"),
         packed.output().lines().filter(entry -> !entry.endsWith("/")).sorted().toList());
   }
 
@@ -178,8 +181,7 @@ class ReleaseArchiveIT {
   /// Scripts that pages name can be run.
   @Test
   void holdsScriptsThatRun() {
-    for (String script :
-        List.of(".ci/run", "terraform/check", "txn-client/sql/examples/packages.sh")) {
+    for (String script : List.of("terraform/check", "terraform/image/build")) {
       assertTrue(Files.isExecutable(folder.resolve(TOP).resolve(script)), script);
     }
   }

@@ -5,6 +5,8 @@ import java.util.List;
 /// One of the programs that a transaction consists of. They are run in their order, each on what
 /// those before it have left.
 ///
+/// **Internal**: not part of the public API.
+///
 /// @param txn its own id, under which its client asks how it ended; that of the whole transaction
 ///   where it is the only one and concerns one shard
 /// @param participants the shards that it concerns, which remember how it ended

@@ -6,6 +6,8 @@ import java.util.Optional;
 /// of every reading that it has been shown (Kulkarni et al., 2014). Only what an envelope says its
 /// sender's clock was is shown to it; commit timestamps lie in the future by design and never are
 /// (rule K6).
+///
+/// **Internal**: not part of the public API.
 public final class Hlc {
   /// Late messages and quick restarts cause leads of seconds, which end by themselves.
   private static final long RESET_LEAD_MILLIS = 30_000;

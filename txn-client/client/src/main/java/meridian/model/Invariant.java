@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What must never happen. Always checked, in production too; a failure stops the node, since a
 /// node that is wrong about itself must not go on talking to others.
+///
+/// **Internal**: not part of the public API.
 public final class Invariant {
   private Invariant() {}
 

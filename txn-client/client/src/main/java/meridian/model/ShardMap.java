@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 /// Which shard owns which keys and which nodes replicate it. Shards are in key order and cover
 /// every key without a gap or an overlap; each epoch of the map replaces the one before.
 ///
+/// **Internal**: not part of the public API.
+///
 /// @param keyless shards that are about to get their first keys, or have ceded their last
 public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migrations migrations) {
   /// One range of keys and its group.

@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 /// What one participant shard is asked to vote on: its part of a transaction (rule L7). Immutable
 /// for a transaction id, and hashed: whoever resends it repeats it to the letter.
 ///
+/// **Internal**: not part of the public API.
+///
 /// @param txn whose part
 /// @param shard the participant asked
 /// @param ts the timestamp that the coordinator proposes; the participant may prepare at a later

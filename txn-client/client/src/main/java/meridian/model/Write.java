@@ -3,6 +3,8 @@ package meridian.model;
 import java.util.List;
 
 /// What a transaction does to one key.
+///
+/// **Internal**: not part of the public API.
 public sealed interface Write {
   Key key();
 

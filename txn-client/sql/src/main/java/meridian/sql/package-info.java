@@ -4,4 +4,6 @@
 ///   meridian.jdbc --- statements ---> SqlSession --- runs them ---> meridian.sql.h2
 ///                                         └── transactions ---> meridian.client
 /// ```
+///
+/// **Internal**: not part of the public API.
 package meridian.sql;

@@ -95,7 +95,8 @@ public final class Engine implements AutoCloseable {
       var owner = new Properties();
       owner.setProperty("user", "sa");
       owner.setProperty("password", "");
-      var admin = (JdbcConnection) new org.h2.Driver().connect("jdbc:h2:mem:" + SETTINGS, owner);
+      // H2's driver class would register itself for the application's jdbc:h2: URLs.
+      var admin = new JdbcConnection("jdbc:h2:mem:" + SETTINGS, owner, null, null, false);
       Database database = ((SessionLocal) admin.getSession()).getDatabase();
       try (Statement statement = admin.createStatement()) {
         statement.execute("CREATE USER PLAIN PASSWORD ''");

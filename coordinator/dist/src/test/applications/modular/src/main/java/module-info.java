@@ -1,0 +1,5 @@
+module example {
+  requires java.sql;
+  requires meridian.client;
+  requires meridian.sql;
+}

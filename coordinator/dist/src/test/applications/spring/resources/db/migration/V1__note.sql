@@ -1,0 +1,1 @@
+create table note(id uuid primary key, state varchar(255));
