@@ -75,7 +75,7 @@ final class Privileges {
             case READ -> "SELECT";
             case WRITE -> "ALL";
           };
-      rows.add("(%s, '%s')".formatted(ChoreThreads.literal(object), privilege));
+      rows.add("(%s, '%s')".formatted(Upkeep.literal(object), privilege));
     }
     return "SELECT * FROM (VALUES %s) AS grants(name, privilege) WHERE privilege <> ''"
         .formatted(String.join(", ", rows));
@@ -85,10 +85,7 @@ final class Privileges {
     try {
       return kv.changeAccess(name, changes);
     } catch (MeridianException failed) {
-      SQLException error = Errors.translated(failed);
-      throw error.getSQLState().equals("54000")
-          ? new SQLException(failed.getMessage(), "0LP01", failed)
-          : error;
+      throw Errors.ofGrant(failed);
     }
   }
 
