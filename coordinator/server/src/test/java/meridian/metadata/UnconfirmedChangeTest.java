@@ -67,7 +67,7 @@ class UnconfirmedChangeTest {
     }
     Options options = Options.defaults().withTimeout(Duration.ofMillis(500));
     try (Database directory = Meridian.connect(transport, options);
-        var handler = new ProcedureHandler(() -> directory, () -> true)) {
+        var handler = new ProcedureHandler(() -> directory, _ -> true)) {
       var create = new ClientMessage.CreateProcedure(1, Procedure.parse("f() { add \"a\" 1 }"));
       assertTrue(executor.submit(create, CLIENT, handler::answer).isEmpty());
       assertUnconfirmed();
@@ -111,5 +111,17 @@ class UnconfirmedChangeTest {
         executor.submit(
             new ClientMessage.RestoreMetadata(2, Step.CHECK, List.of()), CLIENT, handler::answer);
     assertEquals(Code.UNAVAILABLE, assertInstanceOf(Refused.class, replies.take()).code());
+  }
+
+  @Test
+  void aRepeatedChangeGetsTheFirstReply() throws InterruptedException {
+    var remove = new ClientMessage.RemoveProcedure(1, "f", 0);
+    var _ = executor.submit(remove, CLIENT, m -> new ClientMessage.ProceduresListed(1, List.of()));
+    Reply first = replies.take();
+    RequestExecutor.Handler<ClientMessage.RemoveProcedure> gone =
+        m -> {
+          throw new meridian.directory.Refused(ErrorReason.NOT_FOUND, "already removed");
+        };
+    assertEquals(first, executor.submit(remove, CLIENT, gone).orElseThrow());
   }
 }

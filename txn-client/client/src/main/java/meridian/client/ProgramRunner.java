@@ -24,6 +24,7 @@ import meridian.program.ProgramEnd;
 import meridian.program.ProgramEnd.Returning;
 import meridian.program.Step;
 import meridian.program.Syntax;
+import meridian.txn.InvalidRequest;
 import meridian.txn.Memory;
 import meridian.txn.ProgramResult;
 import meridian.txn.TxnEnd;
@@ -78,7 +79,10 @@ final class ProgramRunner {
     ProgramResult result = await(call);
     return switch (ended(result)) {
       case ProgramEnd.Returned(List<Returning> values) ->
-          result(result, Returned.of(values, result.batch(), result.sequencer()), startedNanos);
+          result(
+              result,
+              Returned.of(call.program(), values, result.batch(), result.sequencer()),
+              startedNanos);
       case ProgramEnd.GaveUp(String reason) -> throw new GaveUpException(reason);
       case ProgramEnd.Strayed strayed ->
           throw new IllegalStateException("it went on after it had strayed to " + strayed.key());
@@ -108,8 +112,10 @@ final class ProgramRunner {
   private static ProgramEnd ended(ProgramResult result) {
     return switch (result.transaction().end()) {
       case TxnEnd.Committed committed -> result.end().orElseThrow();
-      case TxnEnd.Aborted(var reason) -> throw Driver.failure(reason, "");
+      case TxnEnd.Aborted(var reason, var errorReason) ->
+          throw Driver.failure(reason, errorReason, "");
       case TxnEnd.Unknown(var token) -> throw new UnknownOutcomeException(token);
+      case TxnEnd.Failed(InvalidRequest refused) -> throw Driver.translated(refused);
       case TxnEnd.Failed(Throwable error) -> throw new IllegalStateException(error);
     };
   }
@@ -154,7 +160,10 @@ final class ProgramRunner {
       journal.end(result.transaction().txn(), known, Recorder.nowMicros());
       lease.giveBack();
       List<Returning> own = values.subList(reads.size(), values.size());
-      return result(result, Returned.of(own, result.batch(), result.sequencer()), startedNanos);
+      return result(
+          result,
+          Returned.of(call.program(), own, result.batch(), result.sequencer()),
+          startedNanos);
     }
     if (end instanceof TxnEnd.Unknown unknown) {
       recordUnknown(into, call, unknown, result.end(), journal);
@@ -243,7 +252,7 @@ final class ProgramRunner {
               .written()
               .forEach(
                   (key, value) -> value.ifPresentOrElse(v -> tx.put(key, v), () -> tx.delete(key)));
-          return Returned.of(values, 0, Optional.empty());
+          return Returned.of(call.program(), values, 0, Optional.empty());
         }
       }
     }

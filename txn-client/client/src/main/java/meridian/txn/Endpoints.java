@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import meridian.model.Digest;
 import meridian.model.RegionId;
+import meridian.program.Program;
 
 /// The coordinators a session can turn to, the nearest first, and which of them seem to live.
 ///
@@ -28,6 +29,10 @@ final class Endpoints {
     private long avoidUntilMicros;
 
     private long heardAtMicros = -1;
+    private long downAtMicros = Long.MIN_VALUE;
+
+    /// Why the credentials were rejected, if the last attempt to connect ended that way.
+    private Optional<String> loginRejection = Optional.empty();
 
     /// Streams in a row that were replaced because they did not answer their greeting.
     private int silentGreetings;
@@ -42,6 +47,7 @@ final class Endpoints {
     private boolean knowsProcedures;
     private boolean knowsAccess;
     private boolean knowsMetadata;
+    private boolean knowsTuples;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -126,10 +132,12 @@ final class Endpoints {
     endpoint.knowsProcedures = welcome.knowsProcedures();
     endpoint.knowsAccess = welcome.knowsAccess();
     endpoint.knowsMetadata = welcome.knowsMetadata();
+    endpoint.knowsTuples = welcome.knowsTuples();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
       endpoint.silentGreetings = 0;
+      endpoints.forEach(any -> any.loginRejection = Optional.empty());
     }
     onHeard(index, nowMicros);
     return isNews;
@@ -148,6 +156,27 @@ final class Endpoints {
     Endpoint endpoint = endpoints.get(index);
     enter(endpoint, Phase.CLOSED, nowMicros);
     avoid(endpoint, nowMicros);
+    endpoint.downAtMicros = nowMicros;
+    endpoint.loginRejection = Optional.empty();
+  }
+
+  void onLoginRejected(int index, String why, long nowMicros) {
+    onDown(index, nowMicros);
+    endpoints.get(index).loginRejection = Optional.of(why);
+  }
+
+  /// Why an endpoint rejected the credentials, unless another one is usable.
+  Optional<String> loginRejection() {
+    return endpoints.stream().anyMatch(endpoint -> endpoint.phase == Phase.READY)
+        ? Optional.empty()
+        : endpoints.stream().flatMap(endpoint -> endpoint.loginRejection.stream()).findFirst();
+  }
+
+  /// Whether every endpoint has failed since then, and at least one by rejecting the credentials.
+  /// Less is no proof: one server may lag behind, or the user may have been added again.
+  boolean isLockedOutSince(long sinceMicros) {
+    return loginRejection().isPresent()
+        && endpoints.stream().allMatch(endpoint -> endpoint.downAtMicros >= sinceMicros);
   }
 
   /// Says that an endpoint is of no use for now, though it speaks.
@@ -215,7 +244,10 @@ final class Endpoints {
   /// Whether an endpoint knows such a request.
   boolean knows(int index, ClientMessage.Request request) {
     return switch (request) {
-      case ClientMessage.Execute execute -> endpoints.get(index).runsPrograms;
+      case ClientMessage.Execute execute ->
+          endpoints.get(index).runsPrograms && canRead(index, execute.call().program());
+      case ClientMessage.CreateProcedure create ->
+          endpoints.get(index).knowsProcedures && canRead(index, create.procedure().program());
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
       case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
       case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
@@ -225,6 +257,17 @@ final class Endpoints {
       case ClientMessage.Resolve resolve -> true;
       case ClientMessage.KeepSnapshot keep -> true;
     };
+  }
+
+  /// Whether the endpoint that would be asked now, if there is one, cannot read a program.
+  boolean cannotRead(Program program, long nowMicros) {
+    return program.computesTuples()
+        && choose(nowMicros).stream().anyMatch(index -> !canRead(index, program));
+  }
+
+  /// An earlier release closes the stream on an instruction that it does not know (rule Q16).
+  private boolean canRead(int index, Program program) {
+    return endpoints.get(index).knowsTuples || !program.computesTuples();
   }
 
   Optional<RegionId> region(int index) {

@@ -85,7 +85,7 @@ public final class ModelCodec {
     while (in.morePacked()) {
       long number = in.packed(field);
       if (number < 0 || number > Integer.MAX_VALUE) {
-        throw new BadMessage("no shard's number: " + number).inField(field);
+        throw new BadMessage("invalid shard number: " + number).inField(field);
       }
       shards.add(new ShardId((int) number));
     }
@@ -238,19 +238,14 @@ public final class ModelCodec {
     }
     out.optional(3, reason.holder(), ModelCodec::txnId);
     out.text(4, reason.detail());
-    if (reason.errorReason() != reason.kind().defaultReason()) {
-      out.choice(5, reason.errorReason());
-    }
   }
 
   public static AbortReason reason(WireReader in) throws BadMessage {
-    var abort =
-        new AbortReason(
-            in.choice(1, ABORT_KINDS),
-            in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
-            in.optional(3, ModelCodec::txnId),
-            in.text(4));
-    return errorReason(in, 5).map(abort::withErrorReason).orElse(abort);
+    return new AbortReason(
+        in.choice(1, ABORT_KINDS),
+        in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
+        in.optional(3, ModelCodec::txnId),
+        in.text(4));
   }
 
   /// Empty if the field is absent, or holds a reason of a later release.
@@ -414,7 +409,7 @@ public final class ModelCodec {
   /// Reads a field that only says by being there that something is so.
   public static <T> T present(WireReader in, int field, T thing) throws BadMessage {
     if (!in.flag(field)) {
-      throw new BadMessage("false where only true makes sense").inField(field);
+      throw new BadMessage("expected true, found false").inField(field);
     }
     return thing;
   }
@@ -423,6 +418,6 @@ public final class ModelCodec {
   public static BadMessage unknownCase(WireReader in) throws BadMessage {
     int field = in.field();
     return new BadMessage(
-        field == 0 ? "empty, where one of several cases is wanted" : "unknown case " + field);
+        field == 0 ? "empty, but one of several cases is required" : "unknown case " + field);
   }
 }
