@@ -18,6 +18,8 @@
   <description>Keys, timestamps, transactions, and the public API over the wire contracts.</description>
 
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>

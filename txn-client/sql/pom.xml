@@ -18,6 +18,8 @@
   <description>Tables over the client's transactions, and their JDBC driver.</description>
 
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <spring-boot.version>4.0.0</spring-boot.version>
   </properties>
 

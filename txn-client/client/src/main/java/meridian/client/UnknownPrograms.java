@@ -25,13 +25,13 @@ final class UnknownPrograms {
     Open program = new Open(answer, answer.thenAccept(record));
     open.add(program);
     // A failure to record stays here, for `finish` to throw.
-    var _ = program.recorded.thenRun(() -> open.remove(program));
+    var unused = program.recorded.thenRun(() -> open.remove(program));
   }
 
   /// Waits for the answers, and records without one where it does not come in time.
   void finish(Duration patience) {
     for (Open program : open) {
-      var _ =
+      var unused =
           program.answer.completeOnTimeout(
               Optional.empty(), patience.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -1,6 +1,5 @@
 package meridian.net;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -69,31 +68,23 @@ public record HostPort(String host, int port) {
   }
 
   private static boolean isIpv6(String text) {
-    try {
-      return text.indexOf(':') >= 0 && !Inet6Address.ofLiteral(text).getHostAddress().isEmpty();
-    } catch (IllegalArgumentException isNone) {
-      return false;
-    }
+    return text.indexOf(':') >= 0 && isAddress(text);
   }
 
   /// Whether only this machine can reach it, as far as the text tells: no name is looked up.
   public boolean isLoopback() {
     return host.equals("localhost")
-        || (isAddress(host) && InetAddress.ofLiteral(host).isLoopbackAddress());
+        || IpLiteral.parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   /// Whether it stands for all addresses of a machine, and so for none that others could reach.
   public boolean isAnyAddress() {
-    return isAddress(host) && InetAddress.ofLiteral(host).isAnyLocalAddress();
+    return IpLiteral.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
   /// Whether a host is an address and not a name.
   public static boolean isAddress(String host) {
-    try {
-      return !InetAddress.ofLiteral(host).getHostAddress().isEmpty();
-    } catch (IllegalArgumentException isAName) {
-      return false;
-    }
+    return IpLiteral.parse(host).isPresent();
   }
 
   /// The host as it stands in a URL, and in what HTTP says of it.

@@ -343,7 +343,8 @@ final class Run implements Underway {
     }
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
-    if (end instanceof TxnEnd.Aborted(AbortReason reason, var _) && reason.kind().isRetriable()) {
+    if (end instanceof TxnEnd.Aborted(AbortReason reason, var unused)
+        && reason.kind().isRetriable()) {
       long waitMicros = requests.jittered(backOffMicros(reason));
       if (attempts < options.attemptsMax() && nowMicros() + waitMicros < retryUntil(reason)) {
         expected = new Expected(attempt.buffer().toReadAgain(), staysTrue());

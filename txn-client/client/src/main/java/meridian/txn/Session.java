@@ -145,7 +145,7 @@ public final class Session {
   /// long as its time and its attempts allow. A commit whose fate is open at the deadline is asked
   /// about a little longer (see SessionConfig), and is unknown then.
   public void transact(TxnOptions options, Body body, Consumer<TxnResult> done) {
-    var _ = transact(memory, options, body, done);
+    var unused = transact(memory, options, body, done);
   }
 
   /// Does the same for somebody with a memory of his own.
@@ -160,7 +160,7 @@ public final class Session {
   ///
   /// @param options how long that may take, and how often it may be tried
   public void execute(TxnOptions options, ProgramCall call, Consumer<ProgramResult> done) {
-    var _ = execute(memory, options, call, done);
+    var unused = execute(memory, options, call, done);
   }
 
   /// Does the same for somebody with a memory of his own.

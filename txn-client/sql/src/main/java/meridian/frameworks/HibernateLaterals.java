@@ -66,7 +66,8 @@ final class HibernateLaterals {
     entity
         .getEntityMappingType()
         .getIdentifierMapping()
-        .forEachSelectable((_, column) -> key.add(alias + "." + column.getSelectionExpression()));
+        .forEachSelectable(
+            (unused, column) -> key.add(alias + "." + column.getSelectionExpression()));
     return selected.containsAll(key);
   }
 }

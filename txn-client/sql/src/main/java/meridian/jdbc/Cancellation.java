@@ -170,7 +170,7 @@ final class Cancellation {
           && !session.isInTransaction()) {
         return Optional.of(Reason.TIMEOUT);
       }
-      return reason().filter(_ -> CANCELLED.equals(error.getSQLState()));
+      return reason().filter(unused -> CANCELLED.equals(error.getSQLState()));
     }
   }
 }

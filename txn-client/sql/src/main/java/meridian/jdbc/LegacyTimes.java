@@ -84,9 +84,9 @@ final class LegacyTimes {
       stored = local(h2, LegacyDateTimeUtils.toTimestamp(h2, zone, stored), zone);
     }
     return switch (value) {
-      case Date _ -> new Date(timestamp(h2, zone, stored.convertToDate(h2)).getTime());
-      case Time _ -> LegacyDateTimeUtils.toTime(h2, zone, stored);
-      case Timestamp _ -> timestamp(h2, zone, stored);
+      case Date unused -> new Date(timestamp(h2, zone, stored.convertToDate(h2)).getTime());
+      case Time unused -> LegacyDateTimeUtils.toTime(h2, zone, stored);
+      case Timestamp unused -> timestamp(h2, zone, stored);
       default -> new java.util.Date(timestamp(h2, zone, stored).getTime());
     };
   }

@@ -51,6 +51,12 @@ public final class MeridianDriver implements Driver {
     if (!acceptsURL(url)) {
       return null; // as JDBC wants it: another driver may know it
     }
+    // The published jar has this class compiled for Java 17, so that it gets this far.
+    int java = Runtime.version().feature();
+    if (java < 21) {
+      throw new SQLException(
+          "the Meridian driver needs Java 21 or newer, but this is Java " + java, "08001");
+    }
     String plain =
         url.endsWith(DIALECT_HINT) ? url.substring(0, url.length() - DIALECT_HINT.length()) : url;
     String shown = LOGIN.matcher(plain).replaceFirst(""); // tools print the address

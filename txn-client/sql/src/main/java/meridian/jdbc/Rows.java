@@ -149,9 +149,9 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
 
   private static Object like(@Nullable Object integer, long value) {
     return switch (integer) {
-      case Byte _ -> (byte) value;
-      case Short _ -> (short) value;
-      case Integer _ -> (int) value;
+      case Byte unused -> (byte) value;
+      case Short unused -> (short) value;
+      case Integer unused -> (int) value;
       case null, default -> value;
     };
   }

@@ -34,7 +34,7 @@ final class Reals {
     var reals = new Reals(level, columns);
     while (reals.at < level.size()) {
       if (reals.startsOperation()) {
-        var _ = reals.operation(true);
+        var unused = reals.operation(true);
       } else {
         reals.out.add(level.get(reals.at++));
       }

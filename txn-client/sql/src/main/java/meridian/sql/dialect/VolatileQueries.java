@@ -37,7 +37,7 @@ final class VolatileQueries {
   /// @param statement with its WITH queries renamed
   static void check(List<Node> statement) throws SQLException {
     if (Node.any(statement, node -> node.isAny(FUNCTIONS) || node.is("NEXT"))) {
-      var _ = new VolatileQueries().isVolatile(statement, Place.ONCE);
+      var unused = new VolatileQueries().isVolatile(statement, Place.ONCE);
     }
   }
 

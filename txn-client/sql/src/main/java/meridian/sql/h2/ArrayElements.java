@@ -37,10 +37,11 @@ final class ArrayElements {
   static void widen(Expression expression, boolean hasParameters) {
     switch (expression) {
       case ExpressionList list when list.isArray() -> widen(LIST, list, hasParameters);
-      case ArrayConstructorByQuery _ -> widen(ELEMENT, expression, hasParameters);
-      case ConcatenationOperation _, ArrayFunction _ when isArray(expression) ->
+      case ArrayConstructorByQuery unused -> widen(ELEMENT, expression, hasParameters);
+      case Expression e
+          when (e instanceof ConcatenationOperation || e instanceof ArrayFunction) && isArray(e) ->
           widen(OPERATION, expression, hasParameters);
-      case AbstractAggregate _ when isArray(expression) ->
+      case AbstractAggregate unused when isArray(expression) ->
           widen(AGGREGATE, expression, hasParameters);
       default -> {}
     }

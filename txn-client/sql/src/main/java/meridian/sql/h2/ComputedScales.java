@@ -116,7 +116,7 @@ final class ComputedScales {
 
   private static boolean isDeclared(Expression value) {
     return switch (value.getNonAliasExpression()) {
-      case CastSpecification _ -> true;
+      case CastSpecification unused -> true;
       case Subquery scalar -> isDeclared(scalar.getQuery(), 0);
       case CoalesceFunction choice ->
           IntStream.range(0, choice.getSubexpressionCount())

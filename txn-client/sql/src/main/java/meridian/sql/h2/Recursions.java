@@ -35,7 +35,7 @@ final class Recursions {
     for (TableFilter table : List.copyOf(unprepared)) {
       if (query(table).isPresent()) {
         unprepared.remove(table);
-        var _ = PlanTree.parts(table, this::source);
+        var unused = PlanTree.parts(table, this::source);
       }
     }
     references.forEach(table -> ((CTE) table.getTable()).setRecursiveResult(null));

@@ -73,7 +73,7 @@ final class RepeatedScan extends TransientIndex {
     if (!known.isLoaded) {
       known.byValue.clear();
       for (Cursor all = scan.find(session, null, null, false); all.next(); ) {
-        known.byValue.computeIfAbsent(key(all.get()), _ -> new ArrayList<>(1)).add(all.get());
+        known.byValue.computeIfAbsent(key(all.get()), unused -> new ArrayList<>(1)).add(all.get());
       }
       known.isLoaded = true;
     }
