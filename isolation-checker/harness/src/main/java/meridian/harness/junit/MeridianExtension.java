@@ -92,11 +92,12 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   }
 
   /// The cluster, which starts on first use and is closed with the context that owns it.
+  @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
   private static Shared shared(ExtensionContext context) {
     MeridianTest settings = settings(context);
     ExtensionContext owner = settings.sharedCluster() ? context.getRoot() : annotated(context);
     return owner
         .getStore(OURS.append(settings.sharedCluster()))
-        .computeIfAbsent(settings.nodes(), Shared::start, Shared.class);
+        .getOrComputeIfAbsent(settings.nodes(), Shared::start, Shared.class);
   }
 }
