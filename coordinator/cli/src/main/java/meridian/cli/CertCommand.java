@@ -13,10 +13,11 @@ import meridian.cert.Authority.Validity;
 import meridian.cert.Rotation;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
+import meridian.exit.ExitCode;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
-import meridian.server.ExitCode;
+import meridian.server.ProcessFailure;
 import meridian.tls.Identity;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -393,7 +394,7 @@ public final class CertCommand implements Runnable {
       err.println("meridian: " + wrong.getMessage());
       return ExitCode.USAGE;
     } catch (IOException | BadConfig failure) {
-      return ExitCode.report(failure, err);
+      return ProcessFailure.report(failure, err);
     }
   }
 

@@ -5,9 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.config.BadConfig;
 import meridian.config.NodeConfig;
+import meridian.exit.ExitCode;
 import meridian.identity.Dismissal;
-import meridian.server.ExitCode;
 import meridian.server.Logging;
+import meridian.server.ProcessFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,7 +49,7 @@ public final class CoordinatorCommand implements Callable<Integer> {
       NodeConfig config = NodeConfig.coordinator(flags.told(Map.of("region", region)));
       return Launch.run(config, flags.printConfig(), spec);
     } catch (BadConfig | Dismissal failure) {
-      return ExitCode.report(failure, spec.commandLine().getErr());
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
     }
   }
 }

@@ -2,9 +2,10 @@ package meridian.cli;
 
 import java.io.IOException;
 import meridian.config.NodeConfig;
+import meridian.exit.ExitCode;
 import meridian.identity.Dismissal;
-import meridian.server.ExitCode;
 import meridian.server.Process;
+import meridian.server.ProcessFailure;
 import meridian.storage.StoreUnusable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -28,7 +29,7 @@ final class Launch {
       new Process(config, out).run();
       return ExitCode.OK;
     } catch (IOException | StoreUnusable failure) {
-      return ExitCode.report(failure, spec.commandLine().getErr());
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
     }
   }
 }

@@ -9,10 +9,11 @@ import meridian.config.BadConfig;
 import meridian.config.JoinKeys;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
+import meridian.exit.ExitCode;
 import meridian.identity.Dismissal;
-import meridian.server.ExitCode;
 import meridian.server.Joining;
 import meridian.server.Logging;
+import meridian.server.ProcessFailure;
 import meridian.storage.StoreUnusable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,7 +123,7 @@ public final class ServerCommand implements Callable<Integer> {
       Joining.replaceFounder(told, config);
       return Launch.run(NodeConfig.server(told), false, spec);
     } catch (BadConfig | IOException | StoreUnusable | Dismissal failure) {
-      return ExitCode.report(failure, spec.commandLine().getErr());
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
     }
   }
 }

@@ -8,6 +8,7 @@ import meridian.model.RegionId;
 import meridian.model.ShardMap;
 import meridian.runtime.Cluster;
 import meridian.runtime.RegionMatrix;
+import meridian.table.TableLayout;
 
 /// What is said when the cluster is up: what runs where, and what to try.
 final class Banner {
@@ -27,13 +28,13 @@ final class Banner {
                 shards.getFirst().replicas().size(),
                 cluster.plan().data()));
     for (Cluster.Member member : members) {
-      text.append(
-          "  %-4s %-10s %-16s leads %s%n"
-              .formatted(
-                  member.id(),
-                  member.region(),
-                  member.address().toString(),
-                  tables.led(member.id())));
+      List<String> row =
+          List.of(
+              member.id().toString(),
+              member.region().toString(),
+              member.address().toString(),
+              "leads " + tables.led(member.id()));
+      text.append("  ").append(TableLayout.fixed(4, 10, 16, 0).line(row)).append("\n");
     }
     text.append("\n  Shards: ").append(ranges(shards)).append("\n");
     text.append("  Round trips: ").append(roundTrips(cluster)).append("\n");

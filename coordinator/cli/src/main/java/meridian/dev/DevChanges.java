@@ -13,6 +13,7 @@ import meridian.directory.ClusterMap;
 import meridian.directory.Planner;
 import meridian.directory.Refused;
 import meridian.directory.Watched;
+import meridian.exit.ExitCode;
 import meridian.host.MapKeeper;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -20,7 +21,6 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.runtime.RegionMatrix;
-import meridian.shell.Exit;
 import meridian.shell.KeyText;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
@@ -131,7 +131,7 @@ final class DevChanges {
                   .orElseThrow(() -> new Refused("no node is up"))
                   .map()));
     } catch (Refused | IOException | MeridianException | IllegalArgumentException failure) {
-      throw new ShellError(Exit.FAILED, String.valueOf(failure.getMessage()));
+      throw new ShellError(ExitCode.FAILED, String.valueOf(failure.getMessage()));
     }
   }
 

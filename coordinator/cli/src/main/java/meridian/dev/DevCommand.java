@@ -15,12 +15,13 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.config.BadConfig;
+import meridian.exit.ExitCode;
 import meridian.history.Recorder;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
 import meridian.paxos.FastPath;
-import meridian.server.ExitCode;
 import meridian.server.Logging;
+import meridian.server.ProcessFailure;
 import meridian.shell.ShellOptions;
 import meridian.shell.ShellRunner;
 import meridian.storage.StoreUnusable;
@@ -109,7 +110,7 @@ public final class DevCommand implements Callable<Integer> {
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(commandLine, String.valueOf(wrong.getMessage()));
     } catch (IOException | UncheckedIOException | StoreUnusable | MeridianException failure) {
-      return ExitCode.report(failure, commandLine.getErr());
+      return ProcessFailure.report(failure, commandLine.getErr());
     }
   }
 
@@ -156,7 +157,7 @@ public final class DevCommand implements Callable<Integer> {
         | UncheckedIOException
         | StoreUnusable
         | MeridianException failure) {
-      return ExitCode.report(failure, spec.commandLine().getErr());
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
     }
   }
 

@@ -10,14 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.exit.ExitCode;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.runtime.Cluster;
-import meridian.server.ExitCode;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.storage.StoreUnusable;
@@ -199,7 +198,7 @@ final class DevCommands implements ClusterCommands {
         throw failed(node + " is up: \\kill it first");
       }
     } catch (IOException | StoreUnusable failure) {
-      throw new ShellError(Exit.IO, String.valueOf(failure.getMessage()));
+      throw new ShellError(ExitCode.IO, String.valueOf(failure.getMessage()));
     }
     return Table.line(
         "%s is up again, after %d ms".formatted(node, (System.nanoTime() - begun) / 1_000_000));
@@ -299,6 +298,6 @@ final class DevCommands implements ClusterCommands {
   }
 
   private static ShellError failed(String message) {
-    return new ShellError(Exit.FAILED, message);
+    return new ShellError(ExitCode.FAILED, message);
   }
 }

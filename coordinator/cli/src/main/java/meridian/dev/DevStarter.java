@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.config.BadConfig;
+import meridian.exit.ExitCode;
 import meridian.server.Logging;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.LocalCluster;
 import meridian.shell.ShellError;
 import meridian.storage.StoreUnusable;
@@ -47,9 +47,10 @@ public final class DevStarter implements LocalCluster.Starter {
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new ShellError(Exit.UNAVAILABLE, "interrupted while the cluster was starting");
+      throw new ShellError(ExitCode.UNAVAILABLE, "interrupted while the cluster was starting");
     } catch (BadConfig | IOException | UncheckedIOException | StoreUnusable failed) {
-      throw new ShellError(Exit.UNAVAILABLE, "no cluster could be started: " + failed.getMessage());
+      throw new ShellError(
+          ExitCode.UNAVAILABLE, "no cluster could be started: " + failed.getMessage());
     }
   }
 

@@ -11,7 +11,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
-import meridian.server.ExitCode;
+import meridian.exit.ExitCode;
 import meridian.tls.Own;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -17,6 +17,7 @@ import meridian.client.Meridian;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.config.ClusterFile;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -25,7 +26,6 @@ import meridian.model.Value;
 import meridian.paxos.FastPath;
 import meridian.program.Procedure;
 import meridian.runtime.Cluster;
-import meridian.server.ExitCode;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,8 +102,8 @@ class DevChangesTest {
       db.procedures().create(Procedure.parse("before() { add \"a\" 1 }"));
       says("512MiB", admin(cluster, 0, "auto"));
       says("s1 gives s2", admin(cluster, 0, "split s1 m --dry-run"));
-      says("is it misspelt", admin(cluster, ExitCode.UNAVAILABLE, "policy eu/ --regions organ"));
-      says("unknown setting", admin(cluster, ExitCode.UNAVAILABLE, "settings leaders=1"));
+      says("is it misspelt", admin(cluster, ExitCode.USAGE, "policy eu/ --regions organ"));
+      says("unknown setting", admin(cluster, ExitCode.USAGE, "settings leaders=1"));
       assertFalse(
           cluster.nodes().getFirst().server().features().isInUse(Feature.CONFIGURATIONS),
           "nothing has changed");

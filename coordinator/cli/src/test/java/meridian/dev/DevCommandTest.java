@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import meridian.exit.ExitCode;
 import meridian.model.RegionId;
-import meridian.server.ExitCode;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

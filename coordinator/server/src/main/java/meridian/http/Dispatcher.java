@@ -9,6 +9,7 @@ import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.client.MeridianException;
+import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
 import meridian.directory.Refused;
 import meridian.login.Audit;
@@ -64,14 +65,16 @@ final class Dispatcher {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {
       case AdminException classified -> classified;
-      case Refused refused -> new AdminException(ErrorReason.INVALID_ARGUMENT, message, refused);
+      case Refused refused -> new AdminException(refused.reason(), message, refused);
       case IllegalArgumentException invalid ->
           new AdminException(ErrorReason.INVALID_ARGUMENT, message, invalid);
       case UnknownOutcomeException unknown ->
           AdminException.unconfirmed(isChange, "the directory cannot be reached");
-      case MeridianException failed ->
+      // Whatever aborted the directory transaction, the request can be repeated.
+      case RetriableException failed ->
           new AdminException(
               ErrorReason.UNAVAILABLE, "the directory cannot be reached: " + message, failed);
+      case MeridianException failed -> new AdminException(failed.errorReason(), message, failed);
       default -> {
         LOG.log(Level.WARNING, "an HTTP request failed", failure);
         yield AdminException.unconfirmed(isChange, "internal error: " + failure);

@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.config.NodeConfig;
+import meridian.exit.ExitCode;
 import meridian.host.HostedNode;
 import meridian.host.NodeView;
 import meridian.http.HttpApi;

@@ -17,8 +17,8 @@ import meridian.bench.load.Warehouses;
 import meridian.bench.load.Workload;
 import meridian.client.MeridianException;
 import meridian.config.Electorates;
+import meridian.exit.ExitCode;
 import meridian.model.Isolation;
-import meridian.server.ExitCode;
 import meridian.shell.ShellError;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.ArgGroup;
@@ -280,7 +280,7 @@ public final class BenchCommand implements Callable<Integer> {
     } catch (CannotMeasure trouble) {
       return fail(trouble, ExitCode.UNAVAILABLE);
     } catch (MeridianException unreachable) {
-      return fail(unreachable, ExitCode.UNAVAILABLE);
+      return fail(unreachable, ExitCode.of(unreachable));
     } catch (IOException failure) {
       return fail(failure, ExitCode.IO);
     }

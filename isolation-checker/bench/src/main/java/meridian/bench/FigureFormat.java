@@ -3,10 +3,12 @@ package meridian.bench;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import meridian.table.TableLayout;
 
 /// How figures with names are printed.
 enum FigureFormat {
@@ -28,10 +30,13 @@ enum FigureFormat {
                     names.stream().map(name -> cell(run, name)).collect(Collectors.joining(","))));
       }
       case table -> {
+        var widths = new ArrayList<>(List.of(30));
+        runs.forEach(run -> widths.add(12));
+        var layout = new TableLayout(widths, "", column -> column > 0);
         for (String name : names) {
-          out.printf("%-30s", name);
-          runs.forEach(run -> out.printf("%12s", cell(run, name)));
-          out.println();
+          var row = new ArrayList<>(List.of(name));
+          runs.forEach(run -> row.add(cell(run, name)));
+          out.println(layout.paddedLine(row));
         }
       }
     }

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import meridian.bench.load.Tally;
 import meridian.bench.load.Workload;
 import meridian.config.Electorates;
+import meridian.table.TableLayout;
 import org.HdrHistogram.Histogram;
 
 /// What was measured, for people or for programs.
@@ -78,18 +79,7 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
     all.forEach(
         fields ->
             rows.add(names.stream().map(name -> cell(fields.getOrDefault(name, ""))).toList()));
-    List<Integer> widths = new ArrayList<>();
-    for (int column = 0; column < rows.getFirst().size(); column++) {
-      int at = column;
-      widths.add(rows.stream().mapToInt(row -> row.get(at).length()).max().orElse(0));
-    }
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int column = 0; column < row.size(); column++) {
-        line.append(column == 0 ? "" : "  ").append(padded(row.get(column), widths.get(column)));
-      }
-      out.println(line.toString().stripTrailing());
-    }
+    TableLayout.print(rows, out);
     out.println(CORRECTED);
     if (!ratios.isEmpty()) {
       out.println("medians of the rounds:");
@@ -183,10 +173,6 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
     fields.put("serverCpu", known(ratio.serverCpu()));
     fields.put("logRecordsMore", known(ratio.logRecords()));
     return fields;
-  }
-
-  private static String padded(String cell, int width) {
-    return cell + " ".repeat(width - cell.length());
   }
 
   private void csv(PrintWriter out) {

@@ -7,9 +7,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import meridian.exit.ExitCode;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
-import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class SimulateCommand implements Callable<Integer> {
   /// One run was wrong, or idle.
-  private static final int FAILED = 1;
 
   private static final int THREADS_MAX = 64;
+
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 9;
   private static final long PROGRESS_MILLIS = 1_000;
@@ -192,7 +192,7 @@ public final class SimulateCommand implements Callable<Integer> {
       default -> rows.forEach(row -> out.println(row.line()));
     }
     out.flush();
-    return 0;
+    return ExitCode.OK;
   }
 
   /// Seeds to run, both ends included, and for how long at most.
@@ -271,7 +271,7 @@ public final class SimulateCommand implements Callable<Integer> {
     try {
       Summary summary = run(number, sizes, trace ? Optional.of(out::println) : Optional.empty());
       out.println(json ? summary.json() : summary.line());
-      return 0;
+      return ExitCode.OK;
     } catch (SimulationFailed failed) {
       tell(failed, out);
       return FAILED;
@@ -302,7 +302,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     failure.ifPresent(failed -> tell(failed, out));
     out.flush();
-    return failure.isPresent() ? FAILED : 0;
+    return failure.isPresent() ? ExitCode.FAILED : ExitCode.OK;
   }
 
   private static void tell(SimulationFailed failed, PrintWriter out) {

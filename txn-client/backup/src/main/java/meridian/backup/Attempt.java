@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
+import meridian.exit.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// What a command does; whatever goes wrong ends it with a line and an exit code.
@@ -20,15 +21,15 @@ interface Attempt {
     try {
       attempt.run(out, err);
       out.flush();
-      return Exit.OK;
+      return ExitCode.OK;
     } catch (BackupException why) {
       return fail(err, why.exitCode(), String.valueOf(why.getMessage()));
     } catch (IOException why) {
-      return fail(err, Exit.IO, reason(why) + goOn);
+      return fail(err, ExitCode.IO, reason(why) + goOn);
     } catch (PermanentException refused) {
-      return fail(err, Exit.UNAVAILABLE, String.valueOf(refused.getMessage()));
+      return fail(err, ExitCode.of(refused), String.valueOf(refused.getMessage()));
     } catch (MeridianException why) {
-      return fail(err, Exit.UNAVAILABLE, why.getMessage() + goOn);
+      return fail(err, ExitCode.of(why), why.getMessage() + goOn);
     }
   }
 

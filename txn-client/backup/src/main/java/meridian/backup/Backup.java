@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.backup.Manifest.Base;
 import meridian.backup.Manifest.Part;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -43,14 +44,14 @@ final class Backup {
       Path at = layer.folder().resolve(base.folder()).normalize();
       if (Files.notExists(at)) {
         throw new BackupException(
-            Exit.DATA,
+            ExitCode.DATA,
             "%s has only what has changed since the backup in %s, which is not there: put it back"
                 .formatted(layer.folder(), at));
       }
       Layer below = layer(at);
       if (!below.manifest().seal().equals(Optional.of(base.seal()))) {
         throw new BackupException(
-            Exit.DATA,
+            ExitCode.DATA,
             "%s has what has changed since another backup than the one that is in %s now"
                 .formatted(layer.folder(), at));
       }
@@ -64,7 +65,7 @@ final class Backup {
     Manifest manifest = ManifestFile.read(folder);
     if (!manifest.isFinished()) {
       throw new BackupException(
-          Exit.DATA,
+          ExitCode.DATA,
           "the backup in %s is not finished, or its manifest was cut short: run its command again, or use another copy"
               .formatted(folder));
     }
@@ -107,7 +108,7 @@ final class Backup {
       }
     }
     throw new BackupException(
-        Exit.USAGE,
+        ExitCode.USAGE,
         "there is no backup of then or before: there are those of "
             + newestFirst.reversed().stream()
                 .map(layer -> Moments.text(layer.manifest().head().moment()))
@@ -136,12 +137,13 @@ final class Backup {
 
   private static void verify(Path file, Manifest.Checksum written) throws IOException {
     if (Files.notExists(file)) {
-      throw new BackupException(Exit.DATA, file + " is missing: use another copy of this backup");
+      throw new BackupException(
+          ExitCode.DATA, file + " is missing: use another copy of this backup");
     }
     long bytes = Files.size(file);
     if (bytes != written.bytes()) {
       throw new BackupException(
-          Exit.DATA,
+          ExitCode.DATA,
           "%s has %d bytes, and had %d when it was written: use another copy of this backup"
               .formatted(file, bytes, written.bytes()));
     }
@@ -154,7 +156,8 @@ final class Backup {
     }
     if (!HexFormat.of().formatHex(digest.digest()).equals(written.sha256())) {
       throw new BackupException(
-          Exit.DATA, file + " was changed since it was written: use another copy of this backup");
+          ExitCode.DATA,
+          file + " was changed since it was written: use another copy of this backup");
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.zip.Deflater;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import meridian.model.KeyRange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Spec;
     description = "Writes one moment of a running cluster into a folder.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:the backup is finished",
@@ -31,7 +32,8 @@ import picocli.CommandLine.Spec;
       "69:no coordinator answers, or the cluster refuses",
       "73:the folder has something else in it",
       "74:a file could not be written or read",
-      "75:the cluster no longer has the moment of an unfinished backup"
+      "75:the cluster no longer has the moment of an unfinished backup",
+      ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -108,10 +110,10 @@ public final class BackupCommand implements Callable<Integer> {
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
     if (megabytesPerSecond < 0) {
-      throw new BackupException(Exit.USAGE, "--rate is 1 or more");
+      throw new BackupException(ExitCode.USAGE, "--rate is 1 or more");
     }
     if (compression < Deflater.NO_COMPRESSION || compression > Deflater.BEST_COMPRESSION) {
-      throw new BackupException(Exit.USAGE, "--compression is 0 to 9");
+      throw new BackupException(ExitCode.USAGE, "--compression is 0 to 9");
     }
     var keys = KeyRange.prefix(Keys.parse(prefix));
     Optional<Backup> base =
@@ -145,7 +147,8 @@ public final class BackupCommand implements Callable<Integer> {
     Backup base = Backup.open(folder);
     if (!base.keys().equals(keys)) {
       throw new BackupException(
-          Exit.USAGE, "the backup in " + folder + " was made with another --prefix: name the same");
+          ExitCode.USAGE,
+          "the backup in " + folder + " was made with another --prefix: name the same");
     }
     base.verify(new Progress(err, "verified"));
     return base;

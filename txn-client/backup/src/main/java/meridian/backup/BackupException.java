@@ -6,7 +6,7 @@ final class BackupException extends RuntimeException {
 
   private final int exitCode;
 
-  /// @param exitCode one of [Exit]'s
+  /// @param exitCode a constant of `ExitCode`
   BackupException(int exitCode, String message) {
     super(message);
     this.exitCode = exitCode;

@@ -12,6 +12,7 @@ import meridian.backup.Manifest.Head;
 import meridian.backup.Manifest.Witness;
 import meridian.client.Database;
 import meridian.client.PermanentException;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -109,7 +110,7 @@ final class BackupRun {
       Backup.verify(folder, begun, new Progress(err, "verified"));
     } catch (BackupException damaged) {
       throw new BackupException(
-          Exit.DATA, damaged.getMessage() + ", or remove the folder and begin again");
+          ExitCode.DATA, damaged.getMessage() + ", or remove the folder and begin again");
     }
   }
 
@@ -117,7 +118,7 @@ final class BackupRun {
     Timestamp moment = Moment.next(database);
     if (base.filter(before -> !before.moment().isBefore(moment)).isPresent()) {
       throw new BackupException(
-          Exit.DATA,
+          ExitCode.DATA,
           "the backup in %s shows %s, and the cluster's time is before that: make a whole backup"
               .formatted(base.get().folder(), Moments.text(base.get().moment())));
     }
@@ -137,12 +138,12 @@ final class BackupRun {
     String moment = Moments.text(begun.head().moment());
     if (begun.isFinished()) {
       throw new BackupException(
-          Exit.OCCUPIED,
+          ExitCode.CANNOT_CREATE,
           "%s has a finished backup of %s: name another folder".formatted(folder, moment));
     }
     if (!begun.head().keys().equals(keys) || !begun.head().base().equals(link())) {
       throw new BackupException(
-          Exit.OCCUPIED,
+          ExitCode.CANNOT_CREATE,
           "%s has the beginning of a backup of %s with another --prefix or --since: finish that one, or name another folder"
               .formatted(folder, moment));
     }
@@ -160,7 +161,7 @@ final class BackupRun {
       rows.next();
       if (!rows.last().flatMap(Entry::version).equals(Optional.of(witness.committed()))) {
         throw new BackupException(
-            Exit.OCCUPIED,
+            ExitCode.CANNOT_CREATE,
             folder + " has the beginning of a backup of another cluster: name another folder");
       }
     }

@@ -97,10 +97,18 @@ final class BatchWriter {
                 room.release();
               }
             });
-    throwFailure();
+    if (!failures.isEmpty()) {
+      awaitCommits();
+    }
   }
 
+  /// An unknown outcome takes precedence, because that batch may still commit.
   private void throwFailure() {
+    for (Throwable why : failures) {
+      if (why instanceof UnknownOutcomeException unknown) {
+        throw unknown;
+      }
+    }
     for (Throwable why : failures) {
       if (why instanceof Error error) {
         throw error;

@@ -9,6 +9,7 @@ import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.txn.Entry;
@@ -87,7 +88,7 @@ final class ClusterRows implements Rows {
       return why;
     }
     return new BackupException(
-        Exit.GONE,
+        ExitCode.GONE,
         "the cluster does not have the moment any more: begin anew, a backup in another folder ("
             + why.getMessage()
             + ")");
@@ -119,7 +120,7 @@ final class ClusterRows implements Rows {
       return pages.take();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new BackupException(Exit.UNAVAILABLE, "interrupted");
+      throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
     }
   }
 

@@ -3,6 +3,7 @@ package meridian.backup;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.txn.Entry;
@@ -25,7 +26,7 @@ record ClusterWitness(Database database, Timestamp at, Optional<Entry> row) {
   void confirm() {
     if (row.isPresent() && !row.equals(first(database, KeyRange.point(row.get().key()), at))) {
       throw new BackupException(
-          Exit.GONE,
+          ExitCode.GONE,
           "the cluster was replaced by another one while it was read, so the output is incomplete:"
               + " remove it, and begin again");
     }

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import meridian.exit.ExitCode;
 
 /// How the files of rows are compressed. Its streams hold native memory until they are closed.
 enum Codec {
@@ -64,7 +65,7 @@ enum Codec {
       Native.load();
     } catch (LinkageError refused) {
       throw new BackupException(
-          Exit.UNAVAILABLE,
+          ExitCode.UNAVAILABLE,
           "cannot load the library for zstd (%s): name a folder from which programs may run, with MERIDIAN_JAVA_OPTS=-Djava.io.tmpdir=DIR"
               .formatted(String.valueOf(refused.getMessage()).lines().findFirst().orElse("")));
     }

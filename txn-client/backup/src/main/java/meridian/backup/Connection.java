@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.exit.ExitCode;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
 
@@ -37,12 +38,13 @@ final class Connection {
             .orElseThrow(
                 () ->
                     new BackupException(
-                        Exit.USAGE, "which cluster? Name its coordinators: --connect HOST:PORT"));
+                        ExitCode.USAGE,
+                        "which cluster? Name its coordinators: --connect HOST:PORT"));
     try {
       Options options = Options.defaults().withTls(TlsFiles.parse(tls, Path.of("")));
       return Meridian.connect(where, options.withTimeout(TIMEOUT));
     } catch (IllegalArgumentException wrong) {
-      throw new BackupException(Exit.USAGE, String.valueOf(wrong.getMessage()));
+      throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
     }
   }
 }

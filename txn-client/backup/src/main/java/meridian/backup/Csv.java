@@ -17,6 +17,7 @@ import meridian.csv.CsvOptions;
 import meridian.csv.CsvReader;
 import meridian.csv.Formulas;
 import meridian.csv.MalformedCsvException;
+import meridian.exit.ExitCode;
 
 /// Rows as CSV, with a first line that names the columns `key`, `value` and `hex`.
 final class Csv {
@@ -70,7 +71,7 @@ final class Csv {
       columns = in.header().stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
       if (!isHeader(columns)) {
         throw new BackupException(
-            Exit.DATA,
+            ExitCode.DATA,
             "the first line does not name the columns key and value, once each: " + in.header());
       }
     }
@@ -99,7 +100,7 @@ final class Csv {
     }
 
     private static BackupException refusal(MalformedCsvException notCsv) {
-      return new BackupException(Exit.DATA, "the file is not CSV: " + notCsv.getMessage());
+      return new BackupException(ExitCode.DATA, "the file is not CSV: " + notCsv.getMessage());
     }
 
     private Parsed parsed(CsvReader.Row row) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import picocli.CommandLine.Command;
@@ -28,7 +29,8 @@ import picocli.CommandLine.Option;
       "69:no coordinator answers, or the cluster refuses",
       "73:the file is there already, or another export is writing it",
       "74:the file could not be written",
-      "75:the cluster no longer has the moment"
+      "75:the cluster no longer has the moment",
+      ExitCode.HELP_NO_PERMISSION
     },
     footer = {
       "  meridian export --connect localhost:7101 --to all.jsonl",
@@ -62,7 +64,7 @@ public final class ExportCommand extends TextCommand {
   void run(PrintWriter err) throws IOException {
     TextFormat as = format(file);
     if (guardsFormulas && as != TextFormat.CSV) {
-      throw new BackupException(Exit.USAGE, "--guard-formulas needs --format csv");
+      throw new BackupException(ExitCode.USAGE, "--guard-formulas needs --format csv");
     }
     Key start = Keys.parse(prefix);
     if (file.isEmpty()) {
@@ -96,7 +98,8 @@ public final class ExportCommand extends TextCommand {
 
   private static void refuseExisting(Path file) {
     if (Files.exists(file)) {
-      throw new BackupException(Exit.OCCUPIED, file + " is there already: name a new file");
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE, file + " is there already: name a new file");
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.csv.CsvOptions;
+import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,10 +19,12 @@ import picocli.CommandLine.Option;
     description = "Puts the keys and values of JSON lines or CSV into a cluster.",
     exitCodeList = {
       " 0:every row is in the cluster, but for those that --bad skip has named",
+      " 3:the outcome of a write is unknown; run the same command again",
       "64:called wrongly",
       "65:a row is bad; nothing of a file was written, or of a pipe what came before",
       "69:no coordinator answers, or the cluster refuses",
-      "74:the file could not be read"
+      "74:the file could not be read",
+      ExitCode.HELP_NO_PERMISSION
     },
     footer = {
       "  meridian import --connect localhost:7101 --from all.jsonl",
@@ -73,7 +76,7 @@ public final class ImportCommand extends TextCommand {
     try {
       return new CsvOptions(encoding, separator, headerLine, Optional.empty());
     } catch (IllegalArgumentException invalid) {
-      throw new BackupException(Exit.USAGE, String.valueOf(invalid.getMessage()));
+      throw new BackupException(ExitCode.USAGE, String.valueOf(invalid.getMessage()));
     }
   }
 
@@ -86,7 +89,7 @@ public final class ImportCommand extends TextCommand {
   void run(PrintWriter err) throws IOException {
     if (format(file) != TextFormat.CSV && !csvOptions().equals(CsvOptions.NONE)) {
       throw new BackupException(
-          Exit.USAGE, "--encoding, --separator and --header-line need --format csv");
+          ExitCode.USAGE, "--encoding, --separator and --header-line need --format csv");
     }
     boolean skipsBad = bad == BadRows.skip;
     // A pipe can be read only once.

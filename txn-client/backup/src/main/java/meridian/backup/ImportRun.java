@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.backup.RowParser.Parsed;
+import meridian.exit.ExitCode;
 import meridian.model.Limits;
 import meridian.model.Write;
 
@@ -45,7 +46,7 @@ final class ImportRun {
       String what = "row %d is bad: %s".formatted(rows.number(), bad.getMessage());
       if (!skipsBad) {
         throw new BackupException(
-            Exit.DATA, what + "; mend it, or leave such rows out with --bad skip");
+            ExitCode.DATA, what + "; mend it, or leave such rows out with --bad skip");
       }
       err.println(what);
       return Optional.empty();

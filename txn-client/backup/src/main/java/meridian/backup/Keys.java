@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.util.Arrays;
 import java.util.HexFormat;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 
 /// Keys as people name them, and made of others.
@@ -52,7 +53,7 @@ final class Keys {
           : Key.utf8(text);
     } catch (IllegalArgumentException wrong) {
       throw new BackupException(
-          Exit.USAGE, "'%s' is no key: %s".formatted(text, wrong.getMessage()));
+          ExitCode.USAGE, "'%s' is no key: %s".formatted(text, wrong.getMessage()));
     }
   }
 }

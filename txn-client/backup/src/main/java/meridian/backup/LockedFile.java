@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import meridian.exit.ExitCode;
 
 /// Keeps two commands from writing to the same file.
 final class LockedFile {
@@ -19,7 +20,7 @@ final class LockedFile {
             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     if (!lock(file)) {
       file.close();
-      throw new BackupException(Exit.OCCUPIED, whenTaken);
+      throw new BackupException(ExitCode.CANNOT_CREATE, whenTaken);
     }
     return file;
   }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.backup.Manifest.Head;
 import meridian.backup.Manifest.Part;
+import meridian.exit.ExitCode;
 
 /// The manifest of a backup that is being written. It only grows, by a line once what that tells of
 /// is on the disk, so that a backup goes on after its last line when it was interrupted. Nobody
@@ -40,14 +41,15 @@ final class ManifestFile implements Closeable {
   static ManifestFile open(Path folder) throws IOException {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new BackupException(
-          Exit.OCCUPIED, folder + " is a file: name a new or an empty folder");
+          ExitCode.CANNOT_CREATE, folder + " is a file: name a new or an empty folder");
     }
     Folders.create(folder);
     Path path = folder.resolve(NAME);
     try (Stream<Path> files = Files.list(folder)) {
       if (Files.notExists(path) && files.findAny().isPresent()) {
         throw new BackupException(
-            Exit.OCCUPIED, folder + " has other files in it: name a new or an empty folder");
+            ExitCode.CANNOT_CREATE,
+            folder + " has other files in it: name a new or an empty folder");
       }
     }
     return new ManifestFile(
@@ -61,7 +63,8 @@ final class ManifestFile implements Closeable {
   static Manifest read(Path folder) throws IOException {
     Path path = folder.resolve(NAME);
     if (Files.notExists(path)) {
-      throw new BackupException(Exit.DATA, folder + " has no backup in it: there is no " + NAME);
+      throw new BackupException(
+          ExitCode.DATA, folder + " has no backup in it: there is no " + NAME);
     }
     return parse(folder, Files.readAllBytes(path));
   }
@@ -71,7 +74,7 @@ final class ManifestFile implements Closeable {
       return ManifestText.parse(text);
     } catch (ManifestText.Malformed malformed) {
       throw new BackupException(
-          Exit.DATA,
+          ExitCode.DATA,
           "%s is damaged or no backup: %s".formatted(folder.resolve(NAME), malformed.getMessage()));
     }
   }

@@ -18,6 +18,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.txn.MetadataRow;
@@ -73,7 +74,7 @@ final class MetadataFile {
       }
     } catch (JsonProcessingException | IllegalArgumentException malformed) {
       throw new BackupException(
-          Exit.DATA,
+          ExitCode.DATA,
           "line %d of %s is damaged: use another copy of this backup"
               .formatted(rows.size() + 1, path));
     }

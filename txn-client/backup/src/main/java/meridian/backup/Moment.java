@@ -7,6 +7,7 @@ import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -63,7 +64,7 @@ final class Moment implements AutoCloseable {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       kept.close();
-      throw new BackupException(Exit.UNAVAILABLE, "interrupted");
+      throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
     }
   }
 

@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import meridian.exit.ExitCode;
 import meridian.model.Timestamp;
 
 /// Moments as people write and read them.
@@ -21,7 +22,7 @@ final class Moments {
       return new Timestamp(Timestamp.ofMillis(Instant.parse(text).toEpochMilli() + 1).packed() - 1);
     } catch (DateTimeException | IllegalArgumentException | ArithmeticException notATime) {
       throw new BackupException(
-          Exit.USAGE, "'%s' is no time: want one like 2026-12-22T04:00:00Z".formatted(text));
+          ExitCode.USAGE, "'%s' is no time: want one like 2026-12-22T04:00:00Z".formatted(text));
     }
   }
 }

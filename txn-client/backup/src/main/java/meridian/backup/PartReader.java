@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.ZipException;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
@@ -69,7 +70,8 @@ final class PartReader implements Rows {
   }
 
   private BackupException damaged() {
-    return new BackupException(Exit.DATA, path + " is damaged: use another copy of this backup");
+    return new BackupException(
+        ExitCode.DATA, path + " is damaged: use another copy of this backup");
   }
 
   @Override

@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.util.function.LongSupplier;
 import meridian.client.RetriableException;
+import meridian.exit.ExitCode;
 
 /// Repeats a request while the cluster does not answer, until two minutes pass without progress.
 final class Patience {
@@ -45,7 +46,7 @@ final class Patience {
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new BackupException(Exit.UNAVAILABLE, "interrupted");
+      throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.txn.MetadataRow;
 import picocli.CommandLine.Command;
@@ -23,16 +24,18 @@ import picocli.CommandLine.Spec;
     description = "Writes a backup into an empty cluster, or under a prefix that no key has.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:everything is restored, or with --check as it was written",
+      " 3:the outcome of a write is unknown; run the same command again",
       "64:called wrongly",
       "65:the backup is damaged, not finished, or not one; nothing was written",
       "69:no coordinator answers, or the cluster refuses",
       "73:the cluster has other data there; nothing was written",
       "74:a file could not be read",
-      "75:the cluster has lost restored keys; run the same command again"
+      "75:the cluster has lost restored keys; run the same command again",
+      ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -99,11 +102,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private void run(PrintWriter out, PrintWriter err) throws IOException {
     Key under = Keys.parse(prefix);
     if (skipsKeys && kinds.isEmpty()) {
-      throw new BackupException(Exit.USAGE, "--no-keys leaves nothing to restore: add --with");
+      throw new BackupException(ExitCode.USAGE, "--no-keys leaves nothing to restore: add --with");
     }
     if (!under.isEmpty() && !kinds.isEmpty()) {
       throw new BackupException(
-          Exit.USAGE,
+          ExitCode.USAGE,
           "--under does not change the keys that rights and procedures name: restore those in a"
               + " second command, with --no-keys");
     }
@@ -113,7 +116,7 @@ public final class RestoreCommand implements Callable<Integer> {
     String what = "the backup of " + Moments.text(backup.moment());
     Optional<List<MetadataRow>> metadata = backup.metadata();
     if (metadata.isEmpty() && !kinds.isEmpty()) {
-      throw new BackupException(Exit.USAGE, what + " has only keys: leave out --with");
+      throw new BackupException(ExitCode.USAGE, what + " has only keys: leave out --with");
     }
     List<MetadataRow> rows = metadata.orElse(List.of());
     if (isCheck) {

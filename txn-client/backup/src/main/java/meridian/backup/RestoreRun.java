@@ -7,6 +7,7 @@ import java.util.List;
 import meridian.backup.Changes.Change;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -70,7 +71,7 @@ final class RestoreRun {
     for (Key key : witnesses) {
       if (new Patience().retry(() -> database.get(key)).isEmpty()) {
         throw new BackupException(
-            Exit.GONE,
+            ExitCode.GONE,
             ("the restored key %s is gone, so the cluster was replaced, a shard was rebuilt, or"
                     + " another client has deleted it: run the same command again")
                 .formatted(key));
@@ -82,7 +83,7 @@ final class RestoreRun {
     int longest = prefix.size() + backup.longestKey();
     if (longest > Limits.KEY_BYTES_MAX) {
       throw new BackupException(
-          Exit.USAGE,
+          ExitCode.USAGE,
           "with that prefix a key would have %d bytes, the limit is %d: use a shorter prefix"
               .formatted(longest, Limits.KEY_BYTES_MAX));
     }
@@ -99,7 +100,7 @@ final class RestoreRun {
   private static void refuseOther(Change change) {
     if (change.before().isPresent()) {
       throw new BackupException(
-          Exit.OCCUPIED,
+          ExitCode.CANNOT_CREATE,
           "the cluster has other data there, such as the key %s: restore into an empty cluster, or --under a prefix that no key has"
               .formatted(change.key()));
     }

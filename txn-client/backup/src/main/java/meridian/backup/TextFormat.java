@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.csv.CsvOptions;
+import meridian.exit.ExitCode;
 
 /// How rows are written for other programs, and read from them.
 enum TextFormat {
@@ -49,7 +50,7 @@ enum TextFormat {
           .orElseThrow(
               () ->
                   new BackupException(
-                      Exit.USAGE,
+                      ExitCode.USAGE,
                       "there is no format '%s': want %s".formatted(asked.get(), names())));
     }
     return file.map(Path::toString)

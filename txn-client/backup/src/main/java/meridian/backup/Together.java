@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import meridian.exit.ExitCode;
 
 /// Work that several threads do at the same time.
 final class Together {
@@ -37,7 +38,7 @@ final class Together {
       } catch (InterruptedException interrupted) {
         pool.shutdownNow();
         Thread.currentThread().interrupt();
-        throw new BackupException(Exit.UNAVAILABLE, "interrupted");
+        throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
       }
     }
   }

@@ -28,6 +28,7 @@ import meridian.client.Options;
 import meridian.client.ReadOptions;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -105,7 +106,7 @@ class BackupTest {
   void refusesAClusterWithOtherData() throws IOException {
     try (Database target = Stores.open()) {
       target.put(Key.utf8("live"), Value.utf8("1"));
-      refuses(Exit.OCCUPIED, () -> Stores.restore(whole, target, ""));
+      refuses(ExitCode.CANNOT_CREATE, () -> Stores.restore(whole, target, ""));
       assertEquals(1, Stores.all(target).size());
     }
   }
@@ -132,7 +133,7 @@ class BackupTest {
         byte[] changed = bytes.clone();
         changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
         Files.write(file, changed);
-        refuses(Exit.DATA, () -> Backup.open(copy).verify(Progress.untold()));
+        refuses(ExitCode.DATA, () -> Backup.open(copy).verify(Progress.untold()));
       }
       Files.write(file, bytes);
     }
@@ -146,10 +147,10 @@ class BackupTest {
       byte[] bytes = Files.readAllBytes(file);
       for (int length = 0; length < bytes.length; length += 1 + length / 2) {
         Files.write(file, Arrays.copyOf(bytes, length));
-        refuses(Exit.DATA, () -> Backup.open(copy).verify(Progress.untold()));
+        refuses(ExitCode.DATA, () -> Backup.open(copy).verify(Progress.untold()));
       }
       Files.delete(file);
-      refuses(Exit.DATA, () -> Backup.open(copy).verify(Progress.untold()));
+      refuses(ExitCode.DATA, () -> Backup.open(copy).verify(Progress.untold()));
       Files.write(file, bytes);
     }
   }
@@ -270,7 +271,7 @@ class BackupTest {
   void doesNotFinishABackupWhoseFirstFilesWereDamagedMeanwhile() throws IOException {
     Path copy = interrupted("damaged");
     Files.writeString(copy.resolve("000001.gz"), "other");
-    refuses(Exit.DATA, () -> Stores.backUp(SOURCE, copy));
+    refuses(ExitCode.DATA, () -> Stores.backUp(SOURCE, copy));
     assertFalse(ManifestFile.read(copy).isFinished());
   }
 
@@ -291,7 +292,7 @@ class BackupTest {
     List<Path> before = files(copy);
     try (Database same = Stores.open()) {
       Stores.put(same, ROWS);
-      refuses(Exit.OCCUPIED, () -> Stores.backUp(same, copy));
+      refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(same, copy));
     }
     assertEquals(before, files(copy));
     assertEquals(1, ManifestFile.read(copy).parts().size());
@@ -300,16 +301,16 @@ class BackupTest {
   @Test
   void refusesAFolderInUse() throws IOException {
     Map<String, String> before = contents(whole);
-    refuses(Exit.OCCUPIED, () -> Stores.backUp(SOURCE, whole));
+    refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(SOURCE, whole));
     assertEquals(before, contents(whole));
 
     Path foreign = Files.createDirectory(folder.resolve("foreign"));
     Files.writeString(foreign.resolve("letter.txt"), "Dear");
-    refuses(Exit.OCCUPIED, () -> Stores.backUp(SOURCE, foreign));
+    refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(SOURCE, foreign));
 
     Path busy = folder.resolve("busy");
     try (var other = ManifestFile.open(busy)) {
-      refuses(Exit.OCCUPIED, () -> Stores.backUp(SOURCE, busy));
+      refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(SOURCE, busy));
     }
   }
 
@@ -370,13 +371,13 @@ class BackupTest {
       Backup tuesday = Backup.open(folder.resolve("tuesday"));
       assertEquals(second, rows(tuesday));
       assertEquals(first, rows(tuesday.asOf(monday.moment())));
-      refuses(Exit.USAGE, () -> tuesday.asOf(Timestamp.ZERO));
+      refuses(ExitCode.USAGE, () -> tuesday.asOf(Timestamp.ZERO));
 
       // Another backup in the place of the one that it builds on.
       Files.move(folder.resolve("monday"), folder.resolve("moved"));
-      refuses(Exit.DATA, () -> Backup.open(folder.resolve("tuesday")));
+      refuses(ExitCode.DATA, () -> Backup.open(folder.resolve("tuesday")));
       copy("monday");
-      refuses(Exit.DATA, () -> Backup.open(folder.resolve("tuesday")));
+      refuses(ExitCode.DATA, () -> Backup.open(folder.resolve("tuesday")));
     }
   }
 

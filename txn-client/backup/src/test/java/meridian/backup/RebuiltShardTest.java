@@ -14,6 +14,7 @@ import meridian.client.Options;
 import meridian.client.Transport;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -81,7 +82,7 @@ class RebuiltShardTest {
       Stores.put(database, Stores.random(1, 500));
       for (int run = 0; run < 2; run++) {
         var failure = assertThrows(BackupException.class, () -> Stores.backUp(database, folder));
-        assertEquals(Exit.GONE, failure.exitCode());
+        assertEquals(ExitCode.GONE, failure.exitCode());
         assertFalse(ManifestFile.read(folder).isFinished());
       }
     }

@@ -20,6 +20,7 @@ import meridian.client.Options;
 import meridian.client.Transport;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
@@ -96,7 +97,7 @@ class ReplacedClusterTest {
       }
       transport.requestsLeft.set(reads);
       var failure = assertThrows(BackupException.class, () -> Stores.backUp(database, folder));
-      assertEquals(Exit.GONE, failure.exitCode());
+      assertEquals(ExitCode.GONE, failure.exitCode());
       assertFalse(ManifestFile.read(folder).isFinished());
     }
   }
@@ -149,7 +150,7 @@ class ReplacedClusterTest {
       Stores.put(database, present);
       transport.requestsLeft.set(commits);
       var failure = assertThrows(BackupException.class, () -> Stores.restore(folder, database, ""));
-      assertEquals(Exit.GONE, failure.exitCode());
+      assertEquals(ExitCode.GONE, failure.exitCode());
 
       Stores.restore(folder, database, "");
       assertEquals(rows, Stores.all(database));

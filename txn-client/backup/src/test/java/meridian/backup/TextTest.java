@@ -20,6 +20,7 @@ import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
@@ -117,7 +118,7 @@ class TextTest {
     assertTrue(said.toString().contains("4 bad rows were left out"), said::toString);
 
     var first = assertThrows(BackupException.class, () -> read(format, bytes, false));
-    assertEquals(Exit.DATA, first.exitCode());
+    assertEquals(ExitCode.DATA, first.exitCode());
     assertTrue(String.valueOf(first.getMessage()).startsWith("row 2 is bad: "));
   }
 

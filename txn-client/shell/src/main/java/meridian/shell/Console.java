@@ -2,6 +2,7 @@ package meridian.shell;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import meridian.exit.ExitCode;
 import org.jline.reader.EOFError;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -54,7 +55,7 @@ final class Console {
         break;
       }
     }
-    return Exit.OK;
+    return ExitCode.OK;
   }
 
   private String prompt() {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.client.PermanentException;
 import meridian.client.RetriableException;
 import meridian.client.UnknownOutcomeException;
+import meridian.exit.ExitCode;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.TxnId;
@@ -13,7 +14,7 @@ import meridian.model.TxnId;
 ///
 /// @param kind one word for programs
 /// @param message for people
-/// @param exitCode one of Exit's
+/// @param exitCode a constant of `ExitCode`
 /// @param key where, if one key is to blame
 /// @param holder the transaction in the way, if one was
 /// @param token what to ask with, where the outcome is unknown
@@ -28,34 +29,35 @@ record Failure(
     String message = String.valueOf(error.getMessage());
     return switch (error) {
       case ShellError wrong ->
-          simple(wrong.exitCode() == Exit.USAGE ? "usage" : "failed", message, wrong.exitCode());
+          simple(
+              wrong.exitCode() == ExitCode.USAGE ? "usage" : "failed", message, wrong.exitCode());
       case RetriableException conflict ->
           new Failure(
               "aborted",
               "aborted: " + message + "; nothing of it happened, try again",
-              Exit.ABORTED,
+              ExitCode.ABORTED,
               conflict.key(),
               conflict.holder(),
               Optional.empty());
       case UnknownOutcomeException unknown when unknown.outcomeToken().isEmpty() ->
-          simple("unknown", message, Exit.UNKNOWN);
+          simple("unknown", message, ExitCode.OUTCOME_UNKNOWN);
       case UnknownOutcomeException unknown -> {
         String token = unknown.outcomeToken();
         yield new Failure(
             "unknown",
             "no answer said in time whether it committed; ask again with: outcome " + token,
-            Exit.UNKNOWN,
+            ExitCode.OUTCOME_UNKNOWN,
             Optional.empty(),
             Optional.empty(),
             Optional.of(token));
       }
       case PermanentException wrong when isCancelled(wrong) ->
-          simple("cancelled", "cancelled", Exit.ABORTED);
+          simple("cancelled", "cancelled", ExitCode.ABORTED);
       case PermanentException wrong ->
           new Failure(
-              "failed", message, Exit.FAILED, wrong.key(), wrong.holder(), Optional.empty());
-      case UncheckedIOException unwritable -> simple("failed", message, Exit.IO);
-      default -> simple("failed", message, Exit.FAILED);
+              "failed", message, ExitCode.FAILED, wrong.key(), wrong.holder(), Optional.empty());
+      case UncheckedIOException unwritable -> simple("failed", message, ExitCode.IO);
+      default -> simple("failed", message, ExitCode.FAILED);
     };
   }
 

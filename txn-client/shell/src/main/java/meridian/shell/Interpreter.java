@@ -15,6 +15,7 @@ import meridian.client.Result;
 import meridian.client.RetriableException;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
+import meridian.exit.ExitCode;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Outcome;
@@ -116,7 +117,8 @@ final class Interpreter implements AutoCloseable {
   /// @param level nothing for the usual one
   Reply begin(Optional<Isolation> level) {
     if (open.isPresent()) {
-      throw new ShellError(Exit.FAILED, "a transaction is open already: commit or rollback first");
+      throw new ShellError(
+          ExitCode.FAILED, "a transaction is open already: commit or rollback first");
     }
     open = Optional.of(level.map(database::at).orElse(database).begin());
     hasFailed = false;
@@ -162,7 +164,8 @@ final class Interpreter implements AutoCloseable {
           case Outcome.Aborted(var reason) ->
               Table.of(columns, List.of(List.of("aborted", reason.toString())));
           case Outcome.Unknown unknown ->
-              throw new ShellError(Exit.UNKNOWN, "nobody could tell in time; ask again later");
+              throw new ShellError(
+                  ExitCode.OUTCOME_UNKNOWN, "nobody could tell in time; ask again later");
         };
     return Reply.of("outcome", table);
   }
@@ -232,7 +235,7 @@ final class Interpreter implements AutoCloseable {
             || (statement instanceof Statement.Scan scan && scan.how().isPresent());
     if (wantsOtherRead) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           "in a transaction all reads are as its level promises: now, nearest, session, stale and at"
               + " are for reads outside of a transaction");
     }
@@ -247,7 +250,7 @@ final class Interpreter implements AutoCloseable {
       case Statement.Cas cas -> compareAndSet(tx, cas);
       case Statement.OfPrograms any ->
           throw new ShellError(
-              Exit.FAILED,
+              ExitCode.FAILED,
               "a program is a transaction by itself: commit or rollback this one first");
     };
   }
@@ -321,10 +324,11 @@ final class Interpreter implements AutoCloseable {
 
   private OpenTransaction requireOpen() {
     return open.orElseThrow(
-        () -> new ShellError(Exit.FAILED, "no transaction is open: begin one first"));
+        () -> new ShellError(ExitCode.FAILED, "no transaction is open: begin one first"));
   }
 
   private static ShellError failed() {
-    return new ShellError(Exit.FAILED, "the transaction has failed: rollback, then begin again");
+    return new ShellError(
+        ExitCode.FAILED, "the transaction has failed: rollback, then begin again");
   }
 }

@@ -3,6 +3,7 @@ package meridian.shell;
 import java.util.List;
 import java.util.ServiceLoader;
 import meridian.client.Address;
+import meridian.exit.ExitCode;
 
 /// What a shell shows of a cluster that runs elsewhere. It changes nothing there: `meridian admin`
 /// does that.
@@ -44,7 +45,7 @@ public final class Listings implements ClusterCommands {
             .orElseThrow(
                 () ->
                     new ShellError(
-                        Exit.UNAVAILABLE,
+                        ExitCode.UNAVAILABLE,
                         name + " needs the libraries of the servers: run `meridian shell`"));
     return name.equals(SHARDS.name()) ? lister.shards(address) : lister.nodes(address);
   }

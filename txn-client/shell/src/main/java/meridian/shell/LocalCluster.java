@@ -3,6 +3,7 @@ package meridian.shell;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import meridian.exit.ExitCode;
 
 /// A cluster that runs in this process, for as long as it is open.
 public interface LocalCluster extends AutoCloseable {
@@ -36,7 +37,7 @@ public interface LocalCluster extends AutoCloseable {
         .orElseThrow(
             () ->
                 new ShellError(
-                    Exit.UNAVAILABLE, "there are no servers here to start: use --connect"))
+                    ExitCode.UNAVAILABLE, "there are no servers here to start: use --connect"))
         .start(data, isWide, isAlone);
   }
 }

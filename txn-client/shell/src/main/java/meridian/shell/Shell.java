@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import meridian.model.Isolation;
 
 /// Reads commands and carries them out until there are no more, one at a time, on one thread.
@@ -57,18 +58,18 @@ final class Shell implements AutoCloseable {
       commands = Lexer.commands(text);
     } catch (ShellError | Lexer.OpenQuote wrong) {
       fail(ShellError.usage(String.valueOf(wrong.getMessage())), where);
-      return Exit.USAGE;
+      return ExitCode.USAGE;
     }
-    int code = Exit.OK;
+    int code = ExitCode.OK;
     for (List<Word> command : commands) {
-      if (isOver || (code != Exit.OK && !keepsGoing)) {
+      if (isOver || (code != ExitCode.OK && !keepsGoing)) {
         break;
       }
       int next = runOne(command, where);
-      code = code == Exit.OK ? next : code;
+      code = code == ExitCode.OK ? next : code;
       if (out.checkError()) {
         isOver = true; // whoever read the output has gone
-        return Exit.IO;
+        return ExitCode.IO;
       }
     }
     return code;
@@ -78,7 +79,7 @@ final class Shell implements AutoCloseable {
   ///
   /// @return the exit code of the first command that failed, or OK
   int runScript(BufferedReader script, boolean keepsGoing) throws IOException {
-    int code = Exit.OK;
+    int code = ExitCode.OK;
     int number = 0;
     var text = new StringBuilder();
     int start = 1;
@@ -88,16 +89,17 @@ final class Shell implements AutoCloseable {
       text.append(number == 1 && line.startsWith("\uFEFF") ? line.substring(1) : line).append('\n');
       if (isComplete(text.toString())) {
         int next = run(text.toString(), "line " + start + ": ", keepsGoing);
-        code = code == Exit.OK ? next : code;
+        code = code == ExitCode.OK ? next : code;
         text.setLength(0);
         start = number + 1;
-        if (isOver || (code != Exit.OK && !keepsGoing)) {
+        if (isOver || (code != ExitCode.OK && !keepsGoing)) {
           return code; // without another line, which may never come
         }
       }
     }
-    int last = text.isEmpty() ? Exit.OK : run(text.toString(), "line " + start + ": ", keepsGoing);
-    return code == Exit.OK ? last : code;
+    int last =
+        text.isEmpty() ? ExitCode.OK : run(text.toString(), "line " + start + ": ", keepsGoing);
+    return code == ExitCode.OK ? last : code;
   }
 
   /// Whether a text ends outside of quotes.
@@ -158,7 +160,7 @@ final class Shell implements AutoCloseable {
       List<String> names = cluster.commands().stream().map(ClusterCommands.Command::name).toList();
       Reply reply = carryOut(Parser.parse(command, names));
       printer().print(reply, isTiming);
-      return Exit.OK;
+      return ExitCode.OK;
     } catch (RuntimeException error) {
       return fail(error, where);
     } finally {

@@ -11,6 +11,7 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.Version;
+import meridian.exit.ExitCode;
 import meridian.history.Recorder;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
     description = "Opens a shell on a running cluster, or runs a script on it.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:everything worked",
@@ -37,7 +38,8 @@ import picocli.CommandLine.Spec;
       " 4:everything worked, but a cas met another value than it expected, and set nothing",
       "64:called wrongly, or a command was not understood",
       "69:no coordinator could be reached",
-      "74:output or a file could not be written"
+      "74:output or a file could not be written",
+      ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -87,10 +89,10 @@ public final class ShellCommand implements Callable<Integer> {
       database = Meridian.connect(endpoints, options);
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()));
-    } catch (MeridianException unreachable) {
-      return fail(Exit.UNAVAILABLE, unreachable);
+    } catch (MeridianException failed) {
+      return fail(ExitCode.of(failed), failed);
     } catch (UncheckedIOException unwritable) {
-      return fail(Exit.IO, unwritable);
+      return fail(ExitCode.IO, unwritable);
     }
     try (database) {
       String greeting =

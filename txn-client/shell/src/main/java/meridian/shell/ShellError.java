@@ -1,5 +1,7 @@
 package meridian.shell;
 
+import meridian.exit.ExitCode;
+
 /// A command that did not work, as its user is told.
 public final class ShellError extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -8,7 +10,7 @@ public final class ShellError extends RuntimeException {
 
   /// An error.
   ///
-  /// @param exitCode one of Exit's
+  /// @param exitCode a constant of `ExitCode`
   /// @param message names the thing, the limit and the remedy
   public ShellError(int exitCode, String message) {
     super(message);
@@ -16,7 +18,7 @@ public final class ShellError extends RuntimeException {
   }
 
   static ShellError usage(String message) {
-    return new ShellError(Exit.USAGE, message);
+    return new ShellError(ExitCode.USAGE, message);
   }
 
   public int exitCode() {

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
@@ -24,7 +25,7 @@ public final class ShellRunner {
   /// @param greeting shown at a terminal only; may be empty
   /// @param out where results go
   /// @param err where errors go, but for those in JSON
-  /// @return the exit code: one of Exit's
+  /// @return the exit code: a constant of `ExitCode`
   public static int run(
       Database database,
       ClusterCommands cluster,
@@ -41,10 +42,10 @@ public final class ShellRunner {
         return runConsole(shell, options, greeting, out);
       }
       int code = runScript(shell, options);
-      return code == Exit.OK && shell.hasMissed() ? Exit.MISSED : code;
+      return code == ExitCode.OK && shell.hasMissed() ? ExitCode.CAS_MISMATCH : code;
     } catch (IOException e) {
       err.println("error: " + e.getMessage());
-      return Exit.IO;
+      return ExitCode.IO;
     } finally {
       out.flush();
       err.flush();
@@ -75,11 +76,11 @@ public final class ShellRunner {
   }
 
   private static int runCommands(Shell shell, ShellOptions options) {
-    int code = Exit.OK;
+    int code = ExitCode.OK;
     for (String commands : options.commands()) {
       int next = shell.run(commands, "", options.keepsGoing());
-      code = code == Exit.OK ? next : code;
-      if (shell.isOver() || (code != Exit.OK && !options.keepsGoing())) {
+      code = code == ExitCode.OK ? next : code;
+      if (shell.isOver() || (code != ExitCode.OK && !options.keepsGoing())) {
         break;
       }
     }

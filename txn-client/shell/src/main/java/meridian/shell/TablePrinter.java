@@ -4,7 +4,10 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.client.Result;
+import meridian.table.DisplayWidth;
+import meridian.table.TableLayout;
 
 /// For people.
 final class TablePrinter implements Printer {
@@ -50,32 +53,17 @@ final class TablePrinter implements Printer {
   private void printRows(Table table) {
     List<List<String>> rows =
         table.rows().stream().map(row -> row.stream().map(TablePrinter::cell).toList()).toList();
-    int[] widths = new int[table.columns().size()];
-    for (int i = 0; i < widths.length; i++) {
-      widths[i] = table.columns().get(i).length();
-      for (List<String> row : rows) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
-    out.println(style.bold(padded(table.columns(), widths)));
-    rows.forEach(row -> out.println(padded(row, widths)));
+    TableLayout layout =
+        TableLayout.fitting(Stream.concat(Stream.of(table.columns()), rows.stream()).toList());
+    out.println(style.bold(layout.line(table.columns())));
+    rows.forEach(row -> out.println(layout.line(row)));
     out.println(style.faint("(" + rows.size() + (rows.size() == 1 ? " row)" : " rows)")));
-  }
-
-  private static String padded(List<String> cells, int[] widths) {
-    var line = new StringBuilder();
-    for (int i = 0; i < widths.length; i++) {
-      line.append(cells.get(i));
-      line.append(" ".repeat(widths[i] - cells.get(i).length() + 2));
-    }
-    return line.toString().stripTrailing();
   }
 
   private static String cell(Optional<String> content) {
     String text = content.orElse("").replace("\n", "\\n").replace("\t", "\\t");
-    return text.length() <= CELL_WIDTH_MAX
-        ? text
-        : text.substring(0, CELL_WIDTH_MAX) + "...(" + text.length() + ")";
+    String shown = DisplayWidth.truncate(text, CELL_WIDTH_MAX);
+    return shown.equals(text) ? text : shown + "...(" + text.codePointCount(0, text.length()) + ")";
   }
 
   private static String line(Result<?> cost, String read) {

@@ -16,6 +16,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.DumbTerminal;
@@ -64,7 +65,7 @@ class ConsoleTest {
       try (var shell =
           new Shell(
               database, ClusterCommands.NONE, Format.TABLE, new Style(false), out, out, out)) {
-        assertEquals(Exit.OK, new Console(shell, terminal, Optional.of(history)).run());
+        assertEquals(ExitCode.OK, new Console(shell, terminal, Optional.of(history)).run());
       }
       assertEquals("2", database.get(Key.utf8("b")).orElseThrow().toUtf8());
       assertEquals("two\nlines", database.get(Key.utf8("c")).orElseThrow().toUtf8());

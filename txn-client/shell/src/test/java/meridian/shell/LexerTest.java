@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import meridian.exit.ExitCode;
 import org.junit.jupiter.api.Test;
 
 class LexerTest {
@@ -49,7 +50,7 @@ class LexerTest {
     assertThrows(Lexer.OpenQuote.class, () -> Lexer.commands("put \"a\\"));
     for (String bad : List.of("get 0xabc", "get 0xzz", "get \"\\q\"", "get \"\\x1\"")) {
       var error = assertThrows(ShellError.class, () -> Lexer.commands(bad), bad);
-      assertEquals(Exit.USAGE, error.exitCode());
+      assertEquals(ExitCode.USAGE, error.exitCode());
       assertTrue(String.valueOf(error.getMessage()).contains("want"), error.getMessage());
     }
   }
@@ -61,7 +62,7 @@ class LexerTest {
       String key = new String(new byte[] {'Z', 'o', accented}, StandardCharsets.UTF_8);
       for (String line : List.of("get " + key, "get '" + key + "'")) {
         var error = assertThrows(ShellError.class, () -> Lexer.commands(line));
-        assertEquals(Exit.USAGE, error.exitCode());
+        assertEquals(ExitCode.USAGE, error.exitCode());
         assertTrue(String.valueOf(error.getMessage()).contains("not UTF-8: "), error.getMessage());
       }
       assertEquals(List.of(List.of("get", "a")), words("get a # " + key));

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -122,7 +123,7 @@ class ParserTest {
 
   private static void assertComplaint(String text, String part) {
     var error = assertThrows(ShellError.class, () -> parse(text), text);
-    assertEquals(Exit.USAGE, error.exitCode());
+    assertEquals(ExitCode.USAGE, error.exitCode());
     assertTrue(String.valueOf(error.getMessage()).contains(part), error.getMessage());
   }
 }

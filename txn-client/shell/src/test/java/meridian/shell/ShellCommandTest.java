@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import meridian.client.fake.FakeServer;
 import meridian.client.fake.FakeStore;
+import meridian.exit.ExitCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -33,7 +34,7 @@ class ShellCommandTest {
     try (var server = new FakeServer(new FakeStore(10), "oregon", 0)) {
       String address = "127.0.0.1:" + server.port();
       assertEquals(
-          Exit.OK,
+          ExitCode.OK,
           run(
               "-c",
               address,
@@ -46,10 +47,10 @@ class ShellCommandTest {
       assertTrue(out.toString().contains("(no value)"), out.toString());
       assertEquals(3, Files.readAllLines(history).size());
 
-      assertEquals(Exit.USAGE, run("-c", address, "-e", "nonsense", "-e", "put c 1"));
-      assertEquals(Exit.FAILED, run("-c", address, "-e", "put a text; add a 1"));
-      assertEquals(Exit.OK, run("-c", address, "-o", "csv", "-e", "get c"));
-      assertEquals(Exit.OK, run("-c", address, "-o", "spreadsheet", "-e", "put f '=1'; get f"));
+      assertEquals(ExitCode.USAGE, run("-c", address, "-e", "nonsense", "-e", "put c 1"));
+      assertEquals(ExitCode.FAILED, run("-c", address, "-e", "put a text; add a 1"));
+      assertEquals(ExitCode.OK, run("-c", address, "-o", "csv", "-e", "get c"));
+      assertEquals(ExitCode.OK, run("-c", address, "-o", "spreadsheet", "-e", "put f '=1'; get f"));
       assertTrue(out.toString().contains("\"'=1\""), out.toString());
     }
   }
@@ -60,21 +61,22 @@ class ShellCommandTest {
     try (var server = new FakeServer(new FakeStore(10), "oregon", 0)) {
       port = server.port();
     }
-    assertEquals(Exit.UNAVAILABLE, run("-c", "127.0.0.1:" + port, "--timeout", "1", "-e", "get a"));
+    assertEquals(
+        ExitCode.UNAVAILABLE, run("-c", "127.0.0.1:" + port, "--timeout", "1", "-e", "get a"));
     assertTrue(err.toString().contains("no coordinator answered"), err.toString());
   }
 
   @Test
   void refusesACallThatMakesNoSense() {
-    assertEquals(Exit.USAGE, run("--connect", "nowhere", "-e", "get a"));
-    assertEquals(Exit.USAGE, run("-c", "h:1", "--format", "xml"));
-    assertEquals(Exit.USAGE, run("-c", "h:1", "--no-such-option"));
+    assertEquals(ExitCode.USAGE, run("--connect", "nowhere", "-e", "get a"));
+    assertEquals(ExitCode.USAGE, run("-c", "h:1", "--format", "xml"));
+    assertEquals(ExitCode.USAGE, run("-c", "h:1", "--no-such-option"));
     assertTrue(err.toString().contains("HOST:PORT"), err.toString());
   }
 
   @Test
   void documentsItsExitCodes() {
-    assertEquals(Exit.OK, run("--help"));
+    assertEquals(ExitCode.OK, run("--help"));
     assertTrue(out.toString().contains("69   no coordinator could be reached"), out.toString());
     assertTrue(out.toString().contains("meridian shell --connect"), out.toString());
   }

@@ -18,6 +18,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
@@ -103,7 +104,7 @@ class ShellTest {
     assertPrints("text", "get \"(\\\"order\\\",1)\"");
     assertPrints("ok", "batch add (\"a\",1) 1, delete " + shown + ", put b 1");
     assertEquals(Optional.empty(), database.get(key));
-    assertFails(Exit.USAGE, "64 bits", "get (99999999999999999999)");
+    assertFails(ExitCode.USAGE, "64 bits", "get (99999999999999999999)");
   }
 
   /// So that `$(...)` has a value and nothing else.
@@ -141,9 +142,9 @@ class ShellTest {
         false);
     assertEquals(
         List.of("returned  value", "b         11"), out.toString().lines().limit(2).toList());
-    assertEquals(Exit.USAGE, shell.run("execute { putt \"a\" 1 }", "", false));
+    assertEquals(ExitCode.USAGE, shell.run("execute { putt \"a\" 1 }", "", false));
     assertTrue(err.toString().contains("line 1, column 2 at 'putt'"), err::toString);
-    assertNotEquals(Exit.OK, shell.run("execute { require 1 > 2 else \"no way\" }", "", false));
+    assertNotEquals(ExitCode.OK, shell.run("execute { require 1 > 2 else \"no way\" }", "", false));
     assertTrue(err.toString().contains("no way"), err::toString);
   }
 
@@ -173,15 +174,15 @@ class ShellTest {
   @Test
   void saysWhatIsWrongWithProceduresAndCalls() {
     shell.run("create procedure f(n number) { add \"a\" n }", "", false);
-    assertFails(Exit.USAGE, "line 1, column 7 at 'ad'", "create procedure g() { ad \"a\" 1 }");
-    assertFails(Exit.USAGE, "want NAME(PARAMETER TYPE", "create procedure g");
-    assertFails(Exit.USAGE, "only a procedure", "create table t");
-    assertFails(Exit.USAGE, "usage: call NAME", "call f n");
-    assertFails(Exit.USAGE, "'n' is there twice", "call f n 1 n 2");
-    assertFails(Exit.USAGE, "'x' is no version", "call f@x n 1");
-    assertFails(Exit.FAILED, "wants a whole number", "call f n ten");
-    assertFails(Exit.FAILED, "there is no procedure 'g'", "call g");
-    assertFails(Exit.FAILED, "transaction by itself", "begin; call f n 1");
+    assertFails(ExitCode.USAGE, "line 1, column 7 at 'ad'", "create procedure g() { ad \"a\" 1 }");
+    assertFails(ExitCode.USAGE, "want NAME(PARAMETER TYPE", "create procedure g");
+    assertFails(ExitCode.USAGE, "only a procedure", "create table t");
+    assertFails(ExitCode.USAGE, "usage: call NAME", "call f n");
+    assertFails(ExitCode.USAGE, "'n' is there twice", "call f n 1 n 2");
+    assertFails(ExitCode.USAGE, "'x' is no version", "call f@x n 1");
+    assertFails(ExitCode.FAILED, "wants a whole number", "call f n ten");
+    assertFails(ExitCode.FAILED, "there is no procedure 'g'", "call g");
+    assertFails(ExitCode.FAILED, "transaction by itself", "begin; call f n 1");
     shell.run("rollback", "", false);
     assertFalse(Shell.isComplete("create procedure f(n number,"));
     assertFalse(Shell.isComplete("create procedure f(n number) { add \"a\" n"));
@@ -228,18 +229,18 @@ class ShellTest {
   @Test
   void carriesOutATransactionOverSeveralCommands() {
     assertEquals(Interpreter.State.NONE, shell.state());
-    assertEquals(Exit.OK, shell.run("begin; put a 1; put z 2; get a", "", false));
+    assertEquals(ExitCode.OK, shell.run("begin; put a 1; put z 2; get a", "", false));
     assertEquals(Interpreter.State.OPEN, shell.state());
     assertTrue(database.get(meridian.model.Key.utf8("a")).isEmpty());
-    assertEquals(Exit.OK, shell.run("commit", "", false));
+    assertEquals(ExitCode.OK, shell.run("commit", "", false));
     assertPrints("2", "get z");
 
     shell.run("begin; delete a; rollback", "", false);
     assertPrints("1", "get a");
-    assertFails(Exit.FAILED, "no transaction is open", "commit");
-    assertFails(Exit.FAILED, "open already", "begin; begin");
+    assertFails(ExitCode.FAILED, "no transaction is open", "commit");
+    assertFails(ExitCode.FAILED, "open already", "begin; begin");
     for (String how : List.of("nearest", "session", "now", "stale 5s")) {
-      assertFails(Exit.FAILED, "session, stale and at are for reads outside", "get a " + how);
+      assertFails(ExitCode.FAILED, "session, stale and at are for reads outside", "get a " + how);
     }
   }
 
@@ -266,7 +267,7 @@ class ShellTest {
     shell.run("put a 1; begin; get a; put z 1", "", false);
     database.put(meridian.model.Key.utf8("a"), meridian.model.Value.utf8("2"));
 
-    assertFails(Exit.ABORTED, "READ_CONFLICT at key a", "commit");
+    assertFails(ExitCode.ABORTED, "READ_CONFLICT at key a", "commit");
     assertEquals(Interpreter.State.NONE, shell.state());
     assertPrints("(no value)", "get z");
   }
@@ -275,13 +276,13 @@ class ShellTest {
   void endsWithTheCodeForAnUnknownOutcomeAndFindsOut() {
     transport.lose(0, request -> false, reply -> reply instanceof ClientMessage.Ended);
     transport.lose(1, request -> false, reply -> reply instanceof ClientMessage.Ended);
-    assertFails(Exit.UNKNOWN, "ask again with: outcome ", "put a 1");
+    assertFails(ExitCode.OUTCOME_UNKNOWN, "ask again with: outcome ", "put a 1");
     String message = err.toString();
     String ask = message.substring(message.indexOf("outcome "), message.length() - 1);
 
     transport.lose(0, request -> false, reply -> false);
     out.getBuffer().setLength(0);
-    assertEquals(Exit.OK, shell.run(ask, "", false), err.toString());
+    assertEquals(ExitCode.OK, shell.run(ask, "", false), err.toString());
     assertTrue(out.toString().contains("committed"), out.toString());
   }
 
@@ -293,37 +294,37 @@ class ShellTest {
     // A begun transaction has a minute; what it lacks here is only somebody to ask, so that it
     // stays open.
     assertEquals(Interpreter.State.OPEN, shell.state());
-    assertEquals(Exit.OK, shell.run("rollback", "", false));
+    assertEquals(ExitCode.OK, shell.run("rollback", "", false));
   }
 
   @Test
   void refusesWhatIsBeyondALimitAndKeepsTheTransaction() {
     shell.run("begin; put a 1", "", false);
-    assertFails(Exit.FAILED, "the limit is 4096", "put " + "k".repeat(5_000) + " 1");
-    assertEquals(Exit.OK, shell.run("commit", "", false));
+    assertFails(ExitCode.FAILED, "the limit is 4096", "put " + "k".repeat(5_000) + " 1");
+    assertEquals(ExitCode.OK, shell.run("commit", "", false));
   }
 
   @Test
   void stopsAtTheFirstErrorUnlessToldToGoOn() throws IOException {
     String script = "put a 1\nnonsense\nput b 1\n";
-    assertEquals(Exit.USAGE, script(script, false));
+    assertEquals(ExitCode.USAGE, script(script, false));
     assertTrue(err.toString().contains("line 2: there is no command 'nonsense'"), err.toString());
     assertPrints("(no value)", "get b");
 
-    assertEquals(Exit.USAGE, script(script, true));
+    assertEquals(ExitCode.USAGE, script(script, true));
     assertPrints("1", "get b");
   }
 
   @Test
   void readsAScriptWhoseQuotesSpanLines() throws IOException {
-    assertEquals(Exit.OK, script("put a 'two\nlines'\n# done\n", false));
+    assertEquals(ExitCode.OK, script("put a 'two\nlines'\n# done\n", false));
     assertPrints("two\nlines", "get a");
-    assertEquals(Exit.USAGE, script("put a 'open\n", false));
+    assertEquals(ExitCode.USAGE, script("put a 'open\n", false));
   }
 
   @Test
   void leavesWhereItIsToldTo() throws IOException {
-    assertEquals(Exit.OK, script("put a 1\n\\q\nput a 2\n", false));
+    assertEquals(ExitCode.OK, script("put a 1\n\\q\nput a 2\n", false));
     assertTrue(shell.isOver());
     assertPrintsAfterwards("1", "get a");
   }
@@ -339,13 +340,13 @@ class ShellTest {
             return super.readLine();
           }
         };
-    assertEquals(Exit.OK, shell.runScript(script, false));
+    assertEquals(ExitCode.OK, shell.runScript(script, false));
   }
 
   /// Some editors write it in front of UTF-8; it is not part of the first command.
   @Test
   void skipsAByteOrderMark() throws IOException {
-    assertEquals(Exit.OK, script("\uFEFFput a 1\n", false));
+    assertEquals(ExitCode.OK, script("\uFEFFput a 1\n", false));
     assertPrintsAfterwards("1", "get a");
   }
 
@@ -406,7 +407,7 @@ class ShellTest {
     assertPrints("cas lock nil me", "\\help cas");
     assertPrints("cas lock nil me", "help cas");
     assertPrints("\\timing [on|off]", "\\help timing");
-    assertFails(Exit.USAGE, "no command 'xyz'", "\\help xyz");
+    assertFails(ExitCode.USAGE, "no command 'xyz'", "\\help xyz");
   }
 
   @Test
@@ -415,7 +416,7 @@ class ShellTest {
     assertPrints("stopped us-1", "\\kill us-1");
     assertPrints("\\kill NODE", "\\help");
     assertPrints("stops a node", "\\help kill");
-    assertFails(Exit.FAILED, "there is no node 'x'; there is: us-1", "\\kill x");
+    assertFails(ExitCode.FAILED, "there is no node 'x'; there is: us-1", "\\kill x");
 
     var completer = new ShellCompleter(new OneNode());
     assertTrue(completer.choices(List.of()).toList().containsAll(List.of("put", "\\kill", "\\q")));
@@ -433,7 +434,7 @@ class ShellTest {
     public Table run(String name, List<String> arguments) {
       if (!arguments.equals(List.of("us-1"))) {
         throw new ShellError(
-            Exit.FAILED, "there is no node '" + arguments.getFirst() + "'; there is: us-1");
+            ExitCode.FAILED, "there is no node '" + arguments.getFirst() + "'; there is: us-1");
       }
       return Table.line("stopped us-1");
     }
@@ -461,7 +462,7 @@ class ShellTest {
 
   private void assertPrints(String expected, String commands) {
     out.getBuffer().setLength(0);
-    assertEquals(Exit.OK, shell.run(commands, "", false), err.toString());
+    assertEquals(ExitCode.OK, shell.run(commands, "", false), err.toString());
     assertTrue(out.toString().contains(expected), out.toString());
   }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
-import meridian.server.ExitCode;
+import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

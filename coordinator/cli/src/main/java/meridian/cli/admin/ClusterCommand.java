@@ -5,13 +5,13 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import meridian.admin.AdminException;
 import meridian.admin.MapView;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.model.ErrorReason;
+import meridian.table.TableLayout;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -93,7 +93,7 @@ abstract class ClusterCommand implements Callable<Integer> {
               row ->
                   out.println(
                       row.stream().map(ClusterCommand::cell).collect(Collectors.joining(","))));
-      default -> print(table, out);
+      default -> TableLayout.print(table, out);
     }
     out.flush();
   }
@@ -101,20 +101,5 @@ abstract class ClusterCommand implements Callable<Integer> {
   /// Quotes a cell, and prevents a spreadsheet from reading it as a formula.
   private static String cell(String text) {
     return '"' + (text.matches("(?s)[-=+@].*") ? "'" : "") + text.replace("\"", "\"\"") + '"';
-  }
-
-  static void print(List<List<String>> rows, PrintWriter out) {
-    int columns = rows.isEmpty() ? 0 : rows.getFirst().size();
-    int[] widths =
-        IntStream.range(0, columns)
-            .map(i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
-            .toArray();
-    for (List<String> row : rows) {
-      out.println(
-          IntStream.range(0, columns)
-              .mapToObj(i -> row.get(i) + " ".repeat(widths[i] - row.get(i).length()))
-              .collect(Collectors.joining("  "))
-              .stripTrailing());
-    }
   }
 }

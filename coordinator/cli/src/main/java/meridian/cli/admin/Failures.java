@@ -2,8 +2,8 @@ package meridian.cli.admin;
 
 import meridian.admin.AdminException;
 import meridian.config.HealthToken;
+import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
-import meridian.server.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 

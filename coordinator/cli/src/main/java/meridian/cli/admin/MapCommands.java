@@ -17,7 +17,7 @@ import meridian.admin.Routes;
 import meridian.config.Contents;
 import meridian.config.Section;
 import meridian.directory.Automation;
-import meridian.server.ExitCode;
+import meridian.exit.ExitCode;
 import meridian.storage.cells.StoredBytes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -9,8 +9,8 @@ import meridian.admin.MapView;
 import meridian.admin.Routes;
 import meridian.client.Address;
 import meridian.client.Endpoint;
+import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
-import meridian.shell.Exit;
 import meridian.shell.Listings;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
@@ -47,16 +47,16 @@ public final class MapLister implements Listings.Lister {
       } catch (AdminException failure) {
         if (failure.reason() == ErrorReason.UNAUTHENTICATED
             || failure.reason() == ErrorReason.PERMISSION_DENIED) {
-          throw new ShellError(Exit.FAILED, failure.getMessage());
+          throw new ShellError(ExitCode.FAILED, failure.getMessage());
         }
         errors.add(endpoint + ": " + failure.getMessage());
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
-        throw new ShellError(Exit.FAILED, "interrupted");
+        throw new ShellError(ExitCode.FAILED, "interrupted");
       }
     }
     throw new ShellError(
-        Exit.UNAVAILABLE, "no coordinator shows the map; " + String.join("; ", errors));
+        ExitCode.UNAVAILABLE, "no coordinator shows the map; " + String.join("; ", errors));
   }
 
   private static Optional<Credentials> certificates(Address cluster) {
@@ -65,7 +65,7 @@ public final class MapLister implements Listings.Lister {
           ? Optional.empty()
           : Optional.of(Certificates.open(cluster.tls()).current());
     } catch (IllegalArgumentException changedSinceTheStart) {
-      throw new ShellError(Exit.FAILED, String.valueOf(changedSinceTheStart.getMessage()));
+      throw new ShellError(ExitCode.FAILED, String.valueOf(changedSinceTheStart.getMessage()));
     }
   }
 }

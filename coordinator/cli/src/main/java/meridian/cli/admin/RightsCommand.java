@@ -11,6 +11,7 @@ import meridian.admin.RecordJson;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.UserRequest;
+import meridian.table.TableLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -105,7 +106,8 @@ abstract class RightsCommand<E> implements Runnable {
     return entries.isEmpty()
         ? whenEmpty
         : entries.stream()
-            .map(entry -> "%-20s %s".formatted(name(entry), describe(entry)))
+            .map(
+                entry -> TableLayout.fixed(20, 0).paddedLine(List.of(name(entry), describe(entry))))
             .collect(Collectors.joining("\n"));
   }
 

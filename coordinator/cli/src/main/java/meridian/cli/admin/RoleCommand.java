@@ -4,7 +4,7 @@ import java.util.List;
 import meridian.admin.RoleInfo;
 import meridian.admin.Routes;
 import meridian.admin.UserRequest;
-import meridian.server.ExitCode;
+import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -9,8 +9,9 @@ import meridian.admin.NodeShards;
 import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
 import meridian.config.Contents;
-import meridian.server.ExitCode;
+import meridian.exit.ExitCode;
 import meridian.storage.cells.StoredBytes;
+import meridian.table.TableLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -101,6 +102,6 @@ final class StatusCommand implements Callable<Integer> {
   private void print(SortedMap<Integer, Shard> shards) {
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
     shards.forEach((number, shard) -> rows.add(shard.row(number)));
-    ClusterCommand.print(rows, spec.commandLine().getOut());
+    TableLayout.print(rows, spec.commandLine().getOut());
   }
 }

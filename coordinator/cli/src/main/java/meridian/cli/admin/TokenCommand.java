@@ -6,7 +6,7 @@ import meridian.admin.Routes;
 import meridian.admin.TokenInfo;
 import meridian.admin.UserRequest;
 import meridian.config.Section;
-import meridian.server.ExitCode;
+import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

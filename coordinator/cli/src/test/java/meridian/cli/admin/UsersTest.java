@@ -33,6 +33,7 @@ import meridian.client.Options;
 import meridian.client.PermanentException;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
+import meridian.exit.ExitCode;
 import meridian.host.HostedNode;
 import meridian.http.HealthRoutes;
 import meridian.http.HttpApi;
@@ -44,7 +45,6 @@ import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.Nodes;
-import meridian.shell.Exit;
 import meridian.shell.ShellCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -227,14 +227,14 @@ class UsersTest {
   @Test
   void aShellShowsShardsAndNodesToAdministratorsOnly() throws Exception {
     addUsers();
-    String listed = shell(ROOT, "\\shards; \\nodes", Exit.OK);
+    String listed = shell(ROOT, "\\shards; \\nodes", ExitCode.OK);
     assertTrue(listed.startsWith("shard,keys,replicas,leader,bytes,"), listed);
     assertEquals(2, listed.lines().filter(line -> line.matches("s[12],.*,n1,.*")).count(), listed);
     assertTrue(listed.contains("n1,oregon,127.0.0.1:"), listed);
 
-    String refused = shell(ADA, "\\shards", Exit.FAILED);
+    String refused = shell(ADA, "\\shards", ExitCode.FAILED);
     assertTrue(refused.contains("administrator"), refused);
-    String wrong = shell(ROOT, "\\shards s1", Exit.USAGE);
+    String wrong = shell(ROOT, "\\shards s1", ExitCode.USAGE);
     assertTrue(wrong.contains("\\shards takes no arguments"), wrong);
   }
 

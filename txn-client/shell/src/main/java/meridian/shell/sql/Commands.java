@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.csv.CsvOptions;
+import meridian.exit.ExitCode;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.sql.catalog.Catalog;
@@ -105,7 +105,8 @@ final class Commands {
       case ".help", "\\h", "\\help" -> help();
       case ".quit", ".exit", "\\quit" -> shell.quit();
       default ->
-          throw new ShellError(Exit.USAGE, "there is no command " + given + ": .help shows all");
+          throw new ShellError(
+              ExitCode.USAGE, "there is no command " + given + ": .help shows all");
     }
   }
 
@@ -138,7 +139,7 @@ final class Commands {
 
   private static ShellError usage(String name) {
     return new ShellError(
-        Exit.USAGE,
+        ExitCode.USAGE,
         "use it so: "
             + ALL.stream()
                 .filter(command -> command.name().equals(name))
@@ -189,12 +190,14 @@ final class Commands {
     return catalog
         .named(name)
         .orElseThrow(
-            () -> new ShellError(Exit.FAILED, "there is no table " + name + ": .tables names all"));
+            () ->
+                new ShellError(
+                    ExitCode.FAILED, "there is no table " + name + ": .tables names all"));
   }
 
   static TableDefinition table(Catalog catalog, String name) {
     if (!(named(catalog, name) instanceof TableDefinition table)) {
-      throw new ShellError(Exit.FAILED, name + " is no table");
+      throw new ShellError(ExitCode.FAILED, name + " is no table");
     }
     return table;
   }
@@ -203,7 +206,8 @@ final class Commands {
     return table.columns().stream()
         .filter(column -> column.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(() -> new ShellError(Exit.FAILED, table.name() + " has no column " + name));
+        .orElseThrow(
+            () -> new ShellError(ExitCode.FAILED, table.name() + " has no column " + name));
   }
 
   /// @param names masked, between commas
@@ -221,7 +225,8 @@ final class Commands {
       return;
     }
     if (words.size() < 3 || !words.get(1).matches("(?i)from|to")) {
-      throw new ShellError(Exit.USAGE, usage(".import").getMessage() + "\n" + ImportOptions.HELP);
+      throw new ShellError(
+          ExitCode.USAGE, usage(".import").getMessage() + "\n" + ImportOptions.HELP);
     }
     CsvOptions csv = CopyOptions.parse(words.subList(3, words.size()), options.csv());
     if (words.get(1).equalsIgnoreCase("from")) {
@@ -232,7 +237,7 @@ final class Commands {
       shell.exportFile(path(words.get(2)), words.getFirst());
     } else {
       throw new ShellError(
-          Exit.USAGE, "\\copy writes only UTF-8 with commas: leave the options out");
+          ExitCode.USAGE, "\\copy writes only UTF-8 with commas: leave the options out");
     }
   }
 

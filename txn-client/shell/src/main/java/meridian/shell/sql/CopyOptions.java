@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.csv.CsvOptions;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 
 /// What follows the file in psql's `\copy`. An option is applied or refused, because ignoring one
@@ -29,7 +29,7 @@ final class CopyOptions {
     for (int at = 0; at < text.length(); at = option.end()) {
       if (!option.region(at, text.length()).lookingAt()) {
         throw new ShellError(
-            Exit.USAGE,
+            ExitCode.USAGE,
             "\\copy handles CSV with a header, and does not support: %s\n%s"
                 .formatted(text.substring(at).strip(), ImportOptions.HELP));
       }

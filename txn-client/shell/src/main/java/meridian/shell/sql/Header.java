@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
@@ -31,7 +31,7 @@ record Header(List<ColumnDefinition> columns, List<Integer> positions, List<Stri
         (column.isEmpty() ? unknown : ignored).add(RowPrinter.harmless(name));
       } else if (columns.contains(column.get())) {
         throw new ShellError(
-            Exit.FAILED, "the header of %s names column %s twice".formatted(file, name));
+            ExitCode.FAILED, "the header of %s names column %s twice".formatted(file, name));
       } else {
         columns.add(column.get());
         positions.add(i);
@@ -41,7 +41,7 @@ record Header(List<ColumnDefinition> columns, List<Integer> positions, List<Stri
         table.columns().stream().allMatch(one -> isGenerated(one) || columns.contains(one));
     if (!unknown.isEmpty() && !isComplete) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           "the header of %s names a column '%s', and %s has %s%s"
               .formatted(
                   file,

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.csv.CsvReader;
 import meridian.csv.MalformedCsvException;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
@@ -58,7 +58,7 @@ public final class Import {
   public String run(Path file, String tableName) throws SQLException {
     if (session.timeLeft().isPresent() || !connection.getAutoCommit()) {
       throw new ShellError(
-          Exit.USAGE, "an import makes transactions of its own: COMMIT or ROLLBACK first");
+          ExitCode.USAGE, "an import makes transactions of its own: COMMIT or ROLLBACK first");
     }
     try (InputStream in = Files.newInputStream(file)) {
       TableDefinition table = Commands.table(session.catalog(), tableName);
@@ -67,10 +67,10 @@ public final class Import {
       }
     } catch (MalformedCsvException e) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           e.getMessage() + (imported == 0 ? "" : "\nhint: the first " + imported + " rows are in"));
     } catch (IOException e) {
-      throw new ShellError(Exit.IO, "cannot read " + file + ": " + SqlShell.reason(e));
+      throw new ShellError(ExitCode.IO, "cannot read " + file + ": " + SqlShell.reason(e));
     } catch (SQLException e) {
       if (imported == 0) {
         throw e;
@@ -89,7 +89,7 @@ public final class Import {
   private String run(CsvReader csv, Path file, TableDefinition table)
       throws IOException, SQLException {
     if (csv.header().isEmpty()) {
-      throw new ShellError(Exit.FAILED, file + " is empty");
+      throw new ShellError(ExitCode.FAILED, file + " is empty");
     }
     csv.titleNotice().ifPresent(err::println);
     Header header = Header.of(csv.header(), file, table);
@@ -140,7 +140,7 @@ public final class Import {
         Rereading.difference(file, table, earlier.get(), options, progress.rowsDone());
     if (difference.isPresent()) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           ("the first %d rows were imported with other options: %s\nhint: delete those rows,"
                   + " then repeat this; if the table has other rows, use a copy of the file")
               .formatted(progress.rowsDone(), RowPrinter.harmless(difference.get())));
@@ -240,7 +240,7 @@ public final class Import {
     String what = "line " + row.line() + ": " + Trouble.of(refusal.getFirst()).text();
     if (!options.skipsBadRows()) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           what + "\nhint: what comes before it is in; .import --skip goes on without such rows");
     }
     err.println(what);

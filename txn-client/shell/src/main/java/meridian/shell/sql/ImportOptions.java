@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import meridian.csv.CsvOptions;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 
 /// The options of `.import`.
@@ -57,7 +57,7 @@ record ImportOptions(
           take(words, "--dates", text -> DateNotation.Form.valueOf(upper(text))),
           take(words, "--first-year", text -> Integer.valueOf(matching(text, "[1-9]\\d{3}"))));
     } catch (IllegalArgumentException invalid) {
-      throw new ShellError(Exit.USAGE, invalid.getMessage() + "\n" + HELP);
+      throw new ShellError(ExitCode.USAGE, invalid.getMessage() + "\n" + HELP);
     }
   }
 

@@ -8,8 +8,8 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import meridian.client.UnknownOutcomeException;
+import meridian.exit.ExitCode;
 import meridian.model.Outcome;
-import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
@@ -65,7 +65,7 @@ final class ImportProgress {
   void refuseChangedFile() {
     if (noted.isPresent() && !noted.get().endsWith(version)) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           "%s has changed since %d of its rows were imported: import the rest under another name"
               .formatted(file, rowsDone()));
     }
@@ -75,7 +75,8 @@ final class ImportProgress {
     try {
       return file.toRealPath();
     } catch (NoSuchFileException unnamed) { // it is open, so it exists
-      throw new ShellError(Exit.IO, file + " is a pipe without a name: save it as a file first");
+      throw new ShellError(
+          ExitCode.IO, file + " is a pipe without a name: save it as a file first");
     }
   }
 
@@ -136,7 +137,7 @@ final class ImportProgress {
         throw new SQLException("the nearest replica lacks the last rows of this import", "40001");
       }
       throw new ShellError(
-          Exit.FAILED, "another import of " + file + " into this table has overtaken this one");
+          ExitCode.FAILED, "another import of " + file + " into this table has overtaken this one");
     }
     session.note(name, next);
     try {

@@ -3,7 +3,7 @@ package meridian.shell.sql;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 
 /// How rows are printed.
@@ -30,7 +30,7 @@ enum Mode {
         .orElseThrow(
             () ->
                 new ShellError(
-                    Exit.USAGE, "there is no format '" + name + "': use one of " + names()));
+                    ExitCode.USAGE, "there is no format '" + name + "': use one of " + names()));
   }
 
   static String names() {

@@ -5,7 +5,7 @@ import java.io.Reader;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 import meridian.sql.catalog.TableDefinition;
 
@@ -27,7 +27,7 @@ final class Script {
   private Optional<RowLoader> loader = Optional.empty();
 
   /// That of the first failure.
-  private int exitCode = Exit.OK;
+  private int exitCode = ExitCode.OK;
 
   Script(SqlShell shell, Reader text, Optional<String> name, boolean keepsGoing) {
     this.shell = shell;
@@ -65,14 +65,16 @@ final class Script {
     }
     flush(where);
     if (goesOn() && isCutOff) {
-      fail(new ShellError(Exit.USAGE, "the text ends within quotes or a comment"), where);
+      fail(new ShellError(ExitCode.USAGE, "the text ends within quotes or a comment"), where);
     } else if (goesOn() && source.orElse(null) instanceof SqliteDump) {
-      fail(new ShellError(Exit.FAILED, "the dump ends before its COMMIT: it is incomplete"), where);
+      fail(
+          new ShellError(ExitCode.FAILED, "the dump ends before its COMMIT: it is incomplete"),
+          where);
     }
   }
 
   private boolean goesOn() {
-    return !shell.isOver() && (exitCode == Exit.OK || keepsGoing);
+    return !shell.isOver() && (exitCode == ExitCode.OK || keepsGoing);
   }
 
   private String where(Lines.Line line) {
@@ -80,7 +82,7 @@ final class Script {
   }
 
   private void note(int code) {
-    exitCode = exitCode == Exit.OK ? code : exitCode;
+    exitCode = exitCode == ExitCode.OK ? code : exitCode;
   }
 
   private boolean fail(Exception error, String where) {
@@ -195,7 +197,8 @@ final class Script {
         finishRows(where);
         if (!isEnd && goesOn()) {
           fail(
-              new ShellError(Exit.FAILED, "the data of COPY ends without \\.: it is incomplete"),
+              new ShellError(
+                  ExitCode.FAILED, "the data of COPY ends without \\.: it is incomplete"),
               where);
         }
         return;

@@ -19,9 +19,9 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.Version;
+import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.History;
 import meridian.shell.Listings;
 import meridian.shell.LocalCluster;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
     description = "Opens an SQL shell on a cluster, or runs statements on it.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:everything worked",
@@ -55,7 +55,8 @@ import picocli.CommandLine.Spec;
       " 3:nobody said in time whether a transaction committed",
       "64:called wrongly, or a statement was not understood",
       "69:no coordinator could be reached",
-      "74:output or a file could not be read or written"
+      "74:output or a file could not be read or written",
+      ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -149,10 +150,10 @@ public final class SqlCommand implements Callable<Integer> {
       return fail(wrong.exitCode(), wrong);
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()));
-    } catch (MeridianException unreachable) {
-      return fail(Exit.UNAVAILABLE, unreachable);
+    } catch (MeridianException failed) {
+      return fail(ExitCode.of(failed), failed);
     } catch (IOException e) {
-      return fail(Exit.IO, e);
+      return fail(ExitCode.IO, e);
     } catch (SQLException e) {
       Trouble trouble = Trouble.of(e);
       return fail(trouble.exitCode(), new SQLException(trouble.text(), e));
@@ -232,12 +233,12 @@ public final class SqlCommand implements Callable<Integer> {
   }
 
   private int runGiven(SqlShell shell) {
-    int code = Exit.OK;
+    int code = ExitCode.OK;
     Iterator<String> texts = statements.iterator();
     Iterator<Path> paths = files.iterator();
     // In the order of the command line, in which an option occurs once for each use.
     for (ArgSpec given : spec.commandLine().getParseResult().matchedArgs()) {
-      if (code != Exit.OK && !keepsGoing) {
+      if (code != ExitCode.OK && !keepsGoing) {
         break;
       }
       if (given.equals(spec.findOption("-c"))) {

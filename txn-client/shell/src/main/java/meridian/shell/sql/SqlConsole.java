@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -123,7 +123,7 @@ final class SqlConsole {
         break;
       }
     }
-    return Exit.OK;
+    return ExitCode.OK;
   }
 
   private String prompt() {

@@ -13,9 +13,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
+import meridian.exit.ExitCode;
 import meridian.model.Limits;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.shell.Style;
 import meridian.sql.SqlSession;
@@ -103,17 +103,17 @@ final class SqlShell implements AutoCloseable {
   void read(Path file) {
     if (filesWithin == FILES_WITHIN_MAX) {
       throw new ShellError(
-          Exit.USAGE,
+          ExitCode.USAGE,
           file + " is read within " + FILES_WITHIN_MAX + " others: does it read itself?");
     }
     filesWithin++;
     try (BufferedReader script = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       int code = runScript(script, file + ", ");
-      if (code != Exit.OK) {
+      if (code != ExitCode.OK) {
         throw new ShellError(code, file + " has failed");
       }
     } catch (IOException e) {
-      throw new ShellError(Exit.IO, "cannot read " + file + ": " + reason(e));
+      throw new ShellError(ExitCode.IO, "cannot read " + file + ": " + reason(e));
     } finally {
       filesWithin--;
     }
@@ -194,9 +194,9 @@ final class SqlShell implements AutoCloseable {
   private int checked() {
     if (out.checkError()) {
       isOver = true; // whoever read the output has gone, or there is no room
-      return Exit.IO;
+      return ExitCode.IO;
     }
-    return Exit.OK;
+    return ExitCode.OK;
   }
 
   void notice(String text) {
@@ -255,7 +255,7 @@ final class SqlShell implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new ShellError(Exit.IO, "cannot write " + file + ": " + reason(e));
+      throw new ShellError(ExitCode.IO, "cannot write " + file + ": " + reason(e));
     }
   }
 
@@ -284,7 +284,7 @@ final class SqlShell implements AutoCloseable {
     }
     if (!isWell) {
       throw new ShellError(
-          Exit.FAILED,
+          ExitCode.FAILED,
           table + " has problems\nhint: REINDEX TABLE rebuilds damaged and unfilled indexes");
     }
   }
@@ -340,7 +340,7 @@ final class SqlShell implements AutoCloseable {
       try {
         out = new PrintWriter(Files.newBufferedWriter(file.get(), StandardCharsets.UTF_8));
       } catch (IOException e) {
-        throw new ShellError(Exit.IO, "cannot write " + file.get() + ": " + reason(e));
+        throw new ShellError(ExitCode.IO, "cannot write " + file.get() + ": " + reason(e));
       }
     }
   }
@@ -351,7 +351,7 @@ final class SqlShell implements AutoCloseable {
       out = terminal;
       file.close();
       if (file.checkError()) {
-        throw new ShellError(Exit.IO, "not all of the output could be written");
+        throw new ShellError(ExitCode.IO, "not all of the output could be written");
       }
     }
   }

@@ -2,10 +2,9 @@ package meridian.shell.sql;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.jline.utils.WCWidth;
+import meridian.table.TableLayout;
 
 /// Columns below their names. The first rows say how wide they are, so that any number of rows can
 /// be printed; a later one that is wider sticks out.
@@ -15,7 +14,7 @@ final class TablePrinter extends RowPrinter {
   private final PrintWriter out;
   private final boolean isMarkdown;
   private final List<List<String>> waiting = new ArrayList<>();
-  private int[] widths = new int[0];
+  private TableLayout layout = TableLayout.fixed();
   private boolean hasBegun;
 
   TablePrinter(PrintWriter out, boolean isMarkdown) {
@@ -32,7 +31,7 @@ final class TablePrinter extends RowPrinter {
   void row(List<Column> columns, List<Optional<String>> cells) {
     List<String> texts = cells.stream().map(this::shown).toList();
     if (hasBegun) {
-      print(columns, texts);
+      printLine(texts);
       return;
     }
     waiting.add(texts);
@@ -55,37 +54,20 @@ final class TablePrinter extends RowPrinter {
 
   private void printWaiting(List<Column> columns) {
     hasBegun = true;
-    widths = new int[columns.size()];
-    Arrays.fill(widths, isMarkdown ? 3 : 1);
-    for (List<String> row : waiting) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], width(row.get(i)));
-      }
-    }
-    print(columns, waiting.getFirst());
+    List<Integer> widths = TableLayout.measure(waiting, isMarkdown ? 3 : 1);
+    layout = new TableLayout(widths, isMarkdown ? " | " : "  ", i -> columns.get(i).isNumber());
+    printLine(waiting.getFirst());
     var line = new ArrayList<String>();
-    for (int i = 0; i < widths.length; i++) {
+    for (int i = 0; i < widths.size(); i++) {
       boolean isRight = isMarkdown && columns.get(i).isNumber();
-      line.add("-".repeat(widths[i] - (isRight ? 1 : 0)) + (isRight ? ":" : ""));
+      line.add("-".repeat(widths.get(i) - (isRight ? 1 : 0)) + (isRight ? ":" : ""));
     }
-    print(columns, line);
-    waiting.subList(1, waiting.size()).forEach(row -> print(columns, row));
+    printLine(line);
+    waiting.subList(1, waiting.size()).forEach(this::printLine);
     waiting.clear();
   }
 
-  private void print(List<Column> columns, List<String> row) {
-    var line = new StringBuilder(isMarkdown ? "| " : "");
-    for (int i = 0; i < widths.length; i++) {
-      String blanks = " ".repeat(Math.max(0, widths[i] - width(row.get(i))));
-      boolean isRight = columns.get(i).isNumber();
-      line.append(isRight ? blanks + row.get(i) : row.get(i) + blanks);
-      line.append(isMarkdown ? " | " : "  ");
-    }
-    out.println(line.toString().stripTrailing());
-  }
-
-  /// How many columns of a terminal a text takes.
-  private static int width(String text) {
-    return text.codePoints().map(c -> Math.max(0, WCWidth.wcwidth(c))).sum();
+  private void printLine(List<String> row) {
+    out.println(isMarkdown ? "| " + layout.paddedLine(row) + " |" : layout.line(row));
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import meridian.csv.Formulas;
+import meridian.table.DisplayWidth;
 import org.h2.table.Column;
 
 /// Lines of text: CSV, or a column a line.
@@ -63,12 +64,15 @@ final class TextPrinter extends RowPrinter {
       out.println();
     }
     hasRows = true;
-    int width = columns.stream().mapToInt(column -> column.name().length()).max().orElse(0);
+    int width =
+        columns.stream()
+            .mapToInt(column -> DisplayWidth.of(harmless(column.name())))
+            .max()
+            .orElse(0);
     for (int i = 0; i < cells.size(); i++) {
       String name = columns.get(i).name();
       out.println(
-          " ".repeat(width - name.length())
-              + harmless(name)
+          DisplayWidth.alignRight(harmless(name), width)
               + " = "
               + harmless(cells.get(i).orElse("NULL")));
     }

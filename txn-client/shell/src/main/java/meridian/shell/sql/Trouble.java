@@ -3,12 +3,12 @@ package meridian.shell.sql;
 import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 
 /// What went wrong, for people and for scripts.
 ///
-/// @param exitCode one of [Exit]'s
+/// @param exitCode a constant of `ExitCode`
 record Trouble(String text, int exitCode) {
   /// H2 repeats the statement behind its message, and its own number behind that.
   private static final Pattern STATEMENT = Pattern.compile("; SQL statement:\n.*", Pattern.DOTALL);
@@ -31,7 +31,7 @@ record Trouble(String text, int exitCode) {
     return switch (error) {
       case ShellError wrong -> new Trouble(String.valueOf(wrong.getMessage()), wrong.exitCode());
       case SQLException wrong -> of(wrong);
-      default -> new Trouble(error.toString(), Exit.FAILED);
+      default -> new Trouble(error.toString(), ExitCode.FAILED);
     };
   }
 
@@ -44,7 +44,7 @@ record Trouble(String text, int exitCode) {
     }
     String state = String.valueOf(error.getSQLState());
     if (state.equals("57014")) {
-      return new Trouble("cancelled", Exit.ABORTED);
+      return new Trouble("cancelled", ExitCode.ABORTED);
     }
     return new Trouble(shortened(message) + " (" + state + ")" + hint(state), exitCode(state));
   }
@@ -106,11 +106,11 @@ record Trouble(String text, int exitCode) {
 
   private static int exitCode(String state) {
     return switch (state) {
-      case "40001", "57014" -> Exit.ABORTED;
-      case "08007", "40003" -> Exit.UNKNOWN;
-      case "42000", "42001", "42601" -> Exit.USAGE;
-      case "08001", "08003" -> Exit.UNAVAILABLE;
-      default -> Exit.FAILED;
+      case "40001", "57014" -> ExitCode.ABORTED;
+      case "08007", "40003" -> ExitCode.OUTCOME_UNKNOWN;
+      case "42000", "42001", "42601" -> ExitCode.USAGE;
+      case "08001", "08003" -> ExitCode.UNAVAILABLE;
+      default -> ExitCode.FAILED;
     };
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.client.fake.FakeServer;
 import meridian.client.fake.FakeStore;
-import meridian.shell.Exit;
+import meridian.exit.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,7 +129,7 @@ class CsvFilesTest {
                   "--command=insert into o values (7)",
                   "--file=" + more,
                   "--command=select n from o");
-      assertEquals(Exit.OK, code, out::toString);
+      assertEquals(ExitCode.OK, code, out::toString);
     }
     assertEquals("n\n70\n", out.toString());
   }

@@ -21,9 +21,9 @@ import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.shell.Style;
 import meridian.sql.catalog.TableDefinition;
@@ -70,7 +70,7 @@ class SqlShellTest {
   private String run(String text) {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    assertEquals(Exit.OK, shell.run(text), err::toString);
+    assertEquals(ExitCode.OK, shell.run(text), err::toString);
     return out.toString();
   }
 
@@ -143,26 +143,27 @@ class SqlShellTest {
   @Test
   void saysWhatIsWrongAndWhereAndEndsThere() throws IOException {
     var script = "select 1;\nselect\n  nonsense from\n  city;\nselect 2;";
-    assertEquals(Exit.FAILED, shell.runScript(new BufferedReader(new StringReader(script)), ""));
+    assertEquals(
+        ExitCode.FAILED, shell.runScript(new BufferedReader(new StringReader(script)), ""));
     assertTrue(
         err.toString().startsWith("error: line 2: Column \"nonsense\" not found"), err::toString);
     assertTrue(!out.toString().contains("2\n"), out::toString);
 
     err.getBuffer().setLength(0);
-    assertEquals(Exit.USAGE, shell.run("select 1 frm city where"));
+    assertEquals(ExitCode.USAGE, shell.run("select 1 frm city where"));
     assertTrue(err.toString().contains("\n  select 1 frm city where\n"), err::toString);
-    assertEquals(Exit.USAGE, shell.run(".nonsense"));
-    assertEquals(Exit.IO, shell.run(".read /no/such/file"));
+    assertEquals(ExitCode.USAGE, shell.run(".nonsense"));
+    assertEquals(ExitCode.IO, shell.run(".read /no/such/file"));
     assertEquals(
-        Exit.USAGE, shell.runScript(new BufferedReader(new StringReader("select 'a\n")), ""));
-    assertEquals(Exit.FAILED, shell.run("insert into city values (1, 'b', 1)"));
+        ExitCode.USAGE, shell.runScript(new BufferedReader(new StringReader("select 'a\n")), ""));
+    assertEquals(ExitCode.FAILED, shell.run("insert into city values (1, 'b', 1)"));
     assertEquals("n\n-\n3\n", run("select count(*) n from city"));
   }
 
   @Test
   void goesOnAfterAnErrorWhereItIsTold() throws SQLException {
     try (SqlShell patient = shell(true)) {
-      assertEquals(Exit.FAILED, patient.run("select 1/0; select 7 seven"));
+      assertEquals(ExitCode.FAILED, patient.run("select 1/0; select 7 seven"));
       assertTrue(out.toString().contains("seven"), out::toString);
     }
   }
@@ -177,19 +178,19 @@ class SqlShellTest {
     Path file = Files.writeString(folder.resolve("it's.csv"), text);
     String quoted = "'" + file.toString().replace("'", "''") + "'";
 
-    assertEquals(Exit.FAILED, shell.run(".import " + quoted + " city"));
+    assertEquals(ExitCode.FAILED, shell.run(".import " + quoted + " city"));
     assertTrue(err.toString().contains("line 1693: Value too long"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("1693\n"));
-    assertEquals(Exit.OK, shell.run("\\copy city from " + quoted + " --skip"));
+    assertEquals(ExitCode.OK, shell.run("\\copy city from " + quoted + " --skip"));
     assertTrue(err.toString().contains("goes on after the first 1690 rows"), err::toString);
     assertTrue(err.toString().contains("799 rows imported, 1 left out"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("2492\n"));
     assertEquals(
         "name\n\"a, \"\"b\"\"\n\"\n\n\"\"\n",
         run(".mode csv\nselect name from city where id in (10, 11, 12) order by id"));
-    assertEquals(Exit.FAILED, shell.run(".import " + quoted + " city"), "it is in already");
+    assertEquals(ExitCode.FAILED, shell.run(".import " + quoted + " city"), "it is in already");
     Path other = Files.writeString(folder.resolve("b.csv"), "id,nam\n1,x\n");
-    assertEquals(Exit.FAILED, shell.run(".import " + other + " city"));
+    assertEquals(ExitCode.FAILED, shell.run(".import " + other + " city"));
     assertTrue(err.toString().contains("and city has id, name, area"), err::toString);
   }
 
@@ -198,13 +199,13 @@ class SqlShellTest {
   void importsEveryRowThatIsNotThere(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\r\n1\r\n\r\nx\r\n2\r\n");
     run("create table numbers(n int)");
-    assertEquals(Exit.FAILED, shell.run(".import " + file + " numbers"));
+    assertEquals(ExitCode.FAILED, shell.run(".import " + file + " numbers"));
     run("drop table numbers; create table numbers(n int)");
-    assertEquals(Exit.OK, shell.run(".import --skip " + file + " numbers"));
+    assertEquals(ExitCode.OK, shell.run(".import --skip " + file + " numbers"));
     assertEquals("n\n1\n2\n\n", run(".mode csv\nselect n from numbers order by n nulls last"));
 
     Path german = Files.writeString(folder.resolve("de.csv"), "id;\"name\"\n\n7;a,b\n\n");
-    assertEquals(Exit.OK, shell.run(".import " + german + " city"), err::toString);
+    assertEquals(ExitCode.OK, shell.run(".import " + german + " city"), err::toString);
     assertEquals("name\n\"a,b\"\n", run("select name from city where id = 7"));
   }
 
@@ -218,7 +219,7 @@ class SqlShellTest {
       text.append(id == 3_001 ? 3_000 : id).append('\n');
     }
     Path file = Files.writeString(folder.resolve("odd.csv"), text);
-    assertEquals(Exit.OK, shell.run(".import --skip " + file + " n"), err::toString);
+    assertEquals(ExitCode.OK, shell.run(".import --skip " + file + " n"), err::toString);
     assertEquals("a,b\n4999,2500\n", run(".mode csv\nselect count(*) a, count(old) b from n"));
   }
 
@@ -230,7 +231,7 @@ class SqlShellTest {
         Files.writeString(
             folder.resolve("staff.csv"),
             "id,boss,since,pay\n1,,2020-02-29,1.5\n2,1,,2\n3,9,,2\n4,2,,-1\n2,1,,3\n5,2,soon,1\n");
-    assertEquals(Exit.OK, shell.run(".import --skip " + file + " staff"), err::toString);
+    assertEquals(ExitCode.OK, shell.run(".import --skip " + file + " staff"), err::toString);
     assertEquals(
         "id,boss,since,pay,team\n1,,2020-02-29,1.50,7\n2,1,,2.00,7\n",
         run(".mode csv\nselect * from staff"));
@@ -258,7 +259,7 @@ class SqlShellTest {
             false,
             new PrintWriter(stopping),
             new PrintWriter(err));
-    assertEquals(Exit.ABORTED, shell.run("select x as n from system_range(1, 1000)"));
+    assertEquals(ExitCode.ABORTED, shell.run("select x as n from system_range(1, 1000)"));
     assertEquals("n\n", stopping.toString());
   }
 
@@ -268,7 +269,7 @@ class SqlShellTest {
     String uuid = "8a51c6a4-0000-4000-8000-00000000cafe";
     String rows = "ID,J,B,U\n1,\"{\"\"a\"\":[1]}\",0x00ff," + uuid + "\n2,,,\n";
     Path file = Files.writeString(folder.resolve("kinds.csv"), rows);
-    assertEquals(Exit.OK, shell.run(".import " + file + " kinds"), err::toString);
+    assertEquals(ExitCode.OK, shell.run(".import " + file + " kinds"), err::toString);
     assertEquals(
         rows, run(".mode csv\nselect id \"ID\", j \"J\", b \"B\", u \"U\" from kinds order by id"));
     assertEquals(
@@ -287,7 +288,7 @@ class SqlShellTest {
 
   @Test
   void marksThePlaceOfASyntaxErrorInItsLine() {
-    assertEquals(Exit.USAGE, shell.run("select id\nfrom city\nwhere '\\' = = 1"));
+    assertEquals(ExitCode.USAGE, shell.run("select id\nfrom city\nwhere '\\' = = 1"));
     assertTrue(err.toString().contains("\n  where '\\' = = 1\n              ^"), err::toString);
   }
 
@@ -332,7 +333,7 @@ class SqlShellTest {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n1\n2\n");
     run("create table numbers(n int primary key)");
     cancelAtCommitOf(1);
-    assertNotEquals(Exit.OK, shell.run(".import " + file + " numbers"));
+    assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
     assertTrue(err.toString().contains("all rows are in; do not import"), err::toString);
   }
 
@@ -341,7 +342,7 @@ class SqlShellTest {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(5_010));
     run("create table numbers(n int)");
     cancelAtCommitOf(11);
-    assertNotEquals(Exit.OK, shell.run(".import " + file + " numbers"));
+    assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
     assertTrue(err.toString().contains("at least 5000 rows are in"), err::toString);
     run(".import " + file + " numbers");
     assertTrue(run("select count(*) n from numbers").endsWith("5010\n"));

@@ -14,9 +14,9 @@ import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
+import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.Style;
 
 /// An SQL shell on a store in memory.
@@ -50,13 +50,13 @@ final class TestShell implements AutoCloseable {
 
   /// Runs a script that has to succeed, and returns its output.
   String run(String script) throws IOException {
-    assertEquals(Exit.OK, exitCode(script), err::toString);
+    assertEquals(ExitCode.OK, exitCode(script), err::toString);
     return out.toString();
   }
 
   /// Runs a script that has to fail, and returns its errors.
   String failure(String script) throws IOException {
-    assertNotEquals(Exit.OK, exitCode(script), script);
+    assertNotEquals(ExitCode.OK, exitCode(script), script);
     return errors();
   }
 

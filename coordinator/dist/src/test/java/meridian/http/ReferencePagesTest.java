@@ -1,15 +1,13 @@
 package meridian.http;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.admin.Routes;
+import meridian.tidy.GeneratedPage;
 import org.junit.jupiter.api.Test;
 
 /// Checks the generated tables. `-Dmeridian.docs.update=true` rewrites them.
@@ -51,22 +49,10 @@ class ReferencePagesTest {
 
   private static void check(String page, String header, Stream<List<String>> rows)
       throws IOException {
-    Path root = Path.of("").toAbsolutePath();
-    while (!Files.isDirectory(root.resolve("docs/reference"))) {
-      root = root.getParent();
-    }
-    Path file = root.resolve("docs/reference/" + page + ".md");
-    String text = Files.readString(file);
-    String marker = "<!-- generated: " + page + " -->\n";
-    String expected =
-        text.substring(0, text.indexOf(marker))
-            + marker
-            + header
-            + rows.map(row -> "|" + String.join("|", row) + "|\n").collect(Collectors.joining());
-    if (Boolean.getBoolean("meridian.docs.update")) {
-      Files.writeString(file, expected);
-    } else {
-      assertEquals(expected, text, file + " is stale: run with -Dmeridian.docs.update=true");
-    }
+    GeneratedPage.check(
+        "docs/reference/" + page + ".md",
+        page,
+        header
+            + rows.map(row -> "|" + String.join("|", row) + "|\n").collect(Collectors.joining()));
   }
 }

@@ -1,0 +1,57 @@
+package meridian.server;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.UnknownHostException;
+import meridian.client.MeridianException;
+import meridian.config.BadConfig;
+import meridian.exit.ExitCode;
+import meridian.identity.Dismissal;
+import meridian.storage.StoreUnusable;
+
+/// Reports the failures of commands that run nodes.
+public final class ProcessFailure {
+  private ProcessFailure() {}
+
+  /// Prints the failure and returns its exit code.
+  public static int report(Exception failure, PrintWriter err) {
+    switch (failure) {
+      case BadConfig bad -> bad.complaints().forEach(complaint -> say(complaint, err));
+      case StoreUnusable unusable -> say(String.valueOf(unusable.getMessage()), err);
+      case Dismissal dismissal -> say(String.valueOf(dismissal.getMessage()), err);
+      case IOException io -> say(String.valueOf(io.getMessage()), err);
+      case UncheckedIOException io -> say(String.valueOf(io.getMessage()), err);
+      case MeridianException unreachable -> say(String.valueOf(unreachable.getMessage()), err);
+      default -> {
+        say(failure.toString(), err);
+        failure.printStackTrace(err);
+      }
+    }
+    err.flush();
+    return of(failure);
+  }
+
+  private static void say(String what, PrintWriter err) {
+    err.println("meridian: " + what);
+  }
+
+  private static int of(Exception failure) {
+    return switch (failure) {
+      case BadConfig bad -> ExitCode.CONFIG;
+      case StoreUnusable unusable -> ExitCode.CANNOT_CREATE;
+      // A supervisor should restart such a coordinator, and none of these servers.
+      case Dismissal dismissal ->
+          dismissal.reason() == Dismissal.Reason.OTHER_CLUSTER
+              ? ExitCode.UNAVAILABLE
+              : ExitCode.CANNOT_CREATE;
+      case BindException taken -> ExitCode.UNAVAILABLE;
+      case UnknownHostException unknown -> ExitCode.UNAVAILABLE;
+      case MeridianException failed -> ExitCode.of(failed);
+      case IOException io -> ExitCode.IO;
+      case UncheckedIOException io -> ExitCode.IO;
+      default -> ExitCode.INTERNAL;
+    };
+  }
+}
