@@ -9,10 +9,10 @@ import picocli.CommandLine.Command;
 @Command(
     name = "quick-start",
     description = {
-      "Has servers start in half the time, from the next start on.",
-      "The JVM learns what a server loads and which code is hot, and keeps that in 90 MB beside the"
-          + " libraries. The first start of a server does this by itself. Run it beforehand where that"
-          + " start must be quick, may not write there, or has MERIDIAN_JAVA_OPTS."
+      "Builds a cache that halves server startup time.",
+      "The JVM stores loaded classes and method profiles in 90 MB beside the libraries."
+          + " The first start of a server does this automatically. Run it beforehand if that"
+          + " start must be fast, cannot write there, or has MERIDIAN_JAVA_OPTS."
     },
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = Main.USAGE)

@@ -45,8 +45,8 @@ record Typed(List<String> arguments, Map<String, String> environment, String enc
 
   private String remedy() {
     return isUtf8()
-        ? "is not UTF-8: type it so; in the shell, \\xHH in quotes is a byte"
-        : "cannot be read, since Java takes it for "
+        ? "is not UTF-8: enter it as UTF-8; in the shell, \\xHH in quotes is a byte"
+        : "cannot be read, because Java decodes it as "
             + encoding
             + ": start the script ./meridian, or set LC_ALL to a UTF-8 locale such as C.UTF-8";
   }

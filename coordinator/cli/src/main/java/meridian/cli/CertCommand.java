@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cert",
     description = {
-      "Makes the certificates that a cluster and its clients need for TLS.",
+      "Creates the certificates that a cluster and its clients need for TLS.",
       "",
       "The cluster's authority signs them. Keep its key, ca.key, away from servers: it can sign"
           + " a certificate for any node or user. Only renew, revoke and rotate overwrite files."
@@ -57,7 +57,7 @@ public final class CertCommand implements Runnable {
       names = "--in",
       scope = ScopeType.INHERIT,
       paramLabel = "DIR",
-      description = "The folder of the authority and of what it signs (${DEFAULT-VALUE}).",
+      description = "The directory of the authority and its certificates (${DEFAULT-VALUE}).",
       defaultValue = "certs")
   private Path folder = Path.of("certs");
 
@@ -66,13 +66,13 @@ public final class CertCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: ca, node, client, user, renew, revoke or rotate");
+        spec.commandLine(), "missing subcommand: ca, node, client, user, renew, revoke or rotate");
   }
 
   /// `meridian cert ca`.
   @Command(
       name = "ca",
-      description = "Makes the authority of a cluster.",
+      description = "Creates a cluster's certificate authority.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int ca(
@@ -85,7 +85,7 @@ public final class CertCommand implements Runnable {
       @Option(
               names = "--days",
               paramLabel = "N",
-              description = "How long it is good (${DEFAULT-VALUE}).",
+              description = "Validity in days (${DEFAULT-VALUE}).",
               defaultValue = AUTHORITY_DAYS)
           int days) {
     return make(
@@ -99,52 +99,52 @@ public final class CertCommand implements Runnable {
   @Command(
       name = "node",
       description = {
-        "Makes certificates for servers and coordinators.",
-        "With --cluster, one for each server of that file, or of that file and region. Otherwise one for"
-            + " whichever node of a region shows it."
+        "Creates certificates for servers and coordinators.",
+        "With --cluster, one for each server of that file, or of that file and region."
+            + " Otherwise one for any node of a region."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int node(
       @Option(names = "--cluster", paramLabel = "FILE", description = "The cluster file.")
           Optional<Path> cluster,
-      @Option(names = "--region", paramLabel = "REGION", description = "Where the node stands.")
+      @Option(names = "--region", paramLabel = "REGION", description = "The node's region.")
           Optional<String> region,
       @Option(
               names = "--node",
               paramLabel = "N",
               description =
-                  "Without --cluster: good only for the server that joins with this number.")
+                  "Without --cluster: valid only for the server that joins with this number.")
           Optional<Long> number,
       @Option(
               names = "--host",
               split = ",",
               paramLabel = "HOST",
               description =
-                  "A name or an address at which others find it; several with commas. This machine's own"
-                      + " are always among them.")
+                  "Host names or addresses, comma-separated. This machine's own are always"
+                      + " included.")
           List<String> hosts,
       @Option(
               names = "--days",
               paramLabel = "N",
-              description = "How long it is good (${DEFAULT-VALUE}).",
+              description = "Validity in days (${DEFAULT-VALUE}).",
               defaultValue = DAYS)
           int days,
       @Parameters(
               arity = "0..1",
               paramLabel = "NAME",
-              description = "What to call its files, without --cluster.")
+              description = "The base name of its files, without --cluster.")
           Optional<String> name) {
     List<String> named = hosts == null ? List.of() : hosts;
     boolean isOne = region.isPresent() && name.isPresent();
     if (cluster.isPresent() == isOne || (cluster.isPresent() && name.isPresent())) {
       throw new ParameterException(
-          spec.commandLine(), "want --cluster FILE, or --region REGION --host HOST NAME");
+          spec.commandLine(), "expected --cluster FILE, or --region REGION --host HOST NAME");
     }
     if (number.isPresent() && !(isOne && new NodeId(number.get()).isServer())) {
       throw new ParameterException(
           spec.commandLine(),
-          "--node wants a number from 1 to " + NodeId.SERVER_MAX + ", --region and a NAME");
+          "--node expects a number from 1 to " + NodeId.SERVER_MAX + ", --region and a NAME");
     }
     for (String host : named) {
       HostPort.complaintAbout(host)
@@ -196,17 +196,17 @@ public final class CertCommand implements Runnable {
   /// `meridian cert client`.
   @Command(
       name = "client",
-      description = "Makes a certificate for a client.",
+      description = "Creates a certificate for a client.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int client(
       @Option(
               names = "--days",
               paramLabel = "N",
-              description = "How long it is good (${DEFAULT-VALUE}).",
+              description = "Validity in days (${DEFAULT-VALUE}).",
               defaultValue = DAYS)
           int days,
-      @Parameters(paramLabel = "NAME", description = "Who it is, and what to call the files.")
+      @Parameters(paramLabel = "NAME", description = "The client's name, also used for the files.")
           String name) {
     return make(
         () -> {
@@ -218,17 +218,17 @@ public final class CertCommand implements Runnable {
   /// `meridian cert user`.
   @Command(
       name = "user",
-      description = "Makes a certificate whose holder logs in as a user, without a password.",
+      description = "Creates a certificate whose holder logs in as a user, without a password.",
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int user(
       @Option(
               names = "--days",
               paramLabel = "N",
-              description = "How long it is good (${DEFAULT-VALUE}).",
+              description = "Validity in days (${DEFAULT-VALUE}).",
               defaultValue = DAYS)
           int days,
-      @Parameters(paramLabel = "NAME", description = "The user, and what to call the files.")
+      @Parameters(paramLabel = "NAME", description = "The user's name, also used for the files.")
           String name) {
     return make(
         () -> {
@@ -241,8 +241,8 @@ public final class CertCommand implements Runnable {
   @Command(
       name = "renew",
       description = {
-        "Makes another key and certificate for whoever has these files, in their place.",
-        "Running processes read them within seconds, and connections stay."
+        "Replaces a key and certificate with new ones for the same holder.",
+        "Running processes read them within seconds, and connections stay open."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -255,7 +255,7 @@ public final class CertCommand implements Runnable {
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME",
-              description = "What the files are called, such as node1.")
+              description = "The base name of the files, such as node1.")
           List<String> names) {
     return make(
         () -> {
@@ -268,7 +268,7 @@ public final class CertCommand implements Runnable {
                     : authority.renew(name);
             say(
                 name,
-                "again for %s, valid until %s, signed by %s"
+                "renewed for %s, valid until %s, signed by %s"
                     .formatted(
                         holder,
                         authority.certificate(name).getNotAfter().toInstant(),
@@ -313,7 +313,8 @@ public final class CertCommand implements Runnable {
               arity = "1..*",
               paramLabel = "NAME",
               description =
-                  "What the files are called, which includes the certificates before a renewal; or the path of a file with certificates.")
+                  "The base name of the files, which includes the certificates before a renewal; or"
+                      + " the path of a file with certificates.")
           List<String> names) {
     return make(
         () -> {
@@ -344,7 +345,7 @@ public final class CertCommand implements Runnable {
         "Replaces the authority while the cluster runs, in three steps.",
         "",
         "  begin   creates the new authority, and adds it to ca.crt",
-        "  renew   renews every certificate in the folder with the new authority",
+        "  renew   renews every certificate in the directory with the new authority",
         "  finish  removes the old authority from ca.crt",
         "",
         "After each step, copy the changed files to every node and client."
@@ -388,7 +389,7 @@ public final class CertCommand implements Runnable {
       making.run();
       return ExitCode.OK;
     } catch (FileAlreadyExistsException there) {
-      err.println("meridian: " + there.getFile() + " is there already, and nothing is overwritten");
+      err.println("meridian: " + there.getFile() + " already exists and is not overwritten");
       return ExitCode.CANNOT_CREATE;
     } catch (IllegalArgumentException wrong) {
       err.println("meridian: " + wrong.getMessage());

@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "coordinator",
     description = {
-      "Runs a coordinator of its own, next to an application: it answers clients, and keeps nothing"
-          + " on disk.",
+      "Runs a standalone coordinator next to an application. It serves clients and"
+          + " stores nothing on disk.",
       "",
       "Without certificates it listens on loopback only. SIGTERM stops it."
     },
@@ -39,7 +39,7 @@ public final class CoordinatorCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Flags flags;
 
-  @Option(names = "--region", paramLabel = "REGION", description = "The region that it stands in.")
+  @Option(names = "--region", paramLabel = "REGION", description = "The coordinator's region.")
   private Optional<String> region = Optional.empty();
 
   @Override

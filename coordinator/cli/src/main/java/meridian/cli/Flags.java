@@ -14,7 +14,7 @@ final class Flags {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The configuration; flags and MERIDIAN_* variables win over it.")
+      description = "The configuration file; flags and MERIDIAN_* variables override it.")
   private Optional<Path> config = Optional.empty();
 
   @Option(names = "--cluster", paramLabel = "FILE", description = "The cluster file.")
@@ -26,41 +26,41 @@ final class Flags {
   @Option(
       names = "--health",
       paramLabel = "HOST:PORT",
-      description = "Where GET /healthz answers; nowhere if not said.")
+      description = "The health address, for GET /healthz (default: none).")
   private Optional<String> health = Optional.empty();
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: FOLDER/NAME as `meridian cert` has written them, or"
+          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
               + " ca=FILE,cert=FILE,key=FILE.")
   private Optional<String> tls = Optional.empty();
 
-  @Option(names = "--health-tls", description = "Answer there over TLS, too.")
+  @Option(names = "--health-tls", description = "Use TLS on the health address too.")
   private boolean healthTls;
 
   @Option(
       names = "--health-token-file",
       paramLabel = "FILE",
-      description = "Answer there only to users, and to whoever shows the token in this file.")
+      description = "Require a login or this file's token on the health address.")
   private Optional<String> healthToken = Optional.empty();
 
   @Option(
       names = "--insecure",
       description =
-          "Listen where other machines can connect, without TLS: whoever reaches the port can read and"
-              + " write everything.")
+          "Listen where other machines can connect, without TLS: any client that reaches"
+              + " the port can read and write everything.")
   private boolean insecure;
 
   @Option(
       names = "--delays",
-      description = "Emulate the wide area between regions; on loopback only.")
+      description = "Emulate network latency between regions; on loopback only.")
   private boolean delays;
 
   @Option(
       names = "--print-config",
-      description = "Print what applies and where each piece comes from, and end.")
+      description = "Print the effective configuration with each value's source, and exit.")
   private boolean printConfig;
 
   boolean printConfig() {

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "server",
     description = {
-      "Runs one node of a cluster: replicas of shards, and a coordinator that answers clients.",
+      "Runs one node of a cluster: replicas of shards, and a coordinator that serves clients.",
       "",
       "A node's configuration is a YAML file (node, cluster, data, listen, health, ...); each of its"
           + " keys but tuning can also be given as a variable, MERIDIAN_LISTEN for listen, and most"
@@ -48,7 +48,7 @@ public final class ServerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Flags flags;
 
-  @Option(names = "--node", paramLabel = "N", description = "Which of the cluster's nodes this is.")
+  @Option(names = "--node", paramLabel = "N", description = "This node's number in the cluster.")
   private Optional<String> node = Optional.empty();
 
   @Option(names = "--data", paramLabel = "DIR", description = "The node's data directory.")
@@ -58,8 +58,9 @@ public final class ServerCommand implements Callable<Integer> {
       names = "--join",
       paramLabel = "HOST:PORT",
       description =
-          "Where a running server listens, or several with commas: this one joins their cluster. It wants"
-              + " --region, --listen and --data, and gets the next number or that of --node.")
+          "Join the cluster of these running servers (comma-separated). The new server"
+              + " requires --region, --listen and --data, and gets the next number or that of"
+              + " --node.")
   private Optional<String> join = Optional.empty();
 
   @Option(
@@ -72,14 +73,14 @@ public final class ServerCommand implements Callable<Integer> {
               + " and always if it is named and --join has a server outside the cluster file.")
   private Optional<String> replaces = Optional.empty();
 
-  @Option(names = "--region", paramLabel = "NAME", description = "Where a new server stands.")
+  @Option(names = "--region", paramLabel = "NAME", description = "A new server's region.")
   private Optional<String> region = Optional.empty();
 
   @Option(
       names = "--clock-fault",
       hidden = true,
       paramLabel = "FILE",
-      description = "For tests: how wrong the wall clock is, in milliseconds; on loopback only.")
+      description = "For tests: the wall clock's offset, in milliseconds; on loopback only.")
   private Optional<String> clockFault = Optional.empty();
 
   @Override

@@ -44,7 +44,7 @@ final class Banner {
     Security.of(cluster.plan().data())
         .ifPresent(security -> text.append(security.banner(endpoints(cluster))));
     return text.append(
-            "  Ready after %.1f s. \\help shows commands, \\q leaves.".formatted(millis / 1_000.0))
+            "  Ready after %.1f s. \\help shows commands, \\q quits.".formatted(millis / 1_000.0))
         .toString();
   }
 

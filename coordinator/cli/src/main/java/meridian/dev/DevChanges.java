@@ -49,7 +49,7 @@ final class DevChanges {
           Optional<RegionMatrix> delays = cluster.plan().delays();
           if (delays.isPresent() && !delays.get().regions().contains(region)) {
             throw new Refused(
-                "nobody has measured how far '%s' is: name one of %s"
+                "the latency to '%s' is unknown: specify one of %s"
                     .formatted(name, delays.get().regions()));
           }
           HostPort address = freeAddress();
@@ -138,7 +138,7 @@ final class DevChanges {
   private static void await(BooleanSupplier isDone) throws Refused {
     for (int look = 0; !isDone.getAsBoolean(); look++) {
       if (look == LOOKS_MAX) {
-        throw new Refused("it is not done after a minute: \\shards and \\nodes show how far it is");
+        throw new Refused("still running after a minute: \\shards and \\nodes show the progress");
       }
       DevCommands.pauseFor(LOOK_MILLIS);
     }

@@ -39,20 +39,20 @@ import picocli.CommandLine.Spec;
     description = {
       "Starts a whole multi-region cluster in this process, and opens a shell.",
       "",
-      "Nodes are as real as a server's: their files, their streams on loopback, and on each stream"
-          + " the delay of the wide area between two regions. With -e or standard input it runs"
-          + " commands on a fresh cluster, prints what they answer, and ends."
+      "Nodes use real files and loopback connections, with emulated latency between"
+          + " regions. With -e or standard input it runs commands on a fresh cluster, prints"
+          + " the results, and exits."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeListHeading = "%nEnds with%n",
     exitCodeList = {
-      " 0:everything worked",
-      " 1:a command can never work as it was given; nothing of it happened",
-      " 2:a transaction did not commit, because of others or of time; nothing of it happened",
-      " 3:nobody said in time whether a transaction committed",
-      " 4:everything worked, but a cas met another value than it expected, and set nothing",
-      "64:it was called wrongly, or a command was not understood",
+      " 0:success",
+      " 1:a command failed permanently and had no effect",
+      " 2:a transaction was aborted by a conflict or timeout and had no effect",
+      " 3:the outcome of a transaction is unknown",
+      " 4:all commands succeeded, but a cas found an unexpected value and wrote nothing",
+      "64:invalid arguments or syntax",
       ExitCode.HELP_UNAVAILABLE,
       ExitCode.HELP_INTERNAL,
       ExitCode.HELP_CANNOT_CREATE,
@@ -87,8 +87,9 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--latency",
       description = {
-        "Measure commits and reads between the regions, all six that are known if none are named,",
-        "as `simulate --latency` does in virtual time; -o json for a row a line. Takes two minutes."
+        "Measure commits and reads between the regions (default: all six known regions),",
+        "as `simulate --latency` does in virtual time; -o json prints one row per line."
+            + " Takes two minutes."
       })
   private boolean latency;
 
@@ -167,7 +168,7 @@ public final class DevCommand implements Callable<Integer> {
       if (isIgnored.test(option.longestName())) {
         throw new ParameterException(
             spec.commandLine(),
-            option.longestName() + " does nothing with " + mode + ": leave out one of them");
+            option.longestName() + " cannot be combined with " + mode + ": omit one of them");
       }
     }
   }

@@ -26,27 +26,22 @@ final class DevCommands implements ClusterCommands {
   private static final List<Command> COMMANDS =
       List.of(
           new Command("\\regions", "\\regions", "round trips, as configured and as measured"),
-          new Command("\\nodes", "\\nodes", "what runs where, and who leads what"),
-          new Command(
-              "\\shards",
-              "\\shards",
-              "which keys each shard has, how much lies there, and who leads it"),
-          new Command("\\leader", "\\leader SHARD NODE", "lets another node lead a shard"),
-          new Command(
-              "\\pin", "\\pin SHARD NODE|none", "has a node lead a shard whatever its load"),
+          new Command("\\nodes", "\\nodes", "lists nodes and the shards that they lead"),
+          new Command("\\shards", "\\shards", "lists each shard's key range, size and leader"),
+          new Command("\\leader", "\\leader SHARD NODE", "transfers a shard's leadership"),
+          new Command("\\pin", "\\pin SHARD NODE|none", "pins a shard's leader to a node"),
           new Command("\\add", "\\add REGION", "starts one more node"),
           new Command("\\move", "\\move SHARD FROM TO", "moves a replica to another node"),
           new Command("\\drain", "\\drain NODE", "moves all replicas of a node to others"),
-          new Command("\\split", "\\split SHARD KEY", "gives the keys from one on to a new shard"),
-          new Command("\\merge", "\\merge SHARD SHARD", "makes one shard of two neighbours"),
+          new Command("\\split", "\\split SHARD KEY", "splits a shard at a key"),
+          new Command("\\merge", "\\merge SHARD SHARD", "merges two adjacent shards"),
           new Command("\\kill", "\\kill NODE", "crashes a node; its files stay"),
           new Command("\\restart", "\\restart NODE", "starts a killed node from its files"),
-          new Command("\\pause", "\\pause NODE", "stops a node without ending it"),
-          new Command("\\resume", "\\resume NODE", "lets a paused node go on"),
-          new Command(
-              "\\partition", "\\partition A B", "cuts two nodes, or regions, off from each other"),
+          new Command("\\pause", "\\pause NODE", "suspends a node"),
+          new Command("\\resume", "\\resume NODE", "resumes a paused node"),
+          new Command("\\partition", "\\partition A B", "partitions two nodes or regions"),
           new Command("\\heal", "\\heal", "ends all partitions"),
-          new Command("\\clock", "\\clock NODE +500ms", "makes a node's clock wrong; 0ms: right"));
+          new Command("\\clock", "\\clock NODE +500ms", "offsets a node's clock; 0ms resets it"));
 
   private static final Pattern OFFSET = Pattern.compile("([+-]?\\d{1,9})(ms|s)");
   private static final long LEADER_MILLIS_MAX = 5_000;
@@ -153,7 +148,7 @@ final class DevCommands implements ClusterCommands {
             cluster
                 .leader(shard)
                 .map(other -> other + " still leads " + shard + "; is " + node + " cut off?")
-                .orElse("nobody leads " + shard + ": a majority of its replicas must be up"));
+                .orElse("no leader for " + shard + ": a majority of its replicas must be up"));
       }
       cluster.transferLeader(shard, node);
       pauseFor(LOOK_MILLIS * 10);
@@ -171,8 +166,8 @@ final class DevCommands implements ClusterCommands {
               throw failed(why);
             });
     return Table.line(
-        node.map(n -> n + " is to lead " + shard + ", from here on until its processes end")
-            .orElse("the leader of " + shard + " may go where its load is"));
+        node.map(n -> n + " is pinned as leader of " + shard + " until the cluster stops")
+            .orElse("the leader of " + shard + " is no longer pinned"));
   }
 
   static void pauseFor(long millis) {
@@ -211,7 +206,7 @@ final class DevCommands implements ClusterCommands {
     } else {
       running.server().driver().resume();
     }
-    return Table.line(node + (pause ? " is paused; \\resume lets it go on" : " goes on"));
+    return Table.line(node + (pause ? " is paused; \\resume continues it" : " goes on"));
   }
 
   private Table partition(String one, String other) {
@@ -226,17 +221,17 @@ final class DevCommands implements ClusterCommands {
 
   private Table heal() {
     cluster.wan().heal();
-    return Table.line("everybody can reach everybody who is up");
+    return Table.line("all running nodes can reach each other");
   }
 
   private Table clock(NodeId node, String offset) {
     Matcher matcher = OFFSET.matcher(offset);
     if (!matcher.matches()) {
-      throw usage("'" + offset + "' is not an offset: want +500ms, -2s or 0ms");
+      throw usage("'" + offset + "' is not an offset: expected +500ms, -2s or 0ms");
     }
     long millis = Long.parseLong(matcher.group(1)) * (matcher.group(2).equals("s") ? 1_000 : 1);
     cluster.setClockOffset(node, millis);
-    return Table.line("the clock of %s is wrong by %+d ms".formatted(node, millis));
+    return Table.line("the clock of %s is offset by %+d ms".formatted(node, millis));
   }
 
   // ---- what the arguments mean

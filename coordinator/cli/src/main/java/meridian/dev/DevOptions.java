@@ -56,25 +56,25 @@ final class DevOptions {
       names = "--electorate",
       paramLabel = "WHO",
       description =
-          "Which replicas vote on the fast path: nearest (the default), off, or how many.")
+          "Which replicas vote on the fast path: nearest (the default), off, or a number.")
   private String electorate = Electorates.NEAREST;
 
-  @Option(names = "--follow-load", description = "Have leaders move to where their load is.")
+  @Option(names = "--follow-load", description = "Move leaders towards their load.")
   private boolean followLoad;
 
   @Option(
       names = "--clock-bound",
       paramLabel = "MILLIS",
       description =
-          "How far clocks may differ, in milliseconds: the present can be read near by, with"
-              + " get k now (default: there is no bound).")
+          "Maximum clock skew in milliseconds; enables current reads from a nearby replica"
+              + " with get k now (default: no bound).")
   private Optional<Integer> clockBound = Optional.empty();
 
   @Option(
       names = "--rtt",
       split = ",",
       paramLabel = "A-B=80ms",
-      description = "The round trip between two regions, if not as measured; may be repeated.")
+      description = "Override the round-trip time between two regions; may be repeated.")
   private List<String> rtt = List.of();
 
   @Option(names = "--no-delay", description = "No delays between regions.")
@@ -83,7 +83,7 @@ final class DevOptions {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where the files are, or go; a cluster that is there is started again.")
+      description = "The data directory; an existing cluster in it is restarted.")
   private Optional<Path> data = Optional.empty();
 
   @Option(names = "--ephemeral", description = "Remove the files at the end.")
@@ -92,7 +92,7 @@ final class DevOptions {
   @Option(
       names = "--secure",
       description =
-          "Certificates for TLS, and users: you are their administrator, and others are printed.")
+          "Enable TLS and authentication: log in as administrator and print the other users.")
   private boolean secure;
 
   @Option(
@@ -121,7 +121,7 @@ final class DevOptions {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "--electorate: " + Electorates.WANTED + ", and not " + electorate));
+                    "--electorate: " + Electorates.WANTED + ", not " + electorate));
   }
 
   /// Whether the files go where there was nothing before.
@@ -149,7 +149,7 @@ final class DevOptions {
   DevPlan plan(boolean anyPort) throws BadConfig, IOException {
     List<String> complaints = new ArrayList<>();
     if (data.isPresent() && ephemeral) {
-      complaints.add("--ephemeral removes the files: leave out --data, or keep them");
+      complaints.add("--ephemeral removes the files: omit --data, or keep them");
     }
     Optional<Path> known = data.map(dir -> dir.resolve(CLUSTER_FILE)).filter(Files::exists);
     ClusterFile cluster =
@@ -164,7 +164,7 @@ final class DevOptions {
     }
     Optional<FastPath> fastPath = Electorates.parse(electorate);
     if (fastPath.isEmpty()) {
-      complaints.add("--electorate: " + Electorates.WANTED + ", and not " + electorate);
+      complaints.add("--electorate: " + Electorates.WANTED + ", not " + electorate);
     }
     if (!complaints.isEmpty()) {
       throw new BadConfig(complaints);
@@ -184,9 +184,9 @@ final class DevOptions {
     if (!given.isEmpty()) {
       complaints.add(
           file
-              + ": this cluster is there already, and "
+              + ": this cluster already exists, and "
               + String.join(", ", given)
-              + " are for a new one: leave them out, or name another directory");
+              + " are for a new one: omit them, or name another directory");
     }
     return port.isPresent()
         ? at(cluster, checkedPort(cluster.nodes().size(), complaints))
@@ -196,14 +196,17 @@ final class DevOptions {
   private ClusterFile anew(boolean anyPort, List<String> complaints) {
     List<String> names = regions.isEmpty() ? REGIONS_USUAL : regions;
     if (names.stream().distinct().count() < names.size()) {
-      complaints.add("--regions: " + names + " has one of them twice; want --nodes for more nodes");
+      complaints.add("--regions: " + names + " has a duplicate; use --nodes for more nodes");
     }
     int each = within("--nodes", nodes.orElse(1), 1, NODES_MAX / names.size(), complaints);
     int count = each * names.size();
     int copies = replicas.orElse(Math.min(REPLICAS_USUAL, count - (count + 1) % 2));
     if (copies % 2 == 0 || copies < 1 || copies > count) {
       complaints.add(
-          "--replicas: want an odd number of at most " + count + ", the nodes, and not " + copies);
+          "--replicas: expected an odd number of at most "
+              + count
+              + " (the node count), not "
+              + copies);
       copies = 1;
     }
     int parts = within("--shards", shards.orElse(SHARDS_USUAL), 1, 100, complaints);
@@ -227,7 +230,7 @@ final class DevOptions {
 
   private static int within(String name, int value, int least, int most, List<String> complaints) {
     if (value < least || value > most) {
-      complaints.add(name + ": want " + least + " to " + most + ", and not " + value);
+      complaints.add(name + ": expected " + least + " to " + most + ", not " + value);
       return least;
     }
     return value;
@@ -255,7 +258,7 @@ final class DevOptions {
 
   private Optional<RegionMatrix> delays(ClusterFile cluster, List<String> complaints) {
     if (noDelay && !rtt.isEmpty()) {
-      complaints.add("--rtt sets delays, and --no-delay takes them away: want one of them");
+      complaints.add("--rtt sets delays, and --no-delay removes them: specify only one");
     }
     if (noDelay) {
       return Optional.empty();

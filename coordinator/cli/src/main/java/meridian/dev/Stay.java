@@ -80,7 +80,7 @@ final class Stay implements AutoCloseable {
     } else if (cluster.isPresent()) {
       out.ifPresent(
           to -> {
-            to.println("The files stay: meridian dev --data " + data + " goes on with them.");
+            to.println("The files stay: meridian dev --data " + data + " reuses them.");
             to.flush();
           });
     }

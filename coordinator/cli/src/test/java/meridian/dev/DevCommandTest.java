@@ -13,8 +13,8 @@ import picocli.CommandLine;
 class DevCommandTest {
   @Test
   void refusesWhatItWouldIgnore() {
-    assertRefused("--execute does nothing with --headless", "--headless", "-e", "put a 1");
-    assertRefused("--data does nothing with --latency", "--latency", "--data", "try");
+    assertRefused("--execute cannot be combined with --headless", "--headless", "-e", "put a 1");
+    assertRefused("--data cannot be combined with --latency", "--latency", "--data", "try");
     assertRefused("not a round trip", "--latency", "--rtt", "oregon-taiwan");
   }
 

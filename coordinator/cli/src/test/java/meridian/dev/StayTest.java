@@ -63,7 +63,6 @@ class StayTest {
     }
     assertTrue(Files.exists(made));
     assertEquals(
-        "The files stay: meridian dev --data " + made + " goes on with them.",
-        out.toString().strip());
+        "The files stay: meridian dev --data " + made + " reuses them.", out.toString().strip());
   }
 }

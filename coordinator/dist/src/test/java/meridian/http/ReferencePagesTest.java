@@ -1,6 +1,5 @@
 package meridian.http;
 
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

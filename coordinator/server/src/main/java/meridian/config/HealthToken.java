@@ -18,8 +18,9 @@ public record HealthToken(String hash) {
   /// Where `admin` sends it, since its `authorization` header may hold a user.
   public static final String HEADER = "meridian-health-token";
 
+  /// Commands of 0.1.0 compare a response with this exact text.
   public static final String WANTED =
-      "this address requires a token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
+      "this address wants its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
 
   private static final String BEARER = "Bearer ";
 

@@ -46,10 +46,10 @@ final class ClockFault {
       long offsetMicros = Math.multiplyExact(Long.parseLong(text), MICROS_PER_MILLI);
       if (offsetMicros != clock.wallOffsetMicros()) {
         clock.setWallOffsetMicros(offsetMicros);
-        LOG.warning("the wall clock is wrong by " + text + " ms, as " + file + " wants it");
+        LOG.warning("the wall clock is offset by " + text + " ms, as " + file + " wants it");
       }
     } catch (IOException | NumberFormatException | ArithmeticException unreadable) {
-      LOG.warning("no number of milliseconds in " + file + ": " + unreadable.getMessage());
+      LOG.warning("expected a number of milliseconds in " + file + ": " + unreadable.getMessage());
     }
   }
 }

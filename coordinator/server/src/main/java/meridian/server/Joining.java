@@ -72,7 +72,7 @@ public record Joining(
     }
     List<String> complaints = new ArrayList<>();
     Section top = new Section(told.merged(KEYS), complaints);
-    Optional<Path> data = top.path("data", "a server wants a data directory");
+    Optional<Path> data = top.path("data", "a server requires a data directory");
     List<HostPort> servers = JoinKeys.servers(top);
     Replaces replaces = JoinKeys.replaces(top);
     NodeId number =
@@ -80,13 +80,12 @@ public record Joining(
             .map(NodeId::new)
             .filter(own -> !replaces.equals(new Replaces.Server(own)))
             .orElse(NodeId.NONE);
-    Optional<String> region =
-        top.required(JoinKeys.REGION, "a new server wants the region it stands in");
+    Optional<String> region = top.required(JoinKeys.REGION, "a new server requires a region");
     Optional<HostPort> listen = top.address("listen");
     if (listen.isEmpty()) {
-      top.complain("listen", "a new server wants HOST:PORT, where the others reach it");
+      top.complain("listen", "a new server requires a HOST:PORT that other servers can reach");
     } else if (listen.get().isAnyAddress() || listen.get().port() == 0) {
-      top.complain("listen", "want the address by which the others reach this server");
+      top.complain("listen", "expected the address by which the others reach this server");
     }
     TlsFiles files = TlsFiles.parse(top.joined(TlsConfig.FILES), top.folder(TlsConfig.FILES));
     if (!complaints.isEmpty()) {
@@ -110,7 +109,7 @@ public record Joining(
   public static boolean isDue(Overlay told) throws BadConfig {
     Section top = new Section(told.merged(KEYS), new ArrayList<>());
     return top.has(JoinKeys.JOIN)
-        && top.path("data", "a server wants a data directory").flatMap(Joined::of).isEmpty()
+        && top.path("data", "a server requires a data directory").flatMap(Joined::of).isEmpty()
         && (!NodeConfig.isSelfReplacingFounder(told)
             || mustBeReplaced(NodeConfig.server(told), top));
   }
@@ -136,8 +135,8 @@ public record Joining(
       replaceFounder(told, config);
     } catch (IOException refused) {
       throw new IOException(
-          "the data directory is empty, and --join names a server outside the cluster file, so this"
-              + " server creates no cluster (leave out --join at a cluster's first start): "
+          "the data directory is empty, and --join names a server outside the cluster file,"
+              + " so this server creates no cluster (omit --join at a cluster's first start): "
               + refused.getMessage(),
           refused);
     }
@@ -203,7 +202,7 @@ public record Joining(
           String why =
               Optional.ofNullable(refused.getCause())
                   .map(Throwable::getMessage)
-                  .orElse("it gives no reason");
+                  .orElse("no reason given");
           refusals.add("%s does not let this server join: %s".formatted(server, why));
         }
       }

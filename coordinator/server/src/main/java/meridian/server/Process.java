@@ -158,7 +158,9 @@ public final class Process {
         .certificates()
         .map(ours -> ", with TLS as " + ours.current())
         .orElse(
-            config.listen().isLoopback() ? "" : ", without TLS: anybody who reaches it may use it");
+            config.listen().isLoopback()
+                ? ""
+                : ", without TLS: any client that reaches it can use it");
   }
 
   private static int hostsDirectory(HostedNode node) {

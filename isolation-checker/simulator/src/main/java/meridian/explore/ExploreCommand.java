@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs the production classes through every order of messages and faults.",
       "",
-      "It visits every state that a small scenario has. Exits with 0 if all was seen and nothing is"
-          + " wrong, with 1 if something is, with 2 if time was up."
+      "Visits every state of a small scenario. Exits with 0 if all states pass, 1 on a"
+          + " violation, and 2 on a timeout."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class ExploreCommand implements Callable<Integer> {
@@ -44,7 +44,7 @@ public final class ExploreCommand implements Callable<Integer> {
       names = "--preemptions",
       paramLabel = "N",
       description = {
-        "How often a message may be late, that is wait until no other is under way. By default any",
+        "How often a message may be delayed until no other is in flight. By default any",
         "number in one-shard, 3 in two-shards and batch, and 0 in a change."
       })
   private Optional<Integer> preemptions = Optional.empty();
@@ -52,7 +52,7 @@ public final class ExploreCommand implements Callable<Integer> {
   @Option(
       names = "--slow-answers",
       description = {
-        "What a server answers to a server takes time, too, as it always does with --preemptions.",
+        "Delay replies between servers too, as --preemptions always does.",
         "There are about ten times as many states then. With a leader change and a crash in one run",
         "they need a larger heap: MERIDIAN_JAVA_OPTS=-Xmx7g."
       })
@@ -62,7 +62,7 @@ public final class ExploreCommand implements Callable<Integer> {
       names = "--leader-changes",
       paramLabel = "N",
       description = {
-        "0 or 1: whether a replica loses its patience with the leader, at any moment.",
+        "0 or 1: whether a replica may start an election at any point.",
         "By default 1 in one-shard and 0 in the others."
       })
   private Optional<Integer> leaderChanges = Optional.empty();
@@ -71,7 +71,7 @@ public final class ExploreCommand implements Callable<Integer> {
       names = "--crashes",
       paramLabel = "N",
       description = {
-        "How often a server crashes, at any moment, and loses what it had not synced.",
+        "How often a server crashes, at any point, and loses unsynced writes.",
         "By default 1 in one-shard and 0 in the others."
       })
   private Optional<Integer> crashes = Optional.empty();
@@ -79,7 +79,7 @@ public final class ExploreCommand implements Callable<Integer> {
   @Option(
       names = "--mutant",
       paramLabel = "NAME",
-      description = "With one of the deliberate mistakes of the mutant bank, by its name.")
+      description = "Inject the named bug from the mutant bank.")
   private Optional<String> mutant = Optional.empty();
 
   @Option(names = "--threads", paramLabel = "N", description = "Threads to use.")
@@ -89,7 +89,7 @@ public final class ExploreCommand implements Callable<Integer> {
       names = "--minutes",
       paramLabel = "M",
       defaultValue = "30",
-      description = "Stop after so long (default: 30).")
+      description = "Time limit (default: 30).")
   private long minutes = 30;
 
   @Spec private CommandSpec spec;
@@ -120,7 +120,7 @@ public final class ExploreCommand implements Callable<Integer> {
 
   private void check() {
     if (!Scenario.names().contains(name)) {
-      throw wrong("no scenario is called " + name + ": use one of " + Scenario.names());
+      throw wrong("unknown scenario " + name + ": use one of " + Scenario.names());
     }
     if (preemptions.isPresent() && (preemptions.get() < 0 || preemptions.get() > PREEMPTIONS_MAX)) {
       throw wrong("--preemptions is %d: use 0 to %d".formatted(preemptions.get(), PREEMPTIONS_MAX));
@@ -133,7 +133,7 @@ public final class ExploreCommand implements Callable<Integer> {
     }
     if (isChange() && (leaderChanges.orElse(0) > 0 || crashes.orElse(0) > 0)) {
       throw wrong(
-          "the scenario %s has no server faults: leave out --leader-changes and --crashes"
+          "the scenario %s has no server faults: omit --leader-changes and --crashes"
               .formatted(name));
     }
     if (threads < 1 || threads > THREADS_MAX) {
@@ -160,7 +160,7 @@ public final class ExploreCommand implements Callable<Integer> {
           MutantBank.all().stream()
               .filter(known -> known.name().equals(mutant.orElseThrow()))
               .findFirst()
-              .orElseThrow(() -> wrong("no mutant is called " + mutant.orElseThrow()));
+              .orElseThrow(() -> wrong("unknown mutant " + mutant.orElseThrow()));
     } catch (IllegalStateException noCheckout) {
       throw wrong(String.valueOf(noCheckout.getMessage()));
     }

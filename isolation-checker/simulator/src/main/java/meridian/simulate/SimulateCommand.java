@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
     name = "simulate",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the whole system in virtual time, with everything going wrong that can, and checks it.",
-      "The same seed is the same run. Exits with 0 if all runs passed, and with 1 if one failed."
+      "Runs the whole system in virtual time, with fault injection, and checks it.",
+      "A seed always reproduces its run. Exits with 0 if all runs passed, and with 1 if one failed."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class SimulateCommand implements Callable<Integer> {
@@ -44,7 +44,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Run seeds, from --seed on or else from one drawn at random, for so long.")
+      description = "Run for this long, starting at --seed or a random seed.")
   private Optional<Long> minutes = Optional.empty();
 
   @Option(
@@ -93,20 +93,20 @@ public final class SimulateCommand implements Callable<Integer> {
       })
   private List<String> electorates = List.of();
 
-  @Option(names = "--threads", paramLabel = "N", description = "Seeds run side by side.")
+  @Option(names = "--threads", paramLabel = "N", description = "Seeds to run in parallel.")
   private int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
   @Option(names = "--trace", description = "Print every event (of one seed).")
   private boolean trace;
 
-  @Option(names = "--json", description = "Print a JSON object a run.")
+  @Option(names = "--json", description = "Print one JSON object per run.")
   private boolean json;
 
   @Option(
       names = "--latency",
       description = {
         "Measure instead how long commits and reads take between regions, with and without a fast",
-        "path, and how that compares with what distance allows."
+        "path, and how that compares with the lower bound from distance."
       })
   private boolean latency;
 
@@ -121,8 +121,8 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--load-from",
       paramLabel = "REGION",
       description = {
-        "Have all requests that are measured come from this region, and leaders follow them:",
-        "measured once those have settled."
+        "Send all measured requests from this region, and let leaders follow the load.",
+        "Measurement starts once the leaders have settled."
       })
   private Optional<String> loadFrom = Optional.empty();
 
@@ -130,7 +130,7 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "Of the measurement: table (the default), json, or svg, a heat map.")
+      description = "Format of the measurement: table (the default), json, or svg, a heat map.")
   private String format = "table";
 
   @Spec private CommandSpec spec;
@@ -177,7 +177,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private int measure(PrintWriter out) {
     if (!List.of("table", "json", "svg").contains(format)) {
-      throw wrong("--format wants table, json or svg: " + format);
+      throw wrong("--format expects table, json or svg: " + format);
     }
     List<LatencyRow> rows;
     try {
@@ -211,12 +211,12 @@ public final class SimulateCommand implements Callable<Integer> {
     if (!workload.equals(Simulation.Options.ALL)
         && !Simulation.workloadNames().contains(workload)) {
       throw wrong(
-          "no workload is called %s: use one of %s, or all"
+          "unknown workload %s: use one of %s, or all"
               .formatted(workload, Simulation.workloadNames()));
     }
     for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
       if (isControl && spec.commandLine().getParseResult().hasMatchedOption(other)) {
-        throw wrong("--control draws its own cluster and workload: leave out " + other);
+        throw wrong("--control draws its own cluster and workload: omit " + other);
       }
     }
     requireWithin("--nodes", nodes.orElse(NODES_MIN), NODES_MIN, NODES_MAX);
@@ -249,7 +249,7 @@ public final class SimulateCommand implements Callable<Integer> {
     } catch (NumberFormatException notANumber) {
       // Told below.
     }
-    throw wrong("--seeds wants A..B, with A not above B: " + seeds.get());
+    throw wrong("--seeds expects A..B, with A not above B: " + seeds.get());
   }
 
   private ParameterException wrong(String message) {

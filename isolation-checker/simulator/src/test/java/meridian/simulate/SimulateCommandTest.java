@@ -30,7 +30,7 @@ class SimulateCommandTest {
     "--seeds=5..1, with A not above B: 5..1",
     "--seeds=5, with A not above B: 5",
     "--seed=x, is not a long",
-    "--workload=nope, no workload is called nope: use one of",
+    "--workload=nope, unknown workload nope: use one of",
   })
   void anOptionThatIsWrongIsNamedAndNothingIsRun(String option, String complaint) {
     assertEquals(USAGE, command.execute(option), said::toString);
@@ -40,7 +40,7 @@ class SimulateCommandTest {
   @Test
   void theControlPlaneRunsWithItsOwnClusterOnlyAndInEvery20thSwarmSeed() {
     assertEquals(USAGE, command.execute("--control", "--nodes=5"), said::toString);
-    assertTrue(said.toString().contains("leave out --nodes"), said::toString);
+    assertTrue(said.toString().contains("omit --nodes"), said::toString);
     assertEquals(0, command.execute("--swarm", "--seed=80"), said::toString);
     assertTrue(said.toString().contains("seed 4 (control)"), said::toString);
   }

@@ -45,14 +45,14 @@ final class Backup {
       if (Files.notExists(at)) {
         throw new BackupException(
             ExitCode.DATA,
-            "%s has only what has changed since the backup in %s, which is not there: put it back"
+            "%s is incremental, and its base backup in %s is missing: put it back"
                 .formatted(layer.folder(), at));
       }
       Layer below = layer(at);
       if (!below.manifest().seal().equals(Optional.of(base.seal()))) {
         throw new BackupException(
             ExitCode.DATA,
-            "%s has what has changed since another backup than the one that is in %s now"
+            "%s is based on a different backup from the one now in %s"
                 .formatted(layer.folder(), at));
       }
       layers.add(below);
@@ -66,7 +66,8 @@ final class Backup {
     if (!manifest.isFinished()) {
       throw new BackupException(
           ExitCode.DATA,
-          "the backup in %s is not finished, or its manifest was cut short: run its command again, or use another copy"
+          ("the backup in %s is not finished, or its manifest is truncated: run its command"
+                  + " again, or use another copy")
               .formatted(folder));
     }
     return new Layer(folder.toAbsolutePath().normalize(), manifest);
@@ -109,7 +110,7 @@ final class Backup {
     }
     throw new BackupException(
         ExitCode.USAGE,
-        "there is no backup of then or before: there are those of "
+        "there is no backup at or before that time; available: "
             + newestFirst.reversed().stream()
                 .map(layer -> Moments.text(layer.manifest().head().moment()))
                 .collect(Collectors.joining(", ")));

@@ -19,20 +19,20 @@ import picocli.CommandLine.Spec;
 /// `meridian backup`: one moment of a running cluster as files.
 @Command(
     name = "backup",
-    description = "Writes one moment of a running cluster into a folder.",
+    description = "Writes a consistent snapshot of a running cluster into a directory.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:the backup is finished",
-      "64:called wrongly",
-      "65:the backup named by --since is damaged or not finished, or the one to go on with is"
-          + " damaged",
-      "69:no coordinator answers, or the cluster refuses",
-      "73:the folder has something else in it",
+      "64:invalid arguments, or an invalid request",
+      "65:the backup named by --since is damaged or not finished, or the one to resume"
+          + " is damaged",
+      "69:the cluster is unreachable or temporarily unavailable",
+      "73:the directory contains other data",
       "74:a file could not be written or read",
-      "75:the cluster no longer has the moment of an unfinished backup",
+      "75:the cluster no longer has the snapshot of an unfinished backup",
       ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
@@ -54,26 +54,26 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "A new folder, or that of a backup that was interrupted, to go on with it.")
+      description = "A new directory, or that of an interrupted backup to resume.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--since",
       paramLabel = "DIR",
-      description = "Write only what has changed since the backup in this folder.")
+      description = "Write only what has changed since the backup in this directory.")
   private Optional<Path> since = Optional.empty();
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Back up only the keys that begin so; 0x and hexadecimal digits for bytes.",
+      description = "Back up only the keys with this prefix; 0x and hexadecimal digits for bytes.",
       defaultValue = "")
   private String prefix = "";
 
   @Option(
       names = "--rate",
       paramLabel = "MB",
-      description = "Read so many megabytes a second at most.",
+      description = "Maximum read rate in megabytes per second.",
       defaultValue = "0")
   private long megabytesPerSecond;
 
@@ -84,36 +84,37 @@ public final class BackupCommand implements Callable<Integer> {
       names = "--codec",
       paramLabel = "gzip|zstd",
       description =
-          "zstd takes half the processor time; earlier releases read only gzip (${DEFAULT-VALUE}).",
+          "zstd takes half the CPU time; earlier releases read only gzip (${DEFAULT-VALUE}).",
       defaultValue = "gzip")
   private Codec codec = Codec.gzip;
 
   @Option(
       names = "--compression",
       paramLabel = "LEVEL",
-      description = "From 0, next to none and fastest, to 9 (${DEFAULT-VALUE}).",
+      description = "Compression level, from 0 (fastest) to 9 (${DEFAULT-VALUE}).",
       defaultValue = "1")
   private int compression;
 
   @Option(
       names = "--no-metadata",
-      description = "Leave out users, settings and procedures, as --prefix does.")
+      description = "Omit users, settings and procedures, as --prefix does.")
   private boolean skipsMetadata;
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
-    String goOn = "; run the same command again: it goes on if that is mended within half a minute";
+    String goOn =
+        "; run the same command again: it resumes if the cause is fixed within 30 seconds";
     return Attempt.of(spec, goOn, this::run);
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
     if (megabytesPerSecond < 0) {
-      throw new BackupException(ExitCode.USAGE, "--rate is 1 or more");
+      throw new BackupException(ExitCode.USAGE, "--rate must be at least 1");
     }
     if (compression < Deflater.NO_COMPRESSION || compression > Deflater.BEST_COMPRESSION) {
-      throw new BackupException(ExitCode.USAGE, "--compression is 0 to 9");
+      throw new BackupException(ExitCode.USAGE, "--compression must be from 0 to 9");
     }
     var keys = KeyRange.prefix(Keys.parse(prefix));
     Optional<Backup> base =
@@ -148,7 +149,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (!base.keys().equals(keys)) {
       throw new BackupException(
           ExitCode.USAGE,
-          "the backup in " + folder + " was made with another --prefix: name the same");
+          "the backup in " + folder + " was made with another --prefix: specify the same prefix");
     }
     base.verify(new Progress(err, "verified"));
     return base;

@@ -110,7 +110,7 @@ final class BackupRun {
       Backup.verify(folder, begun, new Progress(err, "verified"));
     } catch (BackupException damaged) {
       throw new BackupException(
-          ExitCode.DATA, damaged.getMessage() + ", or remove the folder and begin again");
+          ExitCode.DATA, damaged.getMessage() + ", or remove the directory and begin again");
     }
   }
 
@@ -119,7 +119,7 @@ final class BackupRun {
     if (base.filter(before -> !before.moment().isBefore(moment)).isPresent()) {
       throw new BackupException(
           ExitCode.DATA,
-          "the backup in %s shows %s, and the cluster's time is before that: make a whole backup"
+          "the backup in %s shows %s, and the cluster's time is before that: make a full backup"
               .formatted(base.get().folder(), Moments.text(base.get().moment())));
     }
     return moment;
@@ -139,12 +139,13 @@ final class BackupRun {
     if (begun.isFinished()) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
-          "%s has a finished backup of %s: name another folder".formatted(folder, moment));
+          "%s has a finished backup of %s: name another directory".formatted(folder, moment));
     }
     if (!begun.head().keys().equals(keys) || !begun.head().base().equals(link())) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
-          "%s has the beginning of a backup of %s with another --prefix or --since: finish that one, or name another folder"
+          ("%s has an unfinished backup of %s with another --prefix or --since: finish that"
+                  + " one, or name another directory")
               .formatted(folder, moment));
     }
   }
@@ -162,7 +163,7 @@ final class BackupRun {
       if (!rows.last().flatMap(Entry::version).equals(Optional.of(witness.committed()))) {
         throw new BackupException(
             ExitCode.CANNOT_CREATE,
-            folder + " has the beginning of a backup of another cluster: name another folder");
+            folder + " has an unfinished backup of another cluster: name another directory");
       }
     }
   }

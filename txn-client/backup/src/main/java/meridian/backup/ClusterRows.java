@@ -89,7 +89,7 @@ final class ClusterRows implements Rows {
     }
     return new BackupException(
         ExitCode.GONE,
-        "the cluster does not have the moment any more: begin anew, a backup in another folder ("
+        "the cluster no longer has the snapshot: start again, and use a new directory for a backup ("
             + why.getMessage()
             + ")");
   }

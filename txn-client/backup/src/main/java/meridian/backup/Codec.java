@@ -66,7 +66,8 @@ enum Codec {
     } catch (LinkageError refused) {
       throw new BackupException(
           ExitCode.UNAVAILABLE,
-          "cannot load the library for zstd (%s): name a folder from which programs may run, with MERIDIAN_JAVA_OPTS=-Djava.io.tmpdir=DIR"
+          ("cannot load the library for zstd (%s): name a directory from which programs may"
+                  + " run, with MERIDIAN_JAVA_OPTS=-Djava.io.tmpdir=DIR")
               .formatted(String.valueOf(refused.getMessage()).lines().findFirst().orElse("")));
     }
   }

@@ -24,7 +24,7 @@ final class Connection {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: FOLDER/NAME as `meridian cert` has written them, or"
+          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
               + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
@@ -38,8 +38,7 @@ final class Connection {
             .orElseThrow(
                 () ->
                     new BackupException(
-                        ExitCode.USAGE,
-                        "which cluster? Name its coordinators: --connect HOST:PORT"));
+                        ExitCode.USAGE, "no cluster specified: use --connect HOST:PORT"));
     try {
       Options options = Options.defaults().withTls(TlsFiles.parse(tls, Path.of("")));
       return Meridian.connect(where, options.withTimeout(TIMEOUT));

@@ -22,14 +22,14 @@ import picocli.CommandLine.Option;
 /// `meridian export`: one moment of a running cluster as text, for other programs.
 @Command(
     name = "export",
-    description = "Writes the keys and values of one moment as JSON lines or CSV.",
+    description = "Writes the keys and values of one snapshot as JSON lines or CSV.",
     exitCodeList = {
       " 0:everything was written",
-      "64:called wrongly",
-      "69:no coordinator answers, or the cluster refuses",
-      "73:the file is there already, or another export is writing it",
+      "64:invalid arguments, or an invalid request",
+      "69:the cluster is unreachable or temporarily unavailable",
+      "73:the file already exists, or another export is writing it",
       "74:the file could not be written",
-      "75:the cluster no longer has the moment",
+      "75:the cluster no longer has the snapshot",
       ExitCode.HELP_NO_PERMISSION
     },
     footer = {
@@ -40,13 +40,13 @@ public final class ExportCommand extends TextCommand {
   @Option(
       names = "--to",
       paramLabel = "FILE",
-      description = "A new file; otherwise to standard output.")
+      description = "A new file (default: standard output).")
   private Optional<Path> file = Optional.empty();
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Only the keys that begin so; 0x and hexadecimal digits for bytes.",
+      description = "Only the keys with this prefix; 0x and hexadecimal digits for bytes.",
       defaultValue = "")
   private String prefix = "";
 
@@ -98,8 +98,7 @@ public final class ExportCommand extends TextCommand {
 
   private static void refuseExisting(Path file) {
     if (Files.exists(file)) {
-      throw new BackupException(
-          ExitCode.CANNOT_CREATE, file + " is there already: name a new file");
+      throw new BackupException(ExitCode.CANNOT_CREATE, file + " already exists: name a new file");
     }
   }
 

@@ -18,11 +18,11 @@ import picocli.CommandLine.Option;
     name = "import",
     description = "Puts the keys and values of JSON lines or CSV into a cluster.",
     exitCodeList = {
-      " 0:every row is in the cluster, but for those that --bad skip has named",
+      " 0:every row was imported, except those reported by --bad skip",
       " 3:the outcome of a write is unknown; run the same command again",
-      "64:called wrongly",
-      "65:a row is bad; nothing of a file was written, or of a pipe what came before",
-      "69:no coordinator answers, or the cluster refuses",
+      "64:invalid arguments, or an invalid request",
+      "65:a row is invalid; from a file nothing was imported, from a pipe the preceding rows",
+      "69:the cluster is unreachable or temporarily unavailable",
       "74:the file could not be read",
       ExitCode.HELP_NO_PERMISSION
     },
@@ -34,32 +34,32 @@ public final class ImportCommand extends TextCommand {
   @Option(
       names = "--from",
       paramLabel = "FILE",
-      description = "The file; otherwise standard input.")
+      description = "The input file (default: standard input).")
   private Optional<Path> file = Optional.empty();
 
   @Option(
       names = "--bad",
       paramLabel = "HOW",
-      description = "What to do with a row that cannot be: abort or skip (${DEFAULT-VALUE}).",
+      description = "What to do with an invalid row: abort or skip (${DEFAULT-VALUE}).",
       defaultValue = "abort")
   private BadRows bad = BadRows.abort;
 
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "Of a CSV file that is not Unicode, such as windows-1252.")
+      description = "The encoding of a CSV file that is not Unicode, such as windows-1252.")
   private Optional<Charset> encoding = Optional.empty();
 
   @Option(
       names = "--separator",
       paramLabel = "CHARACTER",
-      description = "Of a CSV file; otherwise the header's comma, semicolon or tab.")
+      description = "The CSV separator (default: the header's comma, semicolon or tab).")
   private Optional<Character> separator = Optional.empty();
 
   @Option(
       names = "--header-line",
       paramLabel = "NUMBER",
-      description = "Of a CSV file; the lines above it are skipped.")
+      description = "The line number of the CSV header; the lines above it are skipped.")
   private Optional<Integer> headerLine = Optional.empty();
 
   /// What to do with them.
@@ -69,7 +69,7 @@ public final class ImportCommand extends TextCommand {
   }
 
   public ImportCommand() {
-    super("; run the same command again: rows that are in already are written once more");
+    super("; run the same command again: imported rows are written again");
   }
 
   private CsvOptions csvOptions() {

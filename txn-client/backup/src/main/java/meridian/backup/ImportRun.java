@@ -36,7 +36,7 @@ final class ImportRun {
         bad++;
       }
     }
-    err.println(progress + (bad == 0 ? "" : "; " + bad + " bad rows were left out"));
+    err.println(progress + (bad == 0 ? "" : "; " + bad + " bad rows were skipped"));
   }
 
   private Optional<Row> row(Parsed parsed) {
@@ -46,7 +46,7 @@ final class ImportRun {
       String what = "row %d is bad: %s".formatted(rows.number(), bad.getMessage());
       if (!skipsBad) {
         throw new BackupException(
-            ExitCode.DATA, what + "; mend it, or leave such rows out with --bad skip");
+            ExitCode.DATA, what + "; fix it, or skip such rows with --bad skip");
       }
       err.println(what);
       return Optional.empty();

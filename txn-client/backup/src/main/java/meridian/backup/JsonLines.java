@@ -88,7 +88,7 @@ final class JsonLines {
     }
 
     private static Parsed tooLong() {
-      return new Parsed.Bad("it is longer than any row of a store");
+      return new Parsed.Bad("it exceeds the maximum row size");
     }
 
     private boolean fill() throws IOException {
@@ -124,7 +124,7 @@ final class JsonLines {
         return isText(key) && isText(value)
             ? new Parsed.Good(
                 new TextRow(key.asText(), value.asText(), json.path(TextRow.HEX).asText()))
-            : new Parsed.Bad("it is not like {\"key\":\"a\",\"value\":\"1\"}");
+            : new Parsed.Bad("expected an object like {\"key\":\"a\",\"value\":\"1\"}");
       } catch (JsonProcessingException notJson) {
         return new Parsed.Bad("it is not JSON: " + notJson.getOriginalMessage());
       } catch (CharConversionException notUtf8) {

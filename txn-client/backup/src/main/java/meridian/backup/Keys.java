@@ -53,7 +53,7 @@ final class Keys {
           : Key.utf8(text);
     } catch (IllegalArgumentException wrong) {
       throw new BackupException(
-          ExitCode.USAGE, "'%s' is no key: %s".formatted(text, wrong.getMessage()));
+          ExitCode.USAGE, "'%s' is not a key: %s".formatted(text, wrong.getMessage()));
     }
   }
 }

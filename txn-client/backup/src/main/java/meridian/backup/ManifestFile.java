@@ -41,7 +41,7 @@ final class ManifestFile implements Closeable {
   static ManifestFile open(Path folder) throws IOException {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new BackupException(
-          ExitCode.CANNOT_CREATE, folder + " is a file: name a new or an empty folder");
+          ExitCode.CANNOT_CREATE, folder + " is a file: name a new or an empty directory");
     }
     Folders.create(folder);
     Path path = folder.resolve(NAME);
@@ -49,12 +49,13 @@ final class ManifestFile implements Closeable {
       if (Files.notExists(path) && files.findAny().isPresent()) {
         throw new BackupException(
             ExitCode.CANNOT_CREATE,
-            folder + " has other files in it: name a new or an empty folder");
+            folder + " has other files in it: name a new or an empty directory");
       }
     }
     return new ManifestFile(
         folder,
-        LockedFile.open(path, "another backup is writing to " + folder + ": name another folder"));
+        LockedFile.open(
+            path, "another backup is writing to " + folder + ": name another directory"));
   }
 
   /// Reads what a folder says of the backup in it, be that finished or not.
@@ -75,7 +76,8 @@ final class ManifestFile implements Closeable {
     } catch (ManifestText.Malformed malformed) {
       throw new BackupException(
           ExitCode.DATA,
-          "%s is damaged or no backup: %s".formatted(folder.resolve(NAME), malformed.getMessage()));
+          "%s is damaged or not a backup: %s"
+              .formatted(folder.resolve(NAME), malformed.getMessage()));
     }
   }
 

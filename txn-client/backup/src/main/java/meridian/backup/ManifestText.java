@@ -110,7 +110,7 @@ final class ManifestText {
       int before = end - lines.get(i).getBytes(StandardCharsets.UTF_8).length - 1;
       String seal = text(json, "seal");
       if (i != lines.size() - 1 || end != text.length || !seal.equals(Sha256.of(text, before))) {
-        throw new Malformed("its lines are not those that were written");
+        throw new Malformed("its lines have been modified");
       }
       return new Manifest(head, parts, Optional.of(seal));
     }
@@ -155,7 +155,7 @@ final class ManifestText {
     JsonNode witness = json.path("witness");
     String file = text(json, "file");
     if (!file.matches("\\d+\\.(gz|zst)")) {
-      throw new Malformed("no file of a backup has the name '" + file + "'");
+      throw new Malformed("invalid backup file name '" + file + "'");
     }
     return new Part(
         file,
@@ -198,7 +198,7 @@ final class ManifestText {
     try {
       return new Timestamp(Long.parseLong(text(json, name)));
     } catch (IllegalArgumentException notOne) {
-      throw new Malformed("'" + name + "' is no timestamp");
+      throw new Malformed("'" + name + "' is not a timestamp");
     }
   }
 

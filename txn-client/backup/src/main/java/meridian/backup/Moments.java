@@ -22,7 +22,8 @@ final class Moments {
       return new Timestamp(Timestamp.ofMillis(Instant.parse(text).toEpochMilli() + 1).packed() - 1);
     } catch (DateTimeException | IllegalArgumentException | ArithmeticException notATime) {
       throw new BackupException(
-          ExitCode.USAGE, "'%s' is no time: want one like 2026-12-22T04:00:00Z".formatted(text));
+          ExitCode.USAGE,
+          "'%s' is not a time: expected one like 2026-12-22T04:00:00Z".formatted(text));
     }
   }
 }

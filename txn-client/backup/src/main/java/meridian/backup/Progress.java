@@ -45,7 +45,7 @@ final class Progress {
     double seconds = Math.max(1, System.nanoTime() - begun) / NANOS_PER_SECOND;
     return String.format(
         Locale.ROOT,
-        "%s %,d rows, %.1f MB in %.1f s: %,.0f rows and %.1f MB a second",
+        "%s %,d rows, %.1f MB in %.1f s: %,.0f rows and %.1f MB per second",
         doing,
         rows,
         bytes / BYTES_PER_MB,

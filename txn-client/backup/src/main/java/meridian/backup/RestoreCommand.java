@@ -21,17 +21,17 @@ import picocli.CommandLine.Spec;
 /// `meridian restore`: a backup into a cluster.
 @Command(
     name = "restore",
-    description = "Writes a backup into an empty cluster, or under a prefix that no key has.",
+    description = "Writes a backup into an empty cluster, or under an unused prefix.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:everything is restored, or with --check as it was written",
+      " 0:the backup is restored or, with --check, intact",
       " 3:the outcome of a write is unknown; run the same command again",
-      "64:called wrongly",
-      "65:the backup is damaged, not finished, or not one; nothing was written",
-      "69:no coordinator answers, or the cluster refuses",
+      "64:invalid arguments, or an invalid request",
+      "65:the backup is damaged, unfinished or missing; nothing was written",
+      "69:the cluster is unreachable or temporarily unavailable",
       "73:the cluster has other data there; nothing was written",
       "74:a file could not be read",
       "75:the cluster has lost restored keys; run the same command again",
@@ -51,21 +51,21 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The folder of the backup.")
+      description = "The directory of the backup.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Of this backup and those that it builds on, restore the last one of then or before,"
-              + " such as 2026-12-22T04:00:00Z.")
+          "Restore the chain's latest backup at or before this time, such as"
+              + " 2026-12-22T04:00:00Z.")
   private Optional<String> time = Optional.empty();
 
   @Option(
       names = "--under",
       paramLabel = "PREFIX",
-      description = "Put this before each key; 0x and hexadecimal digits for bytes.",
+      description = "Add this prefix to each key; 0x and hexadecimal digits for bytes.",
       defaultValue = "")
   private String prefix = "";
 
@@ -74,8 +74,8 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "KIND",
       split = ",",
       description =
-          "Restore these too, as an administrator: users (with their rights), settings, procedures,"
-              + " or all. What the cluster has under the same name stays.")
+          "Restore these too, as an administrator: users (with their rights), settings,"
+              + " procedures, or all. Existing entries of the same name are kept.")
   private List<Kind> kinds = new ArrayList<>();
 
   @Option(names = "--no-keys", description = "Restore only what --with names.")
@@ -96,7 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return Attempt.of(spec, "; run the same command again: it goes on", this::run);
+    return Attempt.of(spec, "; run the same command again to resume", this::run);
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
@@ -116,11 +116,11 @@ public final class RestoreCommand implements Callable<Integer> {
     String what = "the backup of " + Moments.text(backup.moment());
     Optional<List<MetadataRow>> metadata = backup.metadata();
     if (metadata.isEmpty() && !kinds.isEmpty()) {
-      throw new BackupException(ExitCode.USAGE, what + " has only keys: leave out --with");
+      throw new BackupException(ExitCode.USAGE, what + " has only keys: omit --with");
     }
     List<MetadataRow> rows = metadata.orElse(List.of());
     if (isCheck) {
-      out.printf("%s is as it was written%n", what);
+      out.printf("%s is intact%n", what);
     } else {
       try (Database database = connection.open()) {
         var chosen =

@@ -101,7 +101,8 @@ final class RestoreRun {
     if (change.before().isPresent()) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
-          "the cluster has other data there, such as the key %s: restore into an empty cluster, or --under a prefix that no key has"
+          ("the cluster has other data there, such as the key %s: restore into an empty"
+                  + " cluster, or --under an unused prefix")
               .formatted(change.key()));
     }
   }

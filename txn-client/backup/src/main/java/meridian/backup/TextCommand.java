@@ -26,7 +26,7 @@ abstract class TextCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "jsonl or csv; otherwise as the file's name ends, or jsonl.")
+      description = "jsonl or csv (default: from the file extension, else jsonl).")
   private Optional<String> format = Optional.empty();
 
   @Spec private CommandSpec spec;

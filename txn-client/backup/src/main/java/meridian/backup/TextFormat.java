@@ -51,7 +51,7 @@ enum TextFormat {
               () ->
                   new BackupException(
                       ExitCode.USAGE,
-                      "there is no format '%s': want %s".formatted(asked.get(), names())));
+                      "there is no format '%s': expected %s".formatted(asked.get(), names())));
     }
     return file.map(Path::toString)
         .flatMap(name -> named(name.substring(name.lastIndexOf('.') + 1)))

@@ -49,7 +49,8 @@ record TextRow(String key, String value, String hex) {
     boolean isKeyHex = hex.equals(KEY) || hex.equals(BOTH);
     boolean isValueHex = hex.equals(VALUE) || hex.equals(BOTH);
     if (!isKeyHex && !isValueHex && !hex.isEmpty()) {
-      throw new IllegalArgumentException("hex is '" + hex + "': want key, value, both or nothing");
+      throw new IllegalArgumentException(
+          "hex is '" + hex + "': expected key, value, both or nothing");
     }
     return new Row(
         isKeyHex ? Key.wrap(bytes(KEY, key)) : Key.utf8(key),

@@ -235,7 +235,7 @@ public final class CsvReader implements Closeable {
     } else if (fields.size() != header.size() || count > width) {
       problem =
           Optional.of(
-              "it has %d fields, and not %d%s"
+              "it has %d fields, not %d%s"
                   .formatted(
                       count,
                       header.size(),

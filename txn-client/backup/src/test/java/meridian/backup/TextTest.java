@@ -115,7 +115,7 @@ class TextTest {
     for (int row = 2; row <= 5; row++) {
       assertTrue(said.toString().contains("row " + row + " is bad: "), said::toString);
     }
-    assertTrue(said.toString().contains("4 bad rows were left out"), said::toString);
+    assertTrue(said.toString().contains("4 bad rows were skipped"), said::toString);
 
     var first = assertThrows(BackupException.class, () -> read(format, bytes, false));
     assertEquals(ExitCode.DATA, first.exitCode());

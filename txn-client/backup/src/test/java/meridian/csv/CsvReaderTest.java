@@ -99,8 +99,8 @@ class CsvReaderTest {
   @Test
   void aRecordWithOtherFieldsThanTheHeaderIsNamed() throws IOException {
     List<String> rows = read("a,b\n1,5,\n1\n");
-    assertTrue(rows.get(1).startsWith("2:it has 3 fields, and not 2: quote"), rows::toString);
-    assertEquals("3:it has 1 fields, and not 2", rows.get(2));
+    assertTrue(rows.get(1).startsWith("2:it has 3 fields, not 2: quote"), rows::toString);
+    assertEquals("3:it has 1 fields, not 2", rows.get(2));
   }
 
   @Test

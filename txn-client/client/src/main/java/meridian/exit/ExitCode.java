@@ -58,7 +58,7 @@ public final class ExitCode {
   public static final String HELP_CANNOT_CREATE =
       "73:the data directory cannot be created, is in use, or belongs to another node; or the server is retired";
   public static final String HELP_IO = "74:the disk or the network failed";
-  public static final String HELP_CONFIG = "78:the configuration is wrong";
+  public static final String HELP_CONFIG = "78:invalid configuration";
 
   public static final String HELP_NO_PERMISSION = "77:invalid credentials, or a missing right";
 

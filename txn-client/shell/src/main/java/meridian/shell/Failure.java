@@ -34,7 +34,7 @@ record Failure(
       case RetriableException conflict ->
           new Failure(
               "aborted",
-              "aborted: " + message + "; nothing of it happened, try again",
+              "aborted: " + message + "; it had no effect, try again",
               ExitCode.ABORTED,
               conflict.key(),
               conflict.holder(),
@@ -45,7 +45,7 @@ record Failure(
         String token = unknown.outcomeToken();
         yield new Failure(
             "unknown",
-            "no answer said in time whether it committed; ask again with: outcome " + token,
+            "the commit's outcome is unknown; ask again with: outcome " + token,
             ExitCode.OUTCOME_UNKNOWN,
             Optional.empty(),
             Optional.empty(),

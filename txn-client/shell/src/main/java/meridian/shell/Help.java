@@ -20,18 +20,18 @@ final class Help {
           new Topic(
               List.of("get"),
               "get KEY [now | nearest | session | stale AGE | max-staleness AGE | at TIMESTAMP]",
-              "shows a value; the present one by the clock, from near by; the nearest replica's,"
-                  + " perhaps old; or as of a moment ago, no earlier than what was seen here; or of"
-                  + " an AGE ago; or no older than that, whatever was seen here; or as of a"
-                  + " timestamp",
+              "shows a value. now: current by the clock, from a nearby replica; nearest:"
+                  + " possibly stale; session: recent, and no older than this session has seen;"
+                  + " stale: as of AGE ago; max-staleness: at most AGE old, regardless of the"
+                  + " session; at: as of a timestamp",
               List.of(
                   "get alice", "get (\"order\", 42)", "get alice nearest", "get alice stale 5s")),
           new Topic(
-              List.of("delete", "del"), "delete KEY", "takes a key away", List.of("delete alice")),
+              List.of("delete", "del"), "delete KEY", "deletes a key", List.of("delete alice")),
           new Topic(
               List.of("add"),
               "add KEY NUMBER",
-              "adds to a counter, and shows what it comes to",
+              "adds to a counter, and shows the result",
               List.of("add visits 1", "add alice -30")),
           new Topic(
               List.of("cas"),
@@ -65,8 +65,8 @@ final class Help {
           new Topic(
               List.of("create"),
               "create procedure NAME(PARAMETER TYPE, ...) { STEP; ... }",
-              "has the cluster keep a program to be called by name; a type is number, text or bytes."
-                  + " Under a name that is taken it is the next version",
+              "stores a named program in the cluster; a type is number, text or bytes. An"
+                  + " existing name gets a new version",
               List.of(
                   "create procedure pay(from text, to text, amount number) { require get from >="
                       + " amount else from ++ \" has too little\"; add from 0 - amount; add to"
@@ -81,28 +81,28 @@ final class Help {
           new Topic(
               List.of("procedures"),
               "procedures [NAME[@VERSION]]",
-              "lists the procedures, or shows one as it can be created",
+              "lists the procedures, or shows the definition of one",
               List.of("procedures", "procedures pay")),
           new Topic(
               List.of("drop"),
               "drop procedure NAME[@VERSION]",
-              "takes a procedure away, with all versions if none is named",
+              "drops a procedure, with all versions if none is named",
               List.of("drop procedure pay@1", "drop procedure pay")),
           new Topic(
               List.of("begin"),
               "begin [LEVEL]",
               "opens a transaction; what follows is part of it",
               List.of("begin; add alice -30; add bob 30; commit", "begin snapshot")),
-          new Topic(List.of("commit"), "commit", "makes the transaction happen", List.of("commit")),
+          new Topic(List.of("commit"), "commit", "commits the transaction", List.of("commit")),
           new Topic(
               List.of("rollback", "abort"),
               "rollback",
-              "drops the transaction",
+              "rolls back the transaction",
               List.of("rollback")),
           new Topic(
               List.of("outcome"),
               "outcome TOKEN",
-              "finds out how an unknown transaction ended; one nobody knows of never will commit",
+              "resolves an unknown outcome; a transaction that no server has seen is aborted",
               List.of("outcome 18c2...-0@1+2@6162@5f0c21d9")),
           new Topic(
               List.of("\\format"),
@@ -112,19 +112,19 @@ final class Help {
           new Topic(
               List.of("\\isolation"),
               "\\isolation [LEVEL]",
-              "the level of transactions: strict-serializable, serializable, snapshot,"
+              "sets the isolation level: strict-serializable, serializable, snapshot,"
                   + " parallel-snapshot or read-committed",
               List.of("\\isolation snapshot")),
           new Topic(
               List.of("\\snapshot"),
               "\\snapshot [AGE | off]",
-              "has reads outside of transactions show one moment on all shards, AGE ago; it is kept"
-                  + " until you let go of it, for an hour at most",
+              "makes reads outside transactions use one snapshot from AGE ago; it is held until"
+                  + " you release it, for an hour at most",
               List.of("\\snapshot", "\\snapshot 30s", "\\snapshot off")),
           new Topic(
               List.of("\\token"),
               "\\token [TOKEN]",
-              "what was seen here, for another shell to go on from; or goes on from another's",
+              "prints this session's token, or continues from another shell's token",
               List.of("\\token", "\\token s18c2a0f3c40000")),
           new Topic(
               List.of("\\timing"),
@@ -136,7 +136,7 @@ final class Help {
               "\\help [COMMAND]",
               "shows this",
               List.of("\\help scan")),
-          new Topic(List.of("\\q", "\\quit", "quit", "exit"), "\\q", "leaves", List.of("\\q")));
+          new Topic(List.of("\\q", "\\quit", "quit", "exit"), "\\q", "quits", List.of("\\q")));
 
   private static final String NOTES =
       """

@@ -23,7 +23,7 @@ public final class History {
     if (isThere(file)) {
       return Optional.of(file);
     }
-    to.println("cannot make " + file + ": lines are not kept (see --history)");
+    to.println("cannot make " + file + ": history is not saved (see --history)");
     return Optional.empty();
   }
 

@@ -105,7 +105,7 @@ final class Interpreter implements AutoCloseable {
         "snapshot",
         Table.line(
             snapshot
-                .map(then -> "reads are as of " + then.at() + ", which is kept for you")
+                .map(then -> "reads are as of " + then.at() + "; the snapshot is held")
                 .orElse("reads are strictly serializable")));
   }
 
@@ -165,7 +165,7 @@ final class Interpreter implements AutoCloseable {
               Table.of(columns, List.of(List.of("aborted", reason.toString())));
           case Outcome.Unknown unknown ->
               throw new ShellError(
-                  ExitCode.OUTCOME_UNKNOWN, "nobody could tell in time; ask again later");
+                  ExitCode.OUTCOME_UNKNOWN, "the outcome is still unknown; ask again later");
         };
     return Reply.of("outcome", table);
   }
@@ -200,11 +200,11 @@ final class Interpreter implements AutoCloseable {
     return switch (how.reads()) {
       case STRICT, VALIDATED -> "read, strictly serializable";
       case NOW -> "read as of now, strictly serializable";
-      case NEAREST -> "read as the nearest replica has it";
+      case NEAREST -> "read from the nearest replica";
       case SNAPSHOT ->
           switch (how.moment()) {
             case Moment.Exactly(Timestamp at) -> "read as of " + at;
-            case Moment.Recent recent -> "read as of a moment ago, the same on all shards";
+            case Moment.Recent recent -> "read at a recent timestamp, the same on all shards";
           };
     };
   }
@@ -236,8 +236,8 @@ final class Interpreter implements AutoCloseable {
     if (wantsOtherRead) {
       throw new ShellError(
           ExitCode.FAILED,
-          "in a transaction all reads are as its level promises: now, nearest, session, stale and at"
-              + " are for reads outside of a transaction");
+          "in a transaction all reads follow its isolation level: now, nearest, session,"
+              + " stale and at are for reads outside of a transaction");
     }
     return applyAlone(tx, statement);
   }

@@ -166,7 +166,7 @@ final class Parser {
   private int limit() {
     long limit = next().number("a limit");
     if (limit < 1 || limit > Integer.MAX_VALUE) {
-      throw ShellError.usage("a limit is 1 to " + Integer.MAX_VALUE + ", not " + limit);
+      throw ShellError.usage("the limit must be from 1 to " + Integer.MAX_VALUE + ", not " + limit);
     }
     return (int) limit;
   }
@@ -184,8 +184,8 @@ final class Parser {
     return switch (verb) {
       case "put" -> new Change.Put(key(), next().value());
       case "delete", "del" -> new Change.Delete(key());
-      case "add" -> new Change.Add(key(), next().number("what is added"));
-      default -> throw ShellError.usage("'" + verb + "' cannot stand in a batch; " + usage());
+      case "add" -> new Change.Add(key(), next().number("the increment"));
+      default -> throw ShellError.usage("'" + verb + "' is not allowed in a batch; " + usage());
     };
   }
 
@@ -215,7 +215,7 @@ final class Parser {
 
   private void expectProcedure() {
     if (!takeKeyword("procedure")) {
-      throw ShellError.usage("only a procedure can be meant; " + usage());
+      throw ShellError.usage("only a procedure is supported; " + usage());
     }
   }
 
@@ -239,7 +239,7 @@ final class Parser {
     }
     if (!parts[1].matches("[1-9][0-9]{0,8}")) {
       throw ShellError.usage(
-          "'" + parts[1] + "' is no version: want 1 or more, as in " + parts[0] + "@1");
+          "'" + parts[1] + "' is not a version: expected 1 or more, as in " + parts[0] + "@1");
     }
     return new OfPrograms.Reference(parts[0], Optional.of(Integer.valueOf(parts[1])));
   }

@@ -31,12 +31,12 @@ import picocli.CommandLine.Spec;
     exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:everything worked",
-      " 1:a command can never work as it was given; nothing of it happened",
-      " 2:a transaction did not commit, because of others or of time; nothing of it happened",
-      " 3:nobody said in time whether a transaction committed",
-      " 4:everything worked, but a cas met another value than it expected, and set nothing",
-      "64:called wrongly, or a command was not understood",
+      " 0:success",
+      " 1:a command failed permanently and had no effect",
+      " 2:a transaction was aborted by a conflict or timeout and had no effect",
+      " 3:the outcome of a transaction is unknown",
+      " 4:all commands succeeded, but a cas found an unexpected value and wrote nothing",
+      "64:invalid arguments or syntax",
       "69:no coordinator could be reached",
       "74:output or a file could not be written",
       ExitCode.HELP_NO_PERMISSION
@@ -61,7 +61,7 @@ public final class ShellCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: FOLDER/NAME as `meridian cert` has written them, or"
+          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
               + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
@@ -69,7 +69,7 @@ public final class ShellCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long a transaction and the first connection may take (${DEFAULT-VALUE}).",
+      description = "Timeout for each transaction and the first connection (${DEFAULT-VALUE}).",
       defaultValue = "10")
   private int timeoutSeconds = 10;
 

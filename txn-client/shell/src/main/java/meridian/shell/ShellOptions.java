@@ -14,7 +14,7 @@ public final class ShellOptions {
   @Option(
       names = {"-e", "--execute"},
       paramLabel = "COMMANDS",
-      description = "Runs these commands and ends; may be given again.")
+      description = "Runs these commands and exits; may be repeated.")
   private List<String> commands = List.of();
 
   @Option(
@@ -26,7 +26,7 @@ public final class ShellOptions {
       defaultValue = "table")
   private Format format = Format.TABLE;
 
-  @Option(names = "--keep-going", description = "In a script, goes on after a command that failed.")
+  @Option(names = "--keep-going", description = "In a script, continues after a failed command.")
   private boolean keepsGoing;
 
   @Option(
@@ -38,7 +38,7 @@ public final class ShellOptions {
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "Where to keep the lines typed; none to keep nothing.",
+      description = "The history file, or none to disable history.",
       defaultValue = "${env:MERIDIAN_HISTORY:-${sys:user.home}/.meridian_history}")
   private String history = "none";
 
@@ -60,7 +60,7 @@ public final class ShellOptions {
           .orElseThrow(
               () ->
                   new TypeConversionException(
-                      "there is no format '" + text + "'; want one of " + Format.names()));
+                      "there is no format '" + text + "'; expected one of " + Format.names()));
     }
   }
 

@@ -33,7 +33,7 @@ record Word(String text, byte[] bytes, boolean isQuoted, Optional<Key> tuple) {
       throw ShellError.usage(
           "not hexadecimal: "
               + text
-              + "; want 0x and pairs of digits, or put it in quotes if it is a text");
+              + "; expected 0x and pairs of digits, or put it in quotes if it is a text");
     }
   }
 
@@ -81,7 +81,7 @@ record Word(String text, byte[] bytes, boolean isQuoted, Optional<Key> tuple) {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException notANumber) {
-      throw ShellError.usage(what + " is a whole number of 64 bits, not '" + text + "'");
+      throw ShellError.usage(what + " must be an integer of 64 bits, not '" + text + "'");
     }
   }
 
@@ -89,7 +89,7 @@ record Word(String text, byte[] bytes, boolean isQuoted, Optional<Key> tuple) {
   Duration duration() {
     Matcher parts = DURATION.matcher(text);
     if (!parts.matches()) {
-      throw ShellError.usage("'" + text + "' is no length of time: want 500ms, 5s or 2m");
+      throw ShellError.usage("'" + text + "' is not a duration: expected 500ms, 5s or 2m");
     }
     long number = Long.parseLong(parts.group(1));
     return switch (parts.group(2)) {
@@ -103,7 +103,8 @@ record Word(String text, byte[] bytes, boolean isQuoted, Optional<Key> tuple) {
   Timestamp timestamp() {
     Matcher parts = TIMESTAMP.matcher(text);
     if (!parts.matches()) {
-      throw ShellError.usage("'" + text + "' is no timestamp: want one as results show them");
+      throw ShellError.usage(
+          "'" + text + "' is not a timestamp: expected one as results show them");
     }
     Timestamp start = Timestamp.ofMillis(Long.parseLong(parts.group(1)));
     return new Timestamp(start.packed() + Long.parseLong(parts.group(2)));

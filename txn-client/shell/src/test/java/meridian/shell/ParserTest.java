@@ -102,12 +102,12 @@ class ParserTest {
     assertComplaint("put a", "usage: put KEY VALUE");
     assertComplaint("put a 1 2", "'2' is too much");
     assertComplaint("get", "usage: get KEY");
-    assertComplaint("add a x", "a whole number");
+    assertComplaint("add a x", "an integer");
     assertComplaint("scan a b c", "usage: scan");
     assertComplaint("scan limit 0", "1 to");
     assertComplaint("scan limit -1", "1 to");
     assertComplaint("scan a prefix b", "either a prefix or bounds");
-    assertComplaint("batch get a", "cannot stand in a batch");
+    assertComplaint("batch get a", "is not allowed in a batch");
     assertComplaint("batch put a 1,", "something is missing");
     assertComplaint("\\format xml", "usage: \\format table|json|csv");
     assertComplaint("outcome x", "not a token");

@@ -179,7 +179,7 @@ class ShellTest {
     assertFails(ExitCode.USAGE, "only a procedure", "create table t");
     assertFails(ExitCode.USAGE, "usage: call NAME", "call f n");
     assertFails(ExitCode.USAGE, "'n' is there twice", "call f n 1 n 2");
-    assertFails(ExitCode.USAGE, "'x' is no version", "call f@x n 1");
+    assertFails(ExitCode.USAGE, "'x' is not a version", "call f@x n 1");
     assertFails(ExitCode.FAILED, "wants a whole number", "call f n ten");
     assertFails(ExitCode.FAILED, "there is no procedure 'g'", "call g");
     assertFails(ExitCode.FAILED, "transaction by itself", "begin; call f n 1");
@@ -218,7 +218,7 @@ class ShellTest {
         out.toString());
     out.getBuffer().setLength(0);
     shell.run("get a nearest", "", false);
-    assertTrue(out.toString().contains("as the nearest replica has it"), out.toString());
+    assertTrue(out.toString().contains("from the nearest replica"), out.toString());
     out.getBuffer().setLength(0);
     shell.run("begin; get a; add z 1", "", false);
     assertFalse(out.toString().contains("committed at"), out.toString());

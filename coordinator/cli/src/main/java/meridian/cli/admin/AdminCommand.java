@@ -54,8 +54,8 @@ public final class AdminCommand implements Runnable {
       scope = ScopeType.INHERIT,
       paramLabel = "FILES",
       description =
-          "Certificates for a health address with TLS, https://HOST:PORT: FOLDER/NAME as `meridian"
-              + " cert` has written them, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
+          "Certificates for a health address with TLS, https://HOST:PORT: DIR/NAME as"
+              + " written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 

@@ -56,7 +56,8 @@ public final class MapLister implements Listings.Lister {
       }
     }
     throw new ShellError(
-        ExitCode.UNAVAILABLE, "no coordinator shows the map; " + String.join("; ", errors));
+        ExitCode.UNAVAILABLE,
+        "no coordinator returned the shard map; " + String.join("; ", errors));
   }
 
   private static Optional<Credentials> certificates(Address cluster) {

@@ -35,21 +35,26 @@ final class Commands {
 
   private static final List<Command> ALL =
       List.of(
-          new Command(".tables", "\\dt", ".tables", "names tables and views"),
-          new Command(".schema", "\\d", ".schema [NAME]", "shows how they were made"),
+          new Command(".tables", "\\dt", ".tables", "lists tables and views"),
+          new Command(".schema", "\\d", ".schema [NAME]", "shows their definitions"),
           new Command(".mode", "\\f", ".mode [FORMAT]", "prints rows as " + Mode.names()),
-          new Command(".output", "\\o", ".output [FILE]", "writes rows to a file, or here again"),
+          new Command(
+              ".output",
+              "\\o",
+              ".output [FILE]",
+              "writes rows to a file, or to standard output again"),
           new Command(".read", "\\i", ".read FILE", "runs the statements of a file"),
           new Command(
               ".import",
               "\\copy",
               ".import [OPTIONS] FILE TABLE",
-              "puts the rows of a CSV file into a table"),
-          new Command(".dump", "", ".dump [TABLE]", "writes statements that make all of it again"),
-          new Command(".check", "", ".check [TABLE]", "looks whether indexes fit their tables"),
-          new Command(".timer", "\\timing", ".timer [on|off]", "says how long statements take"),
+              "imports a CSV file into a table"),
+          new Command(
+              ".dump", "", ".dump [TABLE]", "writes statements that recreate schema and data"),
+          new Command(".check", "", ".check [TABLE]", "checks indexes against their tables"),
+          new Command(".timer", "\\timing", ".timer [on|off]", "shows how long statements take"),
           new Command(".help", "\\?", ".help", "shows this"),
-          new Command(".quit", "\\q", ".quit", "leaves"));
+          new Command(".quit", "\\q", ".quit", "quits"));
 
   private final SqlShell shell;
 
@@ -106,7 +111,7 @@ final class Commands {
       case ".quit", ".exit", "\\quit" -> shell.quit();
       default ->
           throw new ShellError(
-              ExitCode.USAGE, "there is no command " + given + ": .help shows all");
+              ExitCode.USAGE, "there is no command " + given + ": .help lists them");
     }
   }
 
@@ -165,7 +170,7 @@ final class Commands {
     }
     rows.sort(java.util.Comparator.comparing(List::getFirst));
     if (rows.isEmpty()) {
-      shell.out().println("no tables yet: make one with CREATE TABLE");
+      shell.out().println("no tables yet: create one with CREATE TABLE");
     } else {
       print(Table.of(List.of("name", "kind", "comment"), rows));
     }
@@ -192,12 +197,12 @@ final class Commands {
         .orElseThrow(
             () ->
                 new ShellError(
-                    ExitCode.FAILED, "there is no table " + name + ": .tables names all"));
+                    ExitCode.FAILED, "there is no table " + name + ": .tables lists them"));
   }
 
   static TableDefinition table(Catalog catalog, String name) {
     if (!(named(catalog, name) instanceof TableDefinition table)) {
-      throw new ShellError(ExitCode.FAILED, name + " is no table");
+      throw new ShellError(ExitCode.FAILED, name + " is not a table");
     }
     return table;
   }
@@ -237,7 +242,7 @@ final class Commands {
       shell.exportFile(path(words.get(2)), words.getFirst());
     } else {
       throw new ShellError(
-          ExitCode.USAGE, "\\copy writes only UTF-8 with commas: leave the options out");
+          ExitCode.USAGE, "\\copy writes only UTF-8 with commas: omit the options");
     }
   }
 

@@ -58,8 +58,7 @@ final class CopyText {
   static List<Optional<String>> fields(String line, int columns) throws SQLException {
     String[] raw = line.split("\t", -1);
     if (raw.length != columns) {
-      throw new SQLException(
-          "it has %d fields, and not %d".formatted(raw.length, columns), "22P04");
+      throw new SQLException("it has %d fields, not %d".formatted(raw.length, columns), "22P04");
     }
     var fields = new ArrayList<Optional<String>>(columns);
     for (String field : raw) {

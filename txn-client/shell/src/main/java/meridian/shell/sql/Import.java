@@ -58,7 +58,7 @@ public final class Import {
   public String run(Path file, String tableName) throws SQLException {
     if (session.timeLeft().isPresent() || !connection.getAutoCommit()) {
       throw new ShellError(
-          ExitCode.USAGE, "an import makes transactions of its own: COMMIT or ROLLBACK first");
+          ExitCode.USAGE, "an import runs its own transactions: COMMIT or ROLLBACK first");
     }
     try (InputStream in = Files.newInputStream(file)) {
       TableDefinition table = Commands.table(session.catalog(), tableName);
@@ -68,7 +68,8 @@ public final class Import {
     } catch (MalformedCsvException e) {
       throw new ShellError(
           ExitCode.FAILED,
-          e.getMessage() + (imported == 0 ? "" : "\nhint: the first " + imported + " rows are in"));
+          e.getMessage()
+              + (imported == 0 ? "" : "\nhint: the first " + imported + " rows are imported"));
     } catch (IOException e) {
       throw new ShellError(ExitCode.IO, "cannot read " + file + ": " + SqlShell.reason(e));
     } catch (SQLException e) {
@@ -81,8 +82,10 @@ public final class Import {
           trouble.text().lines().findFirst().orElse("")
               + "\nhint: "
               + (isAllIn
-                  ? "all rows are in; do not import the file again"
-                  : "at least " + imported + " rows are in; the same command goes on after them"));
+                  ? "all rows are imported; do not import the file again"
+                  : "at least "
+                      + imported
+                      + " rows are imported; the same command resumes after them"));
     }
   }
 
@@ -125,7 +128,7 @@ public final class Import {
     // If this fails, the store may have forgotten how far we came.
     isAllIn = true;
     progress.finish();
-    return "%d rows imported%s, %d a second"
+    return "%d rows imported%s, %d per second"
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
   }
 
@@ -188,9 +191,9 @@ public final class Import {
       return;
     }
     err.println(
-        "goes on after the first "
+        "resuming after the first "
             + done
-            + " rows, which were dealt with before; a copy of the file would begin anew");
+            + " rows, which were already processed; a copy of the file would start over");
     err.flush();
   }
 
@@ -241,7 +244,8 @@ public final class Import {
     if (!options.skipsBadRows()) {
       throw new ShellError(
           ExitCode.FAILED,
-          what + "\nhint: what comes before it is in; .import --skip goes on without such rows");
+          what
+              + "\nhint: the preceding rows are imported; .import --skip continues without such rows");
     }
     err.println(what);
     err.flush();
@@ -268,7 +272,7 @@ public final class Import {
     long now = System.nanoTime();
     if (isForPeople && now - reported > REPORT_NANOS) {
       reported = now;
-      err.print("\r%d rows, %d a second ".formatted(imported, perSecond()));
+      err.print("\r%d rows, %d per second ".formatted(imported, perSecond()));
       err.flush();
     }
   }

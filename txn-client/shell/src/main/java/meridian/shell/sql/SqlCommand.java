@@ -49,11 +49,11 @@ import picocli.CommandLine.Spec;
     exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:everything worked",
-      " 1:a statement can never work as it was given; nothing of it happened",
-      " 2:a transaction did not commit, because of others or of time; nothing of it happened",
-      " 3:nobody said in time whether a transaction committed",
-      "64:called wrongly, or a statement was not understood",
+      " 0:success",
+      " 1:a statement failed permanently and had no effect",
+      " 2:a transaction was aborted by a conflict or timeout and had no effect",
+      " 3:the outcome of a transaction is unknown",
+      "64:invalid arguments or syntax",
       "69:no coordinator could be reached",
       "74:output or a file could not be read or written",
       ExitCode.HELP_NO_PERMISSION
@@ -87,7 +87,7 @@ public final class SqlCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: FOLDER/NAME as `meridian cert` has written them, or"
+          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
               + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
@@ -95,19 +95,19 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "With --dev: where its files are, and stay.")
+      description = "With --dev: a persistent data directory.")
   private Optional<Path> data = Optional.empty();
 
   @Option(
       names = {"-c", "--command", "-e", "--execute"},
       paramLabel = "SQL",
-      description = "Runs these statements and ends; may be given again.")
+      description = "Runs these statements and exits; may be repeated.")
   private List<String> statements = List.of();
 
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "Runs the statements of a file and ends; -c and -f run in the order given.")
+      description = "Runs the statements of a file and exits; -c and -f run in the order given.")
   private List<Path> files = List.of();
 
   @Option(
@@ -118,7 +118,7 @@ public final class SqlCommand implements Callable<Integer> {
       defaultValue = "table")
   private String format = "table";
 
-  @Option(names = "--keep-going", description = "Goes on after a statement that failed.")
+  @Option(names = "--keep-going", description = "Continues after a failed statement.")
   private boolean keepsGoing;
 
   @Option(
@@ -132,7 +132,7 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "Where to keep the lines typed; none to keep nothing.",
+      description = "The history file, or none to disable history.",
       defaultValue = "${env:MERIDIAN_SQL_HISTORY:-${sys:user.home}/.meridian_sql_history}")
   private String history = "none";
 
@@ -141,8 +141,7 @@ public final class SqlCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (data.isPresent() && !where.isLocal) {
-      throw new ParameterException(
-          spec.commandLine(), "--data is where --dev keeps its files: give both, or neither");
+      throw new ParameterException(spec.commandLine(), "--data requires --dev");
     }
     try {
       return where.isLocal ? callLocal() : callRemote();
@@ -162,7 +161,7 @@ public final class SqlCommand implements Callable<Integer> {
 
   private int callLocal() throws IOException, SQLException {
     try (LocalCluster cluster = LocalCluster.start(data, true, isScript())) {
-      String note = "Other programs find it at " + cluster.endpoints() + ".\n";
+      String note = "Other clients can connect to " + cluster.endpoints() + ".\n";
       return call(cluster.endpoints(), TlsFiles.NONE, cluster.commands(), note);
     }
   }
@@ -185,7 +184,7 @@ public final class SqlCommand implements Callable<Integer> {
             () ->
                 new ParameterException(
                     spec.commandLine(),
-                    "Which cluster? Use --connect HOST:PORT, or --dev to start one"));
+                    "no cluster specified: use --connect HOST:PORT, or --dev to start one"));
   }
 
   /// Has H2's classes initialised while the main thread waits for the cluster.
@@ -254,7 +253,8 @@ public final class SqlCommand implements Callable<Integer> {
   private int runConsole(SqlShell shell, String note, PrintWriter out) throws IOException {
     try (Terminal terminal =
         TerminalBuilder.builder().system(true).encoding(StandardCharsets.UTF_8).build()) {
-      out.println("Meridian " + Version.CURRENT + ", SQL. Statements end with ; and .help helps.");
+      out.println(
+          "Meridian " + Version.CURRENT + ", SQL. Statements end with ; and .help lists commands.");
       out.print(note);
       out.flush();
       return new SqlConsole(shell, terminal, History.at(history, terminal.writer())).run();

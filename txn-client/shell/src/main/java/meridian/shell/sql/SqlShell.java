@@ -122,7 +122,7 @@ final class SqlShell implements AutoCloseable {
   static String reason(IOException e) {
     return switch (e) {
       case java.nio.file.NoSuchFileException missing -> "there is no such file";
-      case java.nio.file.AccessDeniedException denied -> "you may not";
+      case java.nio.file.AccessDeniedException denied -> "permission denied";
       case java.nio.charset.CharacterCodingException wrong -> "it is not UTF-8";
       default -> String.valueOf(e.getMessage());
     };

@@ -93,8 +93,7 @@ record Trouble(String text, int exitCode) {
 
   private static String hint(String state) {
     return switch (state) {
-      case "40001" ->
-          "\nhint: nothing of the transaction happened: ROLLBACK if it is open, and do it again";
+      case "40001" -> "\nhint: the transaction had no effect: ROLLBACK if it is open, and retry";
       case "90040" ->
           "\nhint: no statement may read files, run Java or change the engine; .import reads CSV";
       case "08007", "40003" ->

@@ -182,7 +182,7 @@ class SqlShellTest {
     assertTrue(err.toString().contains("line 1693: Value too long"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("1693\n"));
     assertEquals(ExitCode.OK, shell.run("\\copy city from " + quoted + " --skip"));
-    assertTrue(err.toString().contains("goes on after the first 1690 rows"), err::toString);
+    assertTrue(err.toString().contains("resuming after the first 1690 rows"), err::toString);
     assertTrue(err.toString().contains("799 rows imported, 1 left out"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("2492\n"));
     assertEquals(
@@ -334,7 +334,7 @@ class SqlShellTest {
     run("create table numbers(n int primary key)");
     cancelAtCommitOf(1);
     assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
-    assertTrue(err.toString().contains("all rows are in; do not import"), err::toString);
+    assertTrue(err.toString().contains("all rows are imported; do not import"), err::toString);
   }
 
   @Test
@@ -343,7 +343,7 @@ class SqlShellTest {
     run("create table numbers(n int)");
     cancelAtCommitOf(11);
     assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
-    assertTrue(err.toString().contains("at least 5000 rows are in"), err::toString);
+    assertTrue(err.toString().contains("at least 5000 rows are imported"), err::toString);
     run(".import " + file + " numbers");
     assertTrue(run("select count(*) n from numbers").endsWith("5010\n"));
   }
