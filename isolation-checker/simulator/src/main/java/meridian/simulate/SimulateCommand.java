@@ -274,7 +274,7 @@ public final class SimulateCommand implements Callable<Integer> {
       return ExitCode.OK;
     } catch (SimulationFailed failed) {
       tell(failed, out);
-      return FAILED;
+      return ExitCode.FAILED;
     } finally {
       out.flush();
     }

@@ -27,7 +27,12 @@ interface Attempt {
     } catch (IOException why) {
       return fail(err, ExitCode.IO, reason(why) + goOn);
     } catch (PermanentException refused) {
-      return fail(err, ExitCode.of(refused), String.valueOf(refused.getMessage()));
+      // The arguments were checked, so the cluster's state is the cause, such as a stopped server.
+      int code = ExitCode.of(refused);
+      return fail(
+          err,
+          code == ExitCode.USAGE ? ExitCode.UNAVAILABLE : code,
+          String.valueOf(refused.getMessage()));
     } catch (MeridianException why) {
       return fail(err, ExitCode.of(why), why.getMessage() + goOn);
     }

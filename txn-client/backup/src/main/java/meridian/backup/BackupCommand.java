@@ -26,10 +26,10 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:the backup is finished",
-      "64:invalid arguments, or an invalid request",
+      "64:invalid arguments",
       "65:the backup named by --since is damaged or not finished, or the one to resume"
           + " is damaged",
-      "69:the cluster is unreachable or temporarily unavailable",
+      "69:the cluster is unreachable or refuses the request",
       "73:the directory contains other data",
       "74:a file could not be written or read",
       "75:the cluster no longer has the snapshot of an unfinished backup",

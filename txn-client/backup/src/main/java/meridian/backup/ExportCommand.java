@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
     description = "Writes the keys and values of one snapshot as JSON lines or CSV.",
     exitCodeList = {
       " 0:everything was written",
-      "64:invalid arguments, or an invalid request",
-      "69:the cluster is unreachable or temporarily unavailable",
+      "64:invalid arguments",
+      "69:the cluster is unreachable or refuses the request",
       "73:the file already exists, or another export is writing it",
       "74:the file could not be written",
       "75:the cluster no longer has the snapshot",

@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       " 0:every row was imported, except those reported by --bad skip",
       " 3:the outcome of a write is unknown; run the same command again",
-      "64:invalid arguments, or an invalid request",
+      "64:invalid arguments",
       "65:a row is invalid; from a file nothing was imported, from a pipe the preceding rows",
-      "69:the cluster is unreachable or temporarily unavailable",
+      "69:the cluster is unreachable or refuses the request",
       "74:the file could not be read",
       ExitCode.HELP_NO_PERMISSION
     },

@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
       " 0:the backup is restored or, with --check, intact",
       " 3:the outcome of a write is unknown; run the same command again",
-      "64:invalid arguments, or an invalid request",
+      "64:invalid arguments",
       "65:the backup is damaged, unfinished or missing; nothing was written",
-      "69:the cluster is unreachable or temporarily unavailable",
+      "69:the cluster is unreachable or refuses the request",
       "73:the cluster has other data there; nothing was written",
       "74:a file could not be read",
       "75:the cluster has lost restored keys; run the same command again",

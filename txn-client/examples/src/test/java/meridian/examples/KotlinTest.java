@@ -12,7 +12,6 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
-import meridian.exit.ExitCode;
 import meridian.model.Key;
 import org.jetbrains.kotlin.cli.common.ExitCode;
 import org.jetbrains.kotlin.cli.jvm.K2JVMCompiler;
