@@ -45,7 +45,7 @@ record Failure(
         String token = unknown.outcomeToken();
         yield new Failure(
             "unknown",
-            "the commit's outcome is unknown; ask again with: outcome " + token,
+            "the commit was not confirmed in time; ask again with: outcome " + token,
             ExitCode.OUTCOME_UNKNOWN,
             Optional.empty(),
             Optional.empty(),
