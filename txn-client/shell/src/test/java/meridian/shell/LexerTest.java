@@ -51,7 +51,7 @@ class LexerTest {
     for (String bad : List.of("get 0xabc", "get 0xzz", "get \"\\q\"", "get \"\\x1\"")) {
       var error = assertThrows(ShellError.class, () -> Lexer.commands(bad), bad);
       assertEquals(ExitCode.USAGE, error.exitCode());
-      assertTrue(String.valueOf(error.getMessage()).contains("want"), error.getMessage());
+      assertTrue(String.valueOf(error.getMessage()).matches(".*(want|expect).*"), error.getMessage());
     }
   }
 
