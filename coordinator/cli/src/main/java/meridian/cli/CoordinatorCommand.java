@@ -5,9 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.config.BadConfig;
 import meridian.config.NodeConfig;
+import meridian.exit.ExitCode;
 import meridian.identity.Dismissal;
-import meridian.server.ExitCode;
 import meridian.server.Logging;
+import meridian.server.ProcessFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "coordinator",
     description = {
-      "Runs a coordinator of its own, next to an application: it answers clients, and keeps nothing"
-          + " on disk.",
+      "Runs a standalone coordinator next to an application. It serves clients and"
+          + " stores nothing on disk.",
       "",
       "Without certificates it listens on loopback only. SIGTERM stops it."
     },
@@ -38,7 +39,7 @@ public final class CoordinatorCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private Flags flags;
 
-  @Option(names = "--region", paramLabel = "REGION", description = "The region that it stands in.")
+  @Option(names = "--region", paramLabel = "REGION", description = "The coordinator's region.")
   private Optional<String> region = Optional.empty();
 
   @Override
@@ -48,7 +49,7 @@ public final class CoordinatorCommand implements Callable<Integer> {
       NodeConfig config = NodeConfig.coordinator(flags.told(Map.of("region", region)));
       return Launch.run(config, flags.printConfig(), spec);
     } catch (BadConfig | Dismissal failure) {
-      return ExitCode.report(failure, spec.commandLine().getErr());
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
     }
   }
 }

@@ -13,6 +13,7 @@ import meridian.directory.ClusterMap;
 import meridian.directory.Planner;
 import meridian.directory.Refused;
 import meridian.directory.Watched;
+import meridian.exit.ExitCode;
 import meridian.host.MapKeeper;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -20,7 +21,6 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.runtime.RegionMatrix;
-import meridian.shell.Exit;
 import meridian.shell.KeyText;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
@@ -49,7 +49,7 @@ final class DevChanges {
           Optional<RegionMatrix> delays = cluster.plan().delays();
           if (delays.isPresent() && !delays.get().regions().contains(region)) {
             throw new Refused(
-                "nobody has measured how far '%s' is: name one of %s"
+                "the latency to '%s' is unknown: specify one of %s"
                     .formatted(name, delays.get().regions()));
           }
           HostPort address = freeAddress();
@@ -131,14 +131,14 @@ final class DevChanges {
                   .orElseThrow(() -> new Refused("no node is up"))
                   .map()));
     } catch (Refused | IOException | MeridianException | IllegalArgumentException failure) {
-      throw new ShellError(Exit.FAILED, String.valueOf(failure.getMessage()));
+      throw new ShellError(ExitCode.FAILED, String.valueOf(failure.getMessage()));
     }
   }
 
   private static void await(BooleanSupplier isDone) throws Refused {
     for (int look = 0; !isDone.getAsBoolean(); look++) {
       if (look == LOOKS_MAX) {
-        throw new Refused("it is not done after a minute: \\shards and \\nodes show how far it is");
+        throw new Refused("still running after a minute: \\shards and \\nodes show the progress");
       }
       DevCommands.pauseFor(LOOK_MILLIS);
     }

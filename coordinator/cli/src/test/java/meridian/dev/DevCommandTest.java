@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import meridian.exit.ExitCode;
 import meridian.model.RegionId;
-import meridian.server.ExitCode;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class DevCommandTest {
   @Test
   void refusesWhatItWouldIgnore() {
-    assertRefused("--execute does nothing with --headless", "--headless", "-e", "put a 1");
-    assertRefused("--data does nothing with --latency", "--latency", "--data", "try");
+    assertRefused("--execute cannot be combined with --headless", "--headless", "-e", "put a 1");
+    assertRefused("--data cannot be combined with --latency", "--latency", "--data", "try");
     assertRefused("not a round trip", "--latency", "--rtt", "oregon-taiwan");
   }
 

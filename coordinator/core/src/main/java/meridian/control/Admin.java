@@ -196,12 +196,12 @@ public final class Admin {
     local.change(
         map -> {
           if (isReplaced && !Succession.finished(map).contains(id)) {
-            throw new Refused(id + " is no longer ready to be retired");
+            throw Refused.temporary(id + " is no longer ready to be retired");
           }
           checkEmpty(id, map, reports);
           List<Planner.Order> open = OpenOrders.expiring(map, id);
           if (!open.isEmpty()) {
-            throw new Refused(
+            throw Refused.temporary(
                 ("%s may still get a replica of %s: run `meridian admin cancel %2$s` and try again."
                         + " That shard needs a leader of this release")
                     .formatted(id, open.getFirst().shard()));
@@ -279,7 +279,7 @@ public final class Admin {
             .filter(server -> !answers.containsKey(server) || !answers.get(server).lacksMap())
             .max(Comparator.naturalOrder());
     if (newest.isPresent()) {
-      throw new Refused(
+      throw Refused.temporary(
           "this node's map is too old to list %s, which is running: run this command with --at set to %s"
               .formatted(unlistedSelf.orElse(newest.get()), newest.get()));
     }
@@ -298,7 +298,7 @@ public final class Admin {
   private void checkAllHaveReported(ShardId id, ClusterMap map) throws Refused {
     Optional<NodeId> late = unreported(map);
     if (late.isPresent()) {
-      throw new Refused(
+      throw Refused.temporary(
           ("%1$s is running, and has not told the directory yet what it knows of %2$s: repeat this"
                   + " command in a few seconds. If that does not help, upgrade %1$s, or stop it"
                   + " and never start it again")
@@ -336,7 +336,7 @@ public final class Admin {
                   .map(ClusterMap.Shard::members)
                   .anyMatch(members -> members.contains(server) && !hasMajority(members));
       if (!isLost) {
-        throw new Refused(
+        throw Refused.temporary(
             ("%1$s is down, and may know of a split or merge of %2$s that the directory has lost:"
                     + " start it. If it is lost, retire it, or start a new server with --join and"
                     + " --replaces %1$s")

@@ -57,7 +57,7 @@ final class DirectoryRebuilds {
   /// @throws Refused if it has heard of another rebuild since
   synchronized void decide(NodeId self, Heard before, Configuration next) throws Refused {
     if (!heard(self).equals(before)) {
-      throw new Refused(
+      throw Refused.temporary(
           "another `admin rebuild s0` is in progress, so this one has changed nothing: let it finish,"
               + " and repeat this command if s0 still has no leader");
     }

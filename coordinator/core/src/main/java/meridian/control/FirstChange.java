@@ -23,7 +23,7 @@ record FirstChange(Host host, LocalMap local) {
     long due = host.monotonicNanos() + WAIT.toNanos();
     for (Optional<String> why = complaint(); why.isPresent(); why = complaint()) {
       if (host.monotonicNanos() - due >= 0) {
-        throw new Refused(why.get());
+        throw Refused.temporary(why.get());
       }
     }
   }

@@ -185,7 +185,7 @@ public final class LocalMap {
     }
     List<String> awaited = Rebuilds.awaited(before);
     if (!awaited.isEmpty()) {
-      throw new Refused(
+      throw Refused.temporary(
           "the rebuilt directory has not heard from %s, which may know of a split that it has lost:"
                   .formatted(String.join(" ", awaited))
               + " rebuild each shard, and start, upgrade or retire each server");
@@ -225,7 +225,7 @@ public final class LocalMap {
             .map(replica -> Rebuilds.begun(read, replica.configuration(), host::isUp))
             .orElse(read);
     if (lacksRebuild(begun)) {
-      throw new Refused(
+      throw Refused.temporary(
           "the directory has not recorded its rebuild yet: repeat this command in a few seconds");
     }
     if (Rebuilds.generation(begun) > Rebuilds.generation(known)) {
@@ -234,7 +234,8 @@ public final class LocalMap {
           : Rebuilds.mergedFromCoordinator(begun, known);
     }
     if (read.changes() < known.changes()) {
-      throw new Refused("the directory has an older map than this node: wait for its rebuild");
+      throw Refused.temporary(
+          "the directory has an older map than this node: wait for its rebuild");
     }
     return begun;
   }

@@ -62,7 +62,7 @@ final class Survey {
         .filter(LocalReplica::serves)
         .forEach(replica -> shards.put(replica.shard(), report(replica, loads)));
     if (host.isStopping()) {
-      throw new Refused("this node is stopping");
+      throw Refused.temporary("this node is stopping");
     }
     counts.keySet().retainAll(replicas.stream().map(LocalReplica::shard).toList());
     SortedMap<NodeId, Long> roundTrips = new TreeMap<>();

@@ -31,7 +31,7 @@ record UnrecordedMembers(Host host, LocalMap local) {
       if (later
           .filter(found -> found.isMember(server) || found.before().contains(server))
           .isPresent()) {
-        throw new Refused(
+        throw Refused.temporary(
             ("%1$s has a replica of %2$s that the rebuilt directory has not recorded: start %1$s."
                     + " If it is lost, start a new server with --join and --replaces %1$s, and"
                     + " rebuild %2$s")
@@ -39,7 +39,7 @@ record UnrecordedMembers(Host host, LocalMap local) {
       }
       boolean isSilent = later.isEmpty() && shard.members().stream().noneMatch(host::isUp);
       if (isSilent && !shard.shard().range().isEmpty()) {
-        throw new Refused(
+        throw Refused.temporary(
             ("%s may have a replica of %s that the rebuilt directory has not recorded, and no member"
                     + " of that shard is up: start one of %s, and repeat this command")
                 .formatted(server, id, MapText.names(shard.members())));

@@ -35,7 +35,7 @@ public final class OpenOrders {
       return map;
     }
     if (order.present() > shard.configuration()) {
-      throw new Refused(
+      throw Refused.temporary(
           "%s is in configuration %d, not %d: plan the change again"
               .formatted(order.shard(), shard.configuration(), order.present()));
     }

@@ -123,7 +123,7 @@ public final class Planner {
             allowed(shard).and(any -> !leaving.contains(any) && !members.contains(any)))
         .orElseThrow(
             () ->
-                new Refused(
+                Refused.temporary(
                     "no other server can take over %s from %s: add a server first"
                         .formatted(shard.shard().id(), names(leaving))));
   }
@@ -197,7 +197,7 @@ public final class Planner {
           best(map, members, any -> true)
               .orElseThrow(
                   () ->
-                      new Refused(
+                      Refused.temporary(
                           "%d replicas need as many running servers, but there are %d: add a server"
                               .formatted(count, members.size()))));
     }
@@ -245,7 +245,7 @@ public final class Planner {
     }
     Optional<String> complaint = complaint(policy, fitted(policy, List.of(), any -> true));
     if (complaint.isPresent()) {
-      throw new Refused(
+      throw Refused.temporary(
           "the servers that are up cannot meet the policy, which %s: add servers, or relax the policy"
               .formatted(complaint.get()));
     }
@@ -344,7 +344,7 @@ public final class Planner {
     for (NodeId server : servers) {
       long spare = spareBytes(server);
       if (spare <= bytes) {
-        throw new Refused(
+        throw Refused.temporary(
             "the copy needs about %d MiB on %s, which has %d MiB beyond its disk-headroom: free some space there"
                 .formatted(Math.ceilDiv(bytes, MEBIBYTE), server, spare / MEBIBYTE));
       }
@@ -524,7 +524,7 @@ public final class Planner {
     }
     checkIn(node);
     if (!isUp.test(id)) {
-      throw new Refused("%s does not answer: start it, or name another node".formatted(id));
+      throw Refused.temporary("%s does not answer: start it, or name another node".formatted(id));
     }
     return id;
   }
@@ -556,7 +556,7 @@ public final class Planner {
   void checkMajority(ShardId id, List<NodeId> members) throws Refused {
     List<NodeId> down = members.stream().filter(isUp.negate()).toList();
     if (members.size() - down.size() < Configuration.majority(members)) {
-      throw new Refused(
+      throw Refused.temporary(
           "%s of %s's members %s do not answer: too few are left to change it"
               .formatted(names(down), id, names(members)));
     }

@@ -17,6 +17,11 @@ public final class Refused extends Exception {
     this.reason = reason;
   }
 
+  /// A refusal that can end without a change to the request, so that a retry makes sense.
+  public static Refused temporary(String why) {
+    return new Refused(ErrorReason.UNAVAILABLE, why);
+  }
+
   public ErrorReason reason() {
     return reason;
   }

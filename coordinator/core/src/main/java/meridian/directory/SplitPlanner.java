@@ -197,7 +197,7 @@ public final class SplitPlanner {
 
   private void checkIdle() throws Refused {
     if (map.cuts().isChanging()) {
-      throw new Refused(
+      throw Refused.temporary(
           "another split or merge is in progress: try again"
               + " when `meridian admin shards` shows it done");
     }

@@ -91,7 +91,7 @@ public final class Survivors {
             .filter(node -> isCopyAtRisk || !survivors.contains(node))
             .findFirst();
     if (silent.isPresent()) {
-      throw new Refused(
+      throw Refused.temporary(
           ("%1$s is running, but has not reported what it has of %2$s, so a rebuild could erase the"
                   + " best replica: repeat this command. If %1$s runs an earlier release, upgrade it")
               .formatted(silent.get(), id));

@@ -175,10 +175,10 @@ class BackupMetadataTest {
     assertSays("has only keys", run(0, new BackupCommand(), "-c", reader, "--to", keys.toString()));
     assertTrue(Files.notExists(keys.resolve("metadata.jsonl")));
     run(64, new RestoreCommand(), "--from", keys.toString(), "--with", "users", "--check");
-    assertSays("ask an administrator", restore(69, reader, "--with", "settings"));
+    assertSays("ask an administrator", restore(77, reader, "--with", "settings"));
     assertSays(
         "error: user ada may not read",
-        run(69, new BackupCommand(), "-c", ADA + source.endpoints(), "--to", keys + "2"));
+        run(77, new BackupCommand(), "-c", ADA + source.endpoints(), "--to", keys + "2"));
   }
 
   @Test

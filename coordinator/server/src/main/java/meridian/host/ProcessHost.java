@@ -231,7 +231,7 @@ final class ProcessHost implements Host {
             .toCompletableFuture()
             .join();
     if (complaint.isPresent()) {
-      throw new Refused(complaint.get());
+      throw Refused.temporary(complaint.get());
     }
   }
 
@@ -275,7 +275,7 @@ final class ProcessHost implements Host {
       Thread.sleep(duration);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      throw new Refused("this node is stopping: ask another");
+      throw Refused.temporary("this node is stopping: ask another");
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.config.NodeConfig;
+import meridian.exit.ExitCode;
 import meridian.host.HostedNode;
 import meridian.host.NodeView;
 import meridian.http.HttpApi;
@@ -157,7 +158,9 @@ public final class Process {
         .certificates()
         .map(ours -> ", with TLS as " + ours.current())
         .orElse(
-            config.listen().isLoopback() ? "" : ", without TLS: anybody who reaches it may use it");
+            config.listen().isLoopback()
+                ? ""
+                : ", without TLS: any client that reaches it can use it");
   }
 
   private static int hostsDirectory(HostedNode node) {

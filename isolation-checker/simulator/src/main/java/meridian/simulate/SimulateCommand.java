@@ -7,9 +7,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import meridian.exit.ExitCode;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
-import meridian.server.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -22,15 +22,15 @@ import picocli.CommandLine.Spec;
     name = "simulate",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the whole system in virtual time, with everything going wrong that can, and checks it.",
-      "The same seed is the same run. Exits with 0 if all runs passed, and with 1 if one failed."
+      "Runs the whole system in virtual time, with fault injection, and checks it.",
+      "A seed always reproduces its run. Exits with 0 if all runs passed, and with 1 if one failed."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class SimulateCommand implements Callable<Integer> {
   /// One run was wrong, or idle.
-  private static final int FAILED = 1;
 
   private static final int THREADS_MAX = 64;
+
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 9;
   private static final long PROGRESS_MILLIS = 1_000;
@@ -44,7 +44,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Run seeds, from --seed on or else from one drawn at random, for so long.")
+      description = "Run for this long, starting at --seed or a random seed.")
   private Optional<Long> minutes = Optional.empty();
 
   @Option(
@@ -93,20 +93,20 @@ public final class SimulateCommand implements Callable<Integer> {
       })
   private List<String> electorates = List.of();
 
-  @Option(names = "--threads", paramLabel = "N", description = "Seeds run side by side.")
+  @Option(names = "--threads", paramLabel = "N", description = "Seeds to run in parallel.")
   private int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
   @Option(names = "--trace", description = "Print every event (of one seed).")
   private boolean trace;
 
-  @Option(names = "--json", description = "Print a JSON object a run.")
+  @Option(names = "--json", description = "Print one JSON object per run.")
   private boolean json;
 
   @Option(
       names = "--latency",
       description = {
         "Measure instead how long commits and reads take between regions, with and without a fast",
-        "path, and how that compares with what distance allows."
+        "path, and how that compares with the lower bound from distance."
       })
   private boolean latency;
 
@@ -121,8 +121,8 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--load-from",
       paramLabel = "REGION",
       description = {
-        "Have all requests that are measured come from this region, and leaders follow them:",
-        "measured once those have settled."
+        "Send all measured requests from this region, and let leaders follow the load.",
+        "Measurement starts once the leaders have settled."
       })
   private Optional<String> loadFrom = Optional.empty();
 
@@ -130,7 +130,7 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "Of the measurement: table (the default), json, or svg, a heat map.")
+      description = "Format of the measurement: table (the default), json, or svg, a heat map.")
   private String format = "table";
 
   @Spec private CommandSpec spec;
@@ -177,7 +177,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private int measure(PrintWriter out) {
     if (!List.of("table", "json", "svg").contains(format)) {
-      throw wrong("--format wants table, json or svg: " + format);
+      throw wrong("--format expects table, json or svg: " + format);
     }
     List<LatencyRow> rows;
     try {
@@ -192,7 +192,7 @@ public final class SimulateCommand implements Callable<Integer> {
       default -> rows.forEach(row -> out.println(row.line()));
     }
     out.flush();
-    return 0;
+    return ExitCode.OK;
   }
 
   /// Seeds to run, both ends included, and for how long at most.
@@ -211,12 +211,12 @@ public final class SimulateCommand implements Callable<Integer> {
     if (!workload.equals(Simulation.Options.ALL)
         && !Simulation.workloadNames().contains(workload)) {
       throw wrong(
-          "no workload is called %s: use one of %s, or all"
+          "unknown workload %s: use one of %s, or all"
               .formatted(workload, Simulation.workloadNames()));
     }
     for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
       if (isControl && spec.commandLine().getParseResult().hasMatchedOption(other)) {
-        throw wrong("--control draws its own cluster and workload: leave out " + other);
+        throw wrong("--control draws its own cluster and workload: omit " + other);
       }
     }
     requireWithin("--nodes", nodes.orElse(NODES_MIN), NODES_MIN, NODES_MAX);
@@ -249,7 +249,7 @@ public final class SimulateCommand implements Callable<Integer> {
     } catch (NumberFormatException notANumber) {
       // Told below.
     }
-    throw wrong("--seeds wants A..B, with A not above B: " + seeds.get());
+    throw wrong("--seeds expects A..B, with A not above B: " + seeds.get());
   }
 
   private ParameterException wrong(String message) {
@@ -271,10 +271,10 @@ public final class SimulateCommand implements Callable<Integer> {
     try {
       Summary summary = run(number, sizes, trace ? Optional.of(out::println) : Optional.empty());
       out.println(json ? summary.json() : summary.line());
-      return 0;
+      return ExitCode.OK;
     } catch (SimulationFailed failed) {
       tell(failed, out);
-      return FAILED;
+      return ExitCode.FAILED;
     } finally {
       out.flush();
     }
@@ -302,7 +302,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     failure.ifPresent(failed -> tell(failed, out));
     out.flush();
-    return failure.isPresent() ? FAILED : 0;
+    return failure.isPresent() ? ExitCode.FAILED : ExitCode.OK;
   }
 
   private static void tell(SimulationFailed failed, PrintWriter out) {

@@ -12,6 +12,7 @@ import meridian.backup.Manifest.Head;
 import meridian.backup.Manifest.Witness;
 import meridian.client.Database;
 import meridian.client.PermanentException;
+import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -113,7 +114,7 @@ final class BackupRun {
       Backup.verify(folder, begun, new Progress(err, "verified"));
     } catch (BackupException damaged) {
       throw new BackupException(
-          Exit.DATA, damaged.getMessage() + ", or remove the folder and begin again");
+          ExitCode.DATA, damaged.getMessage() + ", or remove the directory and begin again");
     }
   }
 
@@ -121,8 +122,8 @@ final class BackupRun {
     Timestamp moment = Moment.next(database);
     if (base.filter(before -> !before.moment().isBefore(moment)).isPresent()) {
       throw new BackupException(
-          Exit.DATA,
-          "the backup in %s shows %s, and the cluster's time is before that: make a whole backup"
+          ExitCode.DATA,
+          "the backup in %s shows %s, and the cluster's time is before that: make a full backup"
               .formatted(base.get().folder(), Moments.text(base.get().moment())));
     }
     return moment;
@@ -141,13 +142,14 @@ final class BackupRun {
     String moment = Moments.text(begun.head().moment());
     if (begun.isFinished()) {
       throw new BackupException(
-          Exit.OCCUPIED,
-          "%s has a finished backup of %s: name another folder".formatted(folder, moment));
+          ExitCode.CANNOT_CREATE,
+          "%s has a finished backup of %s: name another directory".formatted(folder, moment));
     }
     if (!begun.head().keys().equals(keys) || !begun.head().base().equals(link())) {
       throw new BackupException(
-          Exit.OCCUPIED,
-          "%s has the beginning of a backup of %s with another --prefix or --since: finish that one, or name another folder"
+          ExitCode.CANNOT_CREATE,
+          ("%s has an unfinished backup of %s with another --prefix or --since: finish that"
+                  + " one, or name another directory")
               .formatted(folder, moment));
     }
   }
@@ -164,8 +166,8 @@ final class BackupRun {
       rows.next();
       if (!rows.last().flatMap(Entry::version).equals(Optional.of(witness.committed()))) {
         throw new BackupException(
-            Exit.OCCUPIED,
-            folder + " has the beginning of a backup of another cluster: name another folder");
+            ExitCode.CANNOT_CREATE,
+            folder + " has an unfinished backup of another cluster: name another directory");
       }
     }
   }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.txn.MetadataRow;
 import picocli.CommandLine.Command;
@@ -20,19 +21,21 @@ import picocli.CommandLine.Spec;
 /// `meridian restore`: a backup into a cluster.
 @Command(
     name = "restore",
-    description = "Writes a backup into an empty cluster, or under a prefix that no key has.",
+    description = "Writes a backup into an empty cluster, or under an unused prefix.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:everything is restored, or with --check as it was written",
-      "64:called wrongly",
-      "65:the backup is damaged, not finished, or not one; nothing was written",
-      "69:no coordinator answers, or the cluster refuses",
+      " 0:the backup is restored or, with --check, intact",
+      " 3:the outcome of a write is unknown; run the same command again",
+      "64:invalid arguments",
+      "65:the backup is damaged, unfinished or missing; nothing was written",
+      "69:the cluster is unreachable or refuses the request",
       "73:the cluster has other data there; nothing was written",
       "74:a file could not be read",
-      "75:the cluster has lost restored keys; run the same command again"
+      "75:the cluster has lost restored keys; run the same command again",
+      ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -48,21 +51,21 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The folder of the backup.")
+      description = "The directory of the backup.")
   private Path folder = Path.of("");
 
   @Option(
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Of this backup and those that it builds on, restore the last one of then or before,"
-              + " such as 2026-12-22T04:00:00Z.")
+          "Restore the chain's latest backup at or before this time, such as"
+              + " 2026-12-22T04:00:00Z.")
   private Optional<String> time = Optional.empty();
 
   @Option(
       names = "--under",
       paramLabel = "PREFIX",
-      description = "Put this before each key; 0x and hexadecimal digits for bytes.",
+      description = "Add this prefix to each key; 0x and hexadecimal digits for bytes.",
       defaultValue = "")
   private String prefix = "";
 
@@ -71,8 +74,8 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "KIND",
       split = ",",
       description =
-          "Restore these too, as an administrator: users (with their rights), settings, procedures,"
-              + " or all. What the cluster has under the same name stays.")
+          "Restore these too, as an administrator: users (with their rights), settings,"
+              + " procedures, or all. Existing entries of the same name are kept.")
   private List<Kind> kinds = new ArrayList<>();
 
   @Option(names = "--no-keys", description = "Restore only what --with names.")
@@ -93,17 +96,17 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return Attempt.of(spec, "; run the same command again: it goes on", this::run);
+    return Attempt.of(spec, "; run the same command again to resume", this::run);
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
     Key under = Keys.parse(prefix);
     if (skipsKeys && kinds.isEmpty()) {
-      throw new BackupException(Exit.USAGE, "--no-keys leaves nothing to restore: add --with");
+      throw new BackupException(ExitCode.USAGE, "--no-keys leaves nothing to restore: add --with");
     }
     if (!under.isEmpty() && !kinds.isEmpty()) {
       throw new BackupException(
-          Exit.USAGE,
+          ExitCode.USAGE,
           "--under does not change the keys that rights and procedures name: restore those in a"
               + " second command, with --no-keys");
     }
@@ -113,11 +116,11 @@ public final class RestoreCommand implements Callable<Integer> {
     String what = "the backup of " + Moments.text(backup.moment());
     Optional<List<MetadataRow>> metadata = backup.metadata();
     if (metadata.isEmpty() && !kinds.isEmpty()) {
-      throw new BackupException(Exit.USAGE, what + " has only keys: leave out --with");
+      throw new BackupException(ExitCode.USAGE, what + " has only keys: omit --with");
     }
     List<MetadataRow> rows = metadata.orElse(List.of());
     if (isCheck) {
-      out.printf("%s is as it was written%n", what);
+      out.printf("%s is intact%n", what);
     } else {
       try (Database database = connection.open()) {
         var chosen =

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.client.Database;
+import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     footerHeading = "%nExamples:%n")
 abstract class TextCommand implements Callable<Integer> {
@@ -25,7 +26,7 @@ abstract class TextCommand implements Callable<Integer> {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "jsonl or csv; otherwise as the file's name ends, or jsonl.")
+      description = "jsonl or csv (default: from the file extension, else jsonl).")
   private Optional<String> format = Optional.empty();
 
   @Spec private CommandSpec spec;

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.csv.CsvOptions;
+import meridian.exit.ExitCode;
 
 /// How rows are written for other programs, and read from them.
 enum TextFormat {
@@ -49,8 +50,8 @@ enum TextFormat {
           .orElseThrow(
               () ->
                   new BackupException(
-                      Exit.USAGE,
-                      "there is no format '%s': want %s".formatted(asked.get(), names())));
+                      ExitCode.USAGE,
+                      "there is no format '%s': expected %s".formatted(asked.get(), names())));
     }
     return file.map(Path::toString)
         .flatMap(name -> named(name.substring(name.lastIndexOf('.') + 1)))

@@ -15,6 +15,7 @@ import meridian.client.Result;
 import meridian.client.RetriableException;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
+import meridian.exit.ExitCode;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.Outcome;
@@ -104,7 +105,7 @@ final class Interpreter implements AutoCloseable {
         "snapshot",
         Table.line(
             snapshot
-                .map(then -> "reads are as of " + then.at() + ", which is kept for you")
+                .map(then -> "reads are as of " + then.at() + "; the snapshot is held")
                 .orElse("reads are strictly serializable")));
   }
 
@@ -116,7 +117,8 @@ final class Interpreter implements AutoCloseable {
   /// @param level nothing for the usual one
   Reply begin(Optional<Isolation> level) {
     if (open.isPresent()) {
-      throw new ShellError(Exit.FAILED, "a transaction is open already: commit or rollback first");
+      throw new ShellError(
+          ExitCode.FAILED, "a transaction is open already: commit or rollback first");
     }
     open = Optional.of(level.map(database::at).orElse(database).begin());
     hasFailed = false;
@@ -162,7 +164,8 @@ final class Interpreter implements AutoCloseable {
           case Outcome.Aborted(var reason) ->
               Table.of(columns, List.of(List.of("aborted", reason.toString())));
           case Outcome.Unknown unknown ->
-              throw new ShellError(Exit.UNKNOWN, "nobody could tell in time; ask again later");
+              throw new ShellError(
+                  ExitCode.OUTCOME_UNKNOWN, "the outcome is still unknown; ask again later");
         };
     return Reply.of("outcome", table);
   }
@@ -197,11 +200,11 @@ final class Interpreter implements AutoCloseable {
     return switch (how.reads()) {
       case STRICT, VALIDATED -> "read, strictly serializable";
       case NOW -> "read as of now, strictly serializable";
-      case NEAREST -> "read as the nearest replica has it";
+      case NEAREST -> "read from the nearest replica";
       case SNAPSHOT ->
           switch (how.moment()) {
             case Moment.Exactly(Timestamp at) -> "read as of " + at;
-            case Moment.Recent recent -> "read as of a moment ago, the same on all shards";
+            case Moment.Recent recent -> "read at a recent timestamp, the same on all shards";
           };
     };
   }
@@ -232,9 +235,9 @@ final class Interpreter implements AutoCloseable {
             || (statement instanceof Statement.Scan scan && scan.how().isPresent());
     if (wantsOtherRead) {
       throw new ShellError(
-          Exit.FAILED,
-          "in a transaction all reads are as its level promises: now, nearest, session, stale and at"
-              + " are for reads outside of a transaction");
+          ExitCode.FAILED,
+          "in a transaction all reads follow its isolation level: now, nearest, session,"
+              + " stale and at are for reads outside of a transaction");
     }
     return applyAlone(tx, statement);
   }
@@ -247,7 +250,7 @@ final class Interpreter implements AutoCloseable {
       case Statement.Cas cas -> compareAndSet(tx, cas);
       case Statement.OfPrograms any ->
           throw new ShellError(
-              Exit.FAILED,
+              ExitCode.FAILED,
               "a program is a transaction by itself: commit or rollback this one first");
     };
   }
@@ -321,10 +324,11 @@ final class Interpreter implements AutoCloseable {
 
   private OpenTransaction requireOpen() {
     return open.orElseThrow(
-        () -> new ShellError(Exit.FAILED, "no transaction is open: begin one first"));
+        () -> new ShellError(ExitCode.FAILED, "no transaction is open: begin one first"));
   }
 
   private static ShellError failed() {
-    return new ShellError(Exit.FAILED, "the transaction has failed: rollback, then begin again");
+    return new ShellError(
+        ExitCode.FAILED, "the transaction has failed: rollback, then begin again");
   }
 }

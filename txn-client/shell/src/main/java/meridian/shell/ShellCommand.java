@@ -11,6 +11,7 @@ import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.Version;
+import meridian.exit.ExitCode;
 import meridian.history.Recorder;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine;
@@ -27,17 +28,18 @@ import picocli.CommandLine.Spec;
     description = "Opens a shell on a running cluster, or runs a script on it.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeOnInvalidInput = Exit.USAGE,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      " 0:everything worked",
-      " 1:a command can never work as it was given; nothing of it happened",
-      " 2:a transaction did not commit, because of others or of time; nothing of it happened",
-      " 3:nobody said in time whether a transaction committed",
-      " 4:everything worked, but a cas met another value than it expected, and set nothing",
-      "64:called wrongly, or a command was not understood",
+      " 0:success",
+      " 1:a command failed permanently and had no effect",
+      " 2:a transaction was aborted by a conflict or timeout and had no effect",
+      " 3:the outcome of a transaction is unknown",
+      " 4:all commands succeeded, but a cas found an unexpected value and wrote nothing",
+      "64:invalid arguments or syntax",
       "69:no coordinator could be reached",
-      "74:output or a file could not be written"
+      "74:output or a file could not be written",
+      ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -59,7 +61,7 @@ public final class ShellCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: FOLDER/NAME as `meridian cert` has written them, or"
+          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
               + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
@@ -67,7 +69,7 @@ public final class ShellCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "How long a transaction and the first connection may take (${DEFAULT-VALUE}).",
+      description = "Timeout for each transaction and the first connection (${DEFAULT-VALUE}).",
       defaultValue = "10")
   private int timeoutSeconds = 10;
 
@@ -87,10 +89,10 @@ public final class ShellCommand implements Callable<Integer> {
       database = Meridian.connect(endpoints, options);
     } catch (IllegalArgumentException wrong) {
       throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()));
-    } catch (MeridianException unreachable) {
-      return fail(Exit.UNAVAILABLE, unreachable);
+    } catch (MeridianException failed) {
+      return fail(ExitCode.of(failed), failed);
     } catch (UncheckedIOException unwritable) {
-      return fail(Exit.IO, unwritable);
+      return fail(ExitCode.IO, unwritable);
     }
     try (database) {
       String greeting =

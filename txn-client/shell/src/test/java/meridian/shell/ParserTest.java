@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -101,12 +102,12 @@ class ParserTest {
     assertComplaint("put a", "usage: put KEY VALUE");
     assertComplaint("put a 1 2", "'2' is too much");
     assertComplaint("get", "usage: get KEY");
-    assertComplaint("add a x", "a whole number");
+    assertComplaint("add a x", "an integer");
     assertComplaint("scan a b c", "usage: scan");
     assertComplaint("scan limit 0", "1 to");
     assertComplaint("scan limit -1", "1 to");
     assertComplaint("scan a prefix b", "either a prefix or bounds");
-    assertComplaint("batch get a", "cannot stand in a batch");
+    assertComplaint("batch get a", "is not allowed in a batch");
     assertComplaint("batch put a 1,", "something is missing");
     assertComplaint("\\format xml", "usage: \\format table|json|csv");
     assertComplaint("outcome x", "not a token");
@@ -122,7 +123,7 @@ class ParserTest {
 
   private static void assertComplaint(String text, String part) {
     var error = assertThrows(ShellError.class, () -> parse(text), text);
-    assertEquals(Exit.USAGE, error.exitCode());
+    assertEquals(ExitCode.USAGE, error.exitCode());
     assertTrue(String.valueOf(error.getMessage()).contains(part), error.getMessage());
   }
 }

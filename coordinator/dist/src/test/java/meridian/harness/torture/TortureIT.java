@@ -44,7 +44,7 @@ class TortureIT {
     assertTrue(
         clock.matches("n\\d -?\\d+")
             && Files.readString(out.resolve("cluster/" + clock.substring(0, 2) + ".log"))
-                .contains("the wall clock is wrong by " + clock.substring(3) + " ms"),
+                .contains("the wall clock is offset by " + clock.substring(3) + " ms"),
         clock);
     for (String file : List.of("verdict.json", "report.html", "workloads.json")) {
       assertTrue(Files.size(out.resolve(file)) > 0, file);

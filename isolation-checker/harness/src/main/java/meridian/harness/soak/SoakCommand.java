@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import meridian.exit.ExitCode;
 import meridian.harness.torture.Progress;
-import meridian.server.ExitCode;
 import meridian.server.Logging;
+import meridian.server.ProcessFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -137,7 +138,7 @@ public final class SoakCommand implements Callable<Integer> {
       return report.standing().exitCode;
     } catch (IOException | RuntimeException failure) {
       progress.clear();
-      return ExitCode.report(failure, err);
+      return ProcessFailure.report(failure, err);
     } finally {
       reported.countDown();
     }

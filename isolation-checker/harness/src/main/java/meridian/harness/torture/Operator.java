@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import meridian.cli.admin.AdminCommand;
+import meridian.exit.ExitCode;
 import meridian.harness.torture.Servers.Server;
-import meridian.server.ExitCode;
 import picocli.CommandLine;
 
 /// An operator of a cluster that is being broken: reads its map, and runs `meridian admin`, each

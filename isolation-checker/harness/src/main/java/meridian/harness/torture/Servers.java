@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import meridian.exit.ExitCode;
 import meridian.harness.cluster.Processes;
 import meridian.harness.cluster.ServerCluster;
 import meridian.net.HostPort;
-import meridian.server.ExitCode;
 
 /// The server processes that a cluster has now. Faults and changes act on them from different
 /// threads, so a server may be gone by the time that its fault is mended.

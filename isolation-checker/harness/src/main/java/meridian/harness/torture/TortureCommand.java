@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import meridian.checker.format.Json;
 import meridian.client.MeridianException;
+import meridian.exit.ExitCode;
 import meridian.harness.torture.Result.Standing;
 import meridian.history.Recorder;
-import meridian.server.ExitCode;
 import meridian.server.Logging;
+import meridian.server.ProcessFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -85,7 +86,7 @@ public final class TortureCommand implements Callable<Integer> {
       return ExitCode.UNAVAILABLE;
     } catch (IOException | UncheckedIOException failure) {
       progress.clear();
-      return ExitCode.report(failure, err);
+      return ProcessFailure.report(failure, err);
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.csv.CsvOptions;
+import meridian.exit.ExitCode;
 import meridian.shell.ClusterCommands;
-import meridian.shell.Exit;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.sql.catalog.Catalog;
@@ -35,21 +35,26 @@ final class Commands {
 
   private static final List<Command> ALL =
       List.of(
-          new Command(".tables", "\\dt", ".tables", "names tables and views"),
-          new Command(".schema", "\\d", ".schema [NAME]", "shows how they were made"),
+          new Command(".tables", "\\dt", ".tables", "lists tables and views"),
+          new Command(".schema", "\\d", ".schema [NAME]", "shows their definitions"),
           new Command(".mode", "\\f", ".mode [FORMAT]", "prints rows as " + Mode.names()),
-          new Command(".output", "\\o", ".output [FILE]", "writes rows to a file, or here again"),
+          new Command(
+              ".output",
+              "\\o",
+              ".output [FILE]",
+              "writes rows to a file, or to standard output again"),
           new Command(".read", "\\i", ".read FILE", "runs the statements of a file"),
           new Command(
               ".import",
               "\\copy",
               ".import [OPTIONS] FILE TABLE",
-              "puts the rows of a CSV file into a table"),
-          new Command(".dump", "", ".dump [TABLE]", "writes statements that make all of it again"),
-          new Command(".check", "", ".check [TABLE]", "looks whether indexes fit their tables"),
-          new Command(".timer", "\\timing", ".timer [on|off]", "says how long statements take"),
+              "imports a CSV file into a table"),
+          new Command(
+              ".dump", "", ".dump [TABLE]", "writes statements that recreate schema and data"),
+          new Command(".check", "", ".check [TABLE]", "checks indexes against their tables"),
+          new Command(".timer", "\\timing", ".timer [on|off]", "shows how long statements take"),
           new Command(".help", "\\?", ".help", "shows this"),
-          new Command(".quit", "\\q", ".quit", "leaves"));
+          new Command(".quit", "\\q", ".quit", "quits"));
 
   private final SqlShell shell;
 
@@ -105,7 +110,8 @@ final class Commands {
       case ".help", "\\h", "\\help" -> help();
       case ".quit", ".exit", "\\quit" -> shell.quit();
       default ->
-          throw new ShellError(Exit.USAGE, "there is no command " + given + ": .help shows all");
+          throw new ShellError(
+              ExitCode.USAGE, "there is no command " + given + ": .help lists them");
     }
   }
 
@@ -138,7 +144,7 @@ final class Commands {
 
   private static ShellError usage(String name) {
     return new ShellError(
-        Exit.USAGE,
+        ExitCode.USAGE,
         "use it so: "
             + ALL.stream()
                 .filter(command -> command.name().equals(name))
@@ -164,7 +170,7 @@ final class Commands {
     }
     rows.sort(java.util.Comparator.comparing(List::getFirst));
     if (rows.isEmpty()) {
-      shell.out().println("no tables yet: make one with CREATE TABLE");
+      shell.out().println("no tables yet: create one with CREATE TABLE");
     } else {
       print(Table.of(List.of("name", "kind", "comment"), rows));
     }
@@ -189,12 +195,14 @@ final class Commands {
     return catalog
         .named(name)
         .orElseThrow(
-            () -> new ShellError(Exit.FAILED, "there is no table " + name + ": .tables names all"));
+            () ->
+                new ShellError(
+                    ExitCode.FAILED, "there is no table " + name + ": .tables lists them"));
   }
 
   static TableDefinition table(Catalog catalog, String name) {
     if (!(named(catalog, name) instanceof TableDefinition table)) {
-      throw new ShellError(Exit.FAILED, name + " is no table");
+      throw new ShellError(ExitCode.FAILED, name + " is not a table");
     }
     return table;
   }
@@ -203,7 +211,8 @@ final class Commands {
     return table.columns().stream()
         .filter(column -> column.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(() -> new ShellError(Exit.FAILED, table.name() + " has no column " + name));
+        .orElseThrow(
+            () -> new ShellError(ExitCode.FAILED, table.name() + " has no column " + name));
   }
 
   /// @param names masked, between commas
@@ -221,7 +230,8 @@ final class Commands {
       return;
     }
     if (words.size() < 3 || !words.get(1).matches("(?i)from|to")) {
-      throw new ShellError(Exit.USAGE, usage(".import").getMessage() + "\n" + ImportOptions.HELP);
+      throw new ShellError(
+          ExitCode.USAGE, usage(".import").getMessage() + "\n" + ImportOptions.HELP);
     }
     CsvOptions csv = CopyOptions.parse(words.subList(3, words.size()), options.csv());
     if (words.get(1).equalsIgnoreCase("from")) {
@@ -232,7 +242,7 @@ final class Commands {
       shell.exportFile(path(words.get(2)), words.getFirst());
     } else {
       throw new ShellError(
-          Exit.USAGE, "\\copy writes only UTF-8 with commas: leave the options out");
+          ExitCode.USAGE, "\\copy writes only UTF-8 with commas: omit the options");
     }
   }
 
