@@ -2,36 +2,36 @@ package meridian.model;
 
 import java.util.Optional;
 
-/// Why a transaction was refused, for people and for retry logic.
+/// The reason that a transaction was aborted, for display and for retry logic.
 ///
-/// @param kind what happened
-/// @param key where, if one key or the start of one range is to blame
-/// @param holder the transaction in the way, if one is
-/// @param detail a sentence that names the limit or the remedy; may be empty
+/// @param kind the cause of the abort
+/// @param key the key, or the start of the range, that caused the abort, if any
+/// @param holder the conflicting transaction, if any
+/// @param detail a sentence that states the limit or the remedy; may be empty
 public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
-  /// What happened, and whether running the transaction again can help.
+  /// The cause of an abort, which determines whether a retry can succeed.
   public enum Kind {
-    /// Something that it read has been overwritten since.
+    /// Data that the transaction read has since been overwritten.
     READ_CONFLICT(true),
-    /// An older transaction holds or awaits a key that it needs (wait-die, rule L5).
+    /// An older transaction holds or is waiting for a required lock (wait-die, rule L5).
     LOCK_CONFLICT(true),
-    /// What it read is older than what the shard still remembers.
+    /// The transaction's reads are older than the history that the shard retains.
     TOO_OLD(true),
-    /// Its deadline passed first.
+    /// The deadline expired before the transaction could commit.
     DEADLINE(false),
-    /// Somebody found it unfinished and settled it (rule R1).
+    /// Recovery found the transaction unfinished and aborted it (rule R1).
     RECOVERED(true),
-    /// It asks for something that cannot be done, such as adding to a value that is no number.
+    /// The transaction contains an invalid operation, such as adding to a non-numeric value.
     INVALID(false),
-    /// The store has no room for it now.
+    /// The cluster currently lacks the capacity for the transaction.
     OVERLOADED(true),
-    /// The client gave it up.
+    /// The client cancelled the transaction.
     CANCELLED(false),
-    /// The clocks of its coordinator and of a participant are too far apart.
+    /// The clock offset between the coordinator and a participant is too large.
     CLOCK_SKEW(true),
-    /// Somebody has written a key that it writes since its snapshot.
+    /// Another transaction wrote a key in this transaction's write set after its snapshot.
     WRITE_CONFLICT(true),
-    /// One of its programs has ended already.
+    /// One of the transaction's programs has already finished.
     PROGRAM_OVER(true);
 
     private final boolean retriable;
@@ -40,12 +40,12 @@ public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, 
       this.retriable = retriable;
     }
 
-    /// Whether another attempt may succeed.
+    /// Returns whether a retry may succeed.
     public boolean isRetriable() {
       return retriable;
     }
 
-    /// The error reason of an abort that names no more specific one.
+    /// Returns the error reason for an abort that does not carry a more specific one.
     public ErrorReason defaultReason() {
       return switch (this) {
         case READ_CONFLICT, WRITE_CONFLICT, LOCK_CONFLICT, RECOVERED, PROGRAM_OVER ->
@@ -57,25 +57,28 @@ public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, 
       };
     }
 
-    /// Whether others wrote what it needed while it was at it.
+    /// Returns whether the cause is a concurrent write: [#READ_CONFLICT] or [#WRITE_CONFLICT].
     public boolean isOvertaken() {
       return this == READ_CONFLICT || this == WRITE_CONFLICT;
     }
   }
 
+  /// Returns a reason with no key and no conflicting transaction.
   public static AbortReason of(Kind kind, String detail) {
     return new AbortReason(kind, Optional.empty(), Optional.empty(), detail);
   }
 
+  /// Returns a reason attributed to the given key.
   public static AbortReason at(Kind kind, Key key, String detail) {
     return new AbortReason(kind, Optional.of(key), Optional.empty(), detail);
   }
 
+  /// Returns a reason for a lock conflict with `holder` on the given key.
   public static AbortReason heldBy(Key key, TxnId holder) {
     return new AbortReason(Kind.LOCK_CONFLICT, Optional.of(key), Optional.of(holder), "");
   }
 
-  /// @param program which has ended
+  /// Returns a reason stating that the given program has already finished.
   public static AbortReason isOver(TxnId program) {
     return new AbortReason(Kind.PROGRAM_OVER, Optional.empty(), Optional.of(program), "");
   }

@@ -1,11 +1,12 @@
 package meridian.model;
 
-/// What a user may do with some keys. Each includes those before it.
+/// A user's level of access to a set of keys. Each level includes the preceding ones.
 public enum Access {
   NONE,
   READ,
   WRITE;
 
+  /// Returns whether this level permits everything that `other` permits.
   public boolean includes(Access other) {
     return compareTo(other) >= 0;
   }

@@ -2,8 +2,8 @@ package meridian.model;
 
 import java.util.List;
 
-/// One of the programs that a transaction consists of. They are run in their order, each on what
-/// those before it have left.
+/// Internal: one of the programs that make up a transaction. They are run in their order, each on
+/// what those before it have left.
 ///
 /// @param txn its own id, under which its client asks how it ended; that of the whole transaction
 ///   where it is the only one and concerns one shard

@@ -2,7 +2,7 @@ package meridian.model;
 
 import java.util.Optional;
 
-/// Why a request is rejected: a reason for programs and a message for people.
+/// Internal: a request's rejection, with a machine-readable reason and a human-readable message.
 public record Complaint(ErrorReason reason, String message) {
   public static Complaint invalid(String message) {
     return new Complaint(ErrorReason.INVALID_ARGUMENT, message);

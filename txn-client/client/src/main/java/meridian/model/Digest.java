@@ -4,9 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// A 64-bit hash of content, the same on every machine and in every version: for the hash a
-/// transaction carries, for comparing states of replicas, for the trace of a simulation. It guards
-/// against accidents, not against an adversary.
+/// Internal: a 64-bit content hash, stable across machines and releases, for transaction hashes,
+/// replica comparison and simulation traces. It guards against accidents, not against an adversary.
 public final class Digest {
   private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 

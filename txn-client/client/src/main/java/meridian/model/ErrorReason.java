@@ -1,6 +1,6 @@
 package meridian.model;
 
-/// Why a request failed. Programs should test this instead of an error's message.
+/// The reason that a request failed. Applications should test this instead of the error message.
 ///
 /// Later releases may add reasons, but only at the end: the order defines the wire format.
 public enum ErrorReason {
@@ -8,7 +8,7 @@ public enum ErrorReason {
   INVALID_ARGUMENT,
   /// The credentials are missing, wrong or no longer valid.
   UNAUTHENTICATED,
-  /// The user lacks a required right.
+  /// The user lacks a required privilege.
   PERMISSION_DENIED,
   /// The named object does not exist.
   NOT_FOUND,

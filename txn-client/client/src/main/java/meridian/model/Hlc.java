@@ -2,10 +2,10 @@ package meridian.model;
 
 import java.util.Optional;
 
-/// A hybrid logical clock: goes back only in a reset, stays close to the wall clock, and runs ahead
-/// of every reading that it has been shown (Kulkarni et al., 2014). Only what an envelope says its
-/// sender's clock was is shown to it; commit timestamps lie in the future by design and never are
-/// (rule K6).
+/// Internal: a hybrid logical clock, which is monotonic except for resets, stays close to the wall
+/// clock, and is ahead of every reading that it has been shown (Kulkarni et al., 2014). Only what
+/// an envelope says its sender's clock was is shown to it; commit timestamps lie in the future by
+/// design and never are (rule K6).
 public final class Hlc {
   /// Late messages and quick restarts cause leads of seconds, which end by themselves.
   private static final long RESET_LEAD_MILLIS = 30_000;

@@ -2,8 +2,9 @@ package meridian.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// What must never happen. Always checked, in production too; a failure stops the node, since a
-/// node that is wrong about itself must not go on talking to others.
+/// Internal: assertions for conditions that must always hold. Always checked, in production too; a
+/// failure stops the node, since a node that is wrong about itself must not go on talking to
+/// others.
 public final class Invariant {
   private Invariant() {}
 

@@ -1,25 +1,28 @@
 package meridian.model;
 
-/// What a transaction is promised, the most first (rule S4). A weaker promise is kept with less:
-/// fewer shards take part in the commit, or fewer commits are refused. Transactions of different
-/// levels may meet on the same keys, and each keeps its own promise.
+/// The isolation level of a transaction, declared from strongest to weakest (rule S4). Weaker
+/// levels cost less: fewer shards participate in the commit, or fewer commits are rejected.
+/// Transactions at different levels may access the same keys, and each retains its own guarantees.
 public enum Isolation {
-  /// As if transactions ran one by one, in an order that agrees with real time. What was read and
-  /// what is written are both locked and validated.
+  /// Transactions appear to run serially, in an order consistent with real time. Both reads and
+  /// writes are locked and validated.
   STRICT_SERIALIZABLE("strict-serializable"),
 
-  /// As if transactions ran one by one. What only reads may read a little in the past, near by, and
-  /// needs no commit; what writes is validated as above.
+  /// Transactions appear to run serially. A read-only transaction may read slightly stale data from
+  /// a nearby replica and needs no commit. A transaction that writes is validated as in
+  /// [#STRICT_SERIALIZABLE].
   SERIALIZABLE("serializable"),
 
-  /// Reads the state as of one timestamp, what its session did before included; commits if nobody
-  /// has written its keys since. What was only read may have changed.
+  /// The transaction reads a snapshot at one timestamp, which includes the earlier transactions of
+  /// its session. It commits if no other transaction has since written the keys that it writes.
+  /// Keys that it only read may have changed.
   SNAPSHOT("snapshot"),
 
-  /// The same without a session's order: it never waits for what the session has just written.
+  /// Like [#SNAPSHOT], but without session order: the transaction never waits for the recent writes
+  /// of its session.
   PARALLEL_SNAPSHOT("parallel-snapshot"),
 
-  /// Reads what has committed, and overwrites what others have written since.
+  /// The transaction reads committed data and overwrites concurrent writes.
   READ_COMMITTED("read-committed");
 
   private final String label;
@@ -28,17 +31,19 @@ public enum Isolation {
     this.label = label;
   }
 
-  /// The level's name in histories.
+  /// Returns the name of this level in recorded histories.
   public String label() {
     return label;
   }
 
-  /// Whether a commit validates what was read, and keeps it from changing until its end.
+  /// Returns whether a commit validates the transaction's reads and prevents changes to that data
+  /// until it completes.
   public boolean validatesReads() {
     return this == STRICT_SERIALIZABLE || this == SERIALIZABLE;
   }
 
-  /// Whether a commit is refused if somebody has written one of its keys since its snapshot.
+  /// Returns whether a commit is rejected if another transaction wrote a key in the write set after
+  /// the snapshot.
   public boolean isSnapshot() {
     return this == SNAPSHOT || this == PARALLEL_SNAPSHOT;
   }

@@ -3,29 +3,33 @@ package meridian.model;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// The keys from `start`, included, to `end`, excluded; without an end, to the last key there is. A
-/// range whose start is not below its end is empty.
+/// A half-open range of keys. A range is empty if its start is not less than its end.
+///
+/// @param start the lower bound, inclusive
+/// @param end the upper bound, exclusive; empty if the range has no upper bound
 public record KeyRange(Key start, Optional<Key> end) {
-  /// Every key.
+  /// The range of all keys.
   public static final KeyRange ALL = new KeyRange(Key.EMPTY, Optional.empty());
 
-  /// No key.
+  /// An empty range.
   public static final KeyRange NONE = new KeyRange(Key.EMPTY, Optional.of(Key.EMPTY));
 
-  /// The range that holds this one key.
+  /// Returns the range that contains only the given key.
   public static KeyRange point(Key key) {
     return new KeyRange(key, Optional.of(key.next()));
   }
 
+  /// Returns the range from `start`, inclusive, to `end`, exclusive.
   public static KeyRange of(Key start, Key end) {
     return new KeyRange(start, Optional.of(end));
   }
 
+  /// Returns the range of all keys greater than or equal to `start`.
   public static KeyRange from(Key start) {
     return new KeyRange(start, Optional.empty());
   }
 
-  /// Every key that begins with a prefix.
+  /// Returns the range of all keys that start with the given prefix.
   public static KeyRange prefix(Key prefix) {
     byte[] bytes = prefix.toByteArray();
     for (int i = bytes.length - 1; i >= 0; i--) {
@@ -38,8 +42,8 @@ public record KeyRange(Key start, Optional<Key> end) {
     return from(prefix);
   }
 
-  /// Every tuple that begins with these parts. Unlike `prefix(Key.tuple("a"))`, `tuple("a")`
-  /// excludes longer strings that continue with a zero byte.
+  /// Returns the range of all tuples that start with the given parts. Unlike
+  /// `prefix(Key.tuple("a"))`, `tuple("a")` excludes longer strings that continue with a zero byte.
   public static KeyRange tuple(Object... parts) {
     Key start = Key.tuple(parts);
     byte[] end = Arrays.copyOf(start.unsafeBytes(), start.size() + 1);
@@ -47,20 +51,22 @@ public record KeyRange(Key start, Optional<Key> end) {
     return of(start, Key.wrap(end));
   }
 
+  /// Returns whether this range contains the given key.
   public boolean contains(Key key) {
     return key.compareTo(start) >= 0 && isBelowEnd(key);
   }
 
+  /// Returns whether this range contains no possible key.
   public boolean isEmpty() {
     return !isBelowEnd(start);
   }
 
-  /// Whether all keys of another range lie in this one.
+  /// Returns whether this range contains every key of `other`.
   public boolean covers(KeyRange other) {
     return other.isEmpty() || other.intersect(this).equals(other);
   }
 
-  /// Whether the range holds exactly one key, its start.
+  /// Returns whether this range contains exactly one key, its start.
   public boolean isPoint() {
     return end.isPresent()
         && end.get().size() == start.size() + 1
@@ -68,12 +74,12 @@ public record KeyRange(Key start, Optional<Key> end) {
         && end.get().unsafeBytes()[start.size()] == 0;
   }
 
-  /// Whether some key could lie in both.
+  /// Returns whether this range and `other` have a possible key in common.
   public boolean overlaps(KeyRange other) {
     return other.isBelowEnd(start) && isBelowEnd(other.start) && !isEmpty() && !other.isEmpty();
   }
 
-  /// The keys in both; empty where they do not overlap.
+  /// Returns the intersection of this range and `other`, which is empty if they do not overlap.
   public KeyRange intersect(KeyRange other) {
     Key low = start.compareTo(other.start) >= 0 ? start : other.start;
     Optional<Key> high =
@@ -83,12 +89,12 @@ public record KeyRange(Key start, Optional<Key> end) {
     return new KeyRange(low, high);
   }
 
-  /// Whether a key lies below the end.
+  /// Returns whether the given key is less than the end of this range, or the range has no end.
   public boolean isBelowEnd(Key key) {
     return end.isEmpty() || key.compareTo(end.get()) < 0;
   }
 
-  /// For people, and not to be parsed: `"a" <= key < "i"`.
+  /// Returns a human-readable form that is not intended for parsing, such as `"a" <= key < "i"`.
   public String describe() {
     if (isEmpty()) {
       return "none";

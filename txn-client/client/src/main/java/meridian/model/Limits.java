@@ -2,78 +2,83 @@ package meridian.model;
 
 import java.util.Optional;
 
-/// Every limit that a user can meet, in one place. A request beyond one is refused whole, with an
-/// error that names the thing, the limit and the remedy.
+/// The limits that apply to user requests. A request that exceeds a limit is rejected entirely,
+/// with an error that states the offending item, the limit and the remedy.
 public final class Limits {
-  /// Largest key, in bytes.
+  /// The maximum size of a key, in bytes.
   public static final int KEY_BYTES_MAX = 4 * 1024;
 
-  /// Largest value, in bytes.
+  /// The maximum size of a value, in bytes.
   public static final int VALUE_BYTES_MAX = 1024 * 1024;
 
-  /// Most that one transaction may write, keys and values together, in bytes.
+  /// The maximum total size of the keys and values that a transaction writes, in bytes.
   public static final int TXN_BYTES_MAX = 10 * 1024 * 1024;
 
-  /// Most that one transaction may read, keys and values together, in bytes: it keeps all of it, so
-  /// that it sees each key the same way to its end.
+  /// The maximum total size of the keys and values that a transaction reads, in bytes. A
+  /// transaction retains everything that it reads so that its reads are repeatable.
   public static final int TXN_READ_BYTES_MAX = 64 * 1024 * 1024;
 
-  /// Most keys and intervals that one transaction may read and write together.
+  /// The maximum total number of keys and ranges that a transaction reads and writes.
   public static final int TXN_KEYS_MAX = 100_000;
 
-  /// Longest that a transaction may run, in milliseconds, whatever deadline it asks for.
+  /// The maximum duration of a transaction, in milliseconds, regardless of its requested deadline.
   public static final long TXN_MILLIS_MAX = 60_000;
 
-  /// Furthest ahead of the clock, in milliseconds, that a timestamp may lie which somebody claims
-  /// to have seen: the longest way, and the largest difference of clocks, twice.
+  /// The maximum time, in milliseconds, by which a timestamp that a caller claims to have observed
+  /// may be ahead of the clock. It allows twice for the longest network delay and the largest clock
+  /// offset.
   public static final long AHEAD_MILLIS_MAX = 2_000;
 
-  /// Longest that old versions are kept for somebody who reads them, in milliseconds: whoever reads
-  /// for longer has been forgotten, and would have them fill the disk.
+  /// The maximum time that old versions are retained for a snapshot reader, in milliseconds. An
+  /// older reader is considered abandoned, because its versions would otherwise fill the disk.
   public static final long SNAPSHOT_KEPT_MILLIS_MAX = 24 * 3_600_000;
 
-  /// So long after a reader of the past was last heard of, it is taken to be gone, in microseconds.
+  /// The time without contact after which a snapshot reader is considered gone, in microseconds.
   public static final long SNAPSHOT_SILENCE_MICROS_MAX = 30_000_000;
 
-  /// Most rows in one page of a scan.
+  /// The maximum number of rows in one page of a scan.
   public static final int PAGE_ROWS_MAX = 1_000;
 
-  /// About as many bytes of keys and values as one page of a scan holds; one row always fits.
+  /// The approximate maximum size of the keys and values in one page of a scan, in bytes. A page
+  /// can always hold one row.
   public static final int PAGE_BYTES_MAX = 512 * 1024;
 
-  /// Largest message on any stream, in bytes: a whole transaction and its envelope.
+  /// The maximum size of a message on any stream, in bytes. It accommodates an entire transaction
+  /// and its envelope.
   public static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
-  /// Largest program with its arguments, in bytes.
+  /// The maximum size of a program and its arguments, in bytes.
   public static final int PROGRAM_BYTES_MAX = 64 * 1024;
 
-  /// Largest procedure, in bytes: it is sent as a program, with arguments and keys.
+  /// The maximum size of a procedure, in bytes. It leaves space for the arguments and keys that are
+  /// added when the procedure is sent as a program.
   public static final int PROCEDURE_BYTES_MAX = 32 * 1024;
 
-  /// Most versions of procedures that a cluster keeps, all together: they are listed at once.
+  /// The maximum total number of procedure versions in a cluster. All are listed in one response.
   public static final int PROCEDURES_MAX = 1_000;
 
-  /// Most keys that a program may read and write together.
+  /// The maximum total number of keys that a program reads and writes.
   public static final int PROGRAM_KEYS_MAX = 1_000;
 
-  /// Most steps that a program may take; each expression on the way is one, too.
+  /// The maximum number of steps that a program executes. Each evaluated expression counts as a
+  /// step.
   public static final int PROGRAM_STEPS_MAX = 10_000;
 
-  /// What a program joins, compares and writes, in bytes: steps alone do not bound its time, nor
-  /// what it leaves behind.
+  /// The maximum number of bytes that a program concatenates, compares and writes. The step limit
+  /// alone bounds neither its running time nor the size of its writes.
   public static final int PROGRAM_WORK_BYTES_MAX = 4 * 1024 * 1024;
 
-  /// Most that programs may write which share a batch, in bytes of values: each replica holds all
-  /// of it at once.
+  /// The maximum total size of the values that the programs in a batch write, in bytes. Each
+  /// replica holds all of them at once.
   public static final int BATCH_BYTES_MAX = 16 * 1024 * 1024;
 
-  /// Most that a program may return, names and values together, in bytes: it is kept for as long as
-  /// somebody may ask how the program ended.
+  /// The maximum total size of the names and values that a program returns, in bytes. They are
+  /// retained for as long as the program's outcome can be queried.
   public static final int PROGRAM_RETURN_BYTES_MAX = 4 * 1024;
 
   private Limits() {}
 
-  /// What is wrong with a key that is to be read or written, if anything.
+  /// Validates a key to be read or written, and returns an error message if it is invalid.
   public static Optional<String> complaintAbout(Key key) {
     if (key.isEmpty()) {
       return Optional.of("the key is empty: a key has 1 to " + KEY_BYTES_MAX + " bytes");
@@ -81,7 +86,7 @@ public final class Limits {
     return complaintAboutBound(key);
   }
 
-  /// What is wrong with the bound of a range, if anything; it may be empty.
+  /// Validates a range bound, which may be empty, and returns an error message if it is invalid.
   public static Optional<String> complaintAboutBound(Key key) {
     return key.size() > KEY_BYTES_MAX + 1
         ? Optional.of(
@@ -93,7 +98,7 @@ public final class Limits {
         : Optional.empty();
   }
 
-  /// What is wrong with a range, if anything.
+  /// Validates a range and returns an error message if it is invalid.
   public static Optional<String> complaintAbout(KeyRange range) {
     Optional<String> start = complaintAboutBound(range.start());
     if (start.isPresent()) {
@@ -114,7 +119,7 @@ public final class Limits {
     return Optional.empty();
   }
 
-  /// What is wrong with a value, if anything.
+  /// Validates a value and returns an error message if it is too large.
   public static Optional<String> complaintAbout(Value value) {
     return value.size() > VALUE_BYTES_MAX
         ? Optional.of(
@@ -126,7 +131,7 @@ public final class Limits {
         : Optional.empty();
   }
 
-  /// What is wrong with a write, if anything.
+  /// Validates a write and returns an error message if it is invalid.
   public static Optional<String> complaintAbout(Write write) {
     Optional<String> key = complaintAbout(write.key());
     if (key.isEmpty() && write.key().size() > KEY_BYTES_MAX) {
@@ -141,7 +146,7 @@ public final class Limits {
     return key.isEmpty() && write instanceof Write.Put put ? complaintAbout(put.value()) : key;
   }
 
-  /// What is wrong with the size of a transaction, if anything.
+  /// Validates the size of a transaction and returns an error message if it is too large.
   public static Optional<String> complaintAboutSize(long keys, long bytes) {
     if (keys > TXN_KEYS_MAX) {
       return Optional.of(

@@ -1,7 +1,7 @@
 package meridian.model;
 
-/// What one process says to another. The families are sealed: see `ClientMessage`, `PaxosMessage`,
-/// `ParticipantMessage`, `CoordinatorMessage` and `SequencerMessage`.
+/// Internal: a message from one process to another. The families are sealed: see `ClientMessage`,
+/// `PaxosMessage`, `ParticipantMessage`, `CoordinatorMessage` and `SequencerMessage`.
 public interface Message {
   /// Whether it must not leave before what its sender has written up to now is durable, since it
   /// tells of that.

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Which keys have passed from one shard to another lately, and which are about to. A cluster makes
-/// one migration at a time, so that of two maps one knows all that the other does (rule H1).
+/// Internal: the recent and planned migrations of key ranges between shards. A cluster makes one
+/// migration at a time, so that of two maps one knows all that the other does (rule H1).
 ///
 /// @param count how many were made since the cluster began
 /// @param recent the last of them, the oldest first
 /// @param plan the next one, while its keys are copied
-/// @param withdrawnHeir the shard number that the last withdrawal has used up, or 0. It is not used
-///   again, and shards up to it inherit no keys any more (rule H11)
+/// @param withdrawnTarget the shard number that the last withdrawal has used up, or 0. It is not
+///   used again, and shards up to it inherit no keys any more (rule H11)
 public record Migrations(int count, List<Made> recent, Optional<Plan> plan, int withdrawnTarget) {
   /// Of a cluster whose shards are those that it began with.
   public static final Migrations NONE = new Migrations(0, List.of(), Optional.empty());

@@ -1,25 +1,28 @@
 package meridian.model;
 
-/// Who sends and receives: a server by the number the cluster file gives it (1 to 65,535), or a
-/// coordinator or client of its own by the incarnation it drew when it started (65,536 and up).
+/// The identifier of a message's sender or receiver. A server uses its number in the cluster file
+/// (1 to 65,535). A standalone coordinator or a client uses the incarnation number that it chose at
+/// startup (65,536 and above).
 public record NodeId(long number) implements Comparable<NodeId> {
-  /// The largest number of a server; what is above is an incarnation.
+  /// The largest server number. Larger numbers are incarnation numbers.
   public static final long SERVER_MAX = 65_535;
 
-  /// Nobody.
+  /// The identifier that denotes no node.
   public static final NodeId NONE = new NodeId(0);
 
-  /// The client inside each node that reads and writes the directory's keys, and no others. No
-  /// stream may claim to be it.
+  /// The identifier of the client inside each node that reads and writes only the directory's keys.
+  /// No stream may claim this identifier.
   public static final NodeId DIRECTORY_CLIENT = new NodeId(SERVER_MAX + 1);
 
-  /// Whether this names a server, which holds replicas and a place in the cluster file.
+  /// Returns whether this identifies a server, which hosts replicas and is listed in the cluster
+  /// file.
   public boolean isServer() {
     return number >= 1 && number <= SERVER_MAX;
   }
 
-  /// Written out: ids are compared for every message, and a record's own method is slow until the
-  /// JVM has optimized its caller.
+  /// Returns whether `other` is a node identifier with the same number. This method is explicit
+  /// because it runs for every message, and the generated one is slow until the JVM has optimized
+  /// its caller.
   @Override
   public boolean equals(Object other) {
     return other instanceof NodeId id && number == id.number;

@@ -2,25 +2,31 @@ package meridian.model;
 
 import java.util.List;
 
-/// How an attempt ended, as far as its client can know.
+/// The outcome of a transaction attempt, as far as the client can determine it.
 public sealed interface Outcome {
-  /// All of it happened, at this timestamp, and it is durable.
+  /// The transaction committed atomically and durably.
+  ///
+  /// @param ts the commit timestamp
   record Committed(Timestamp ts) implements Outcome {}
 
-  /// None of it happened, and none of it ever will.
+  /// The transaction was aborted. None of its writes has taken effect or ever will.
   record Aborted(AbortReason reason) implements Outcome {}
 
-  /// It happened or it did not; whoever holds the token can ask later (rule C6). Never to be taken
-  /// for aborted.
+  /// The transaction may or may not have committed. It must not be treated as aborted.
+  ///
+  /// @param token the token with which any client can query the outcome later (rule C6)
   record Unknown(Token token) implements Outcome {}
 
-  /// What is needed to find out how a transaction ended.
+  /// The information needed to query the outcome of a transaction.
   ///
-  /// @param participants all shards that took part; empty where the client was never told, since no
-  ///   coordinator answered. Never some of them: the outcome is the AND of every vote (rule C3)
-  /// @param anchor a key that it wrote or read, or the start of a range that it read. Its owner
-  ///   took part. Where the participants are not known, ask that shard, and take from it nothing
-  ///   less than a settled outcome: that it is prepared there says nothing of the others
+  /// @param txn the identifier of the attempt
+  /// @param participants all participating shards, or an empty list if no coordinator responded to
+  ///   the client. The list is never partial, because the outcome is the conjunction of all votes
+  ///   (rule C3)
+  /// @param anchor a key that the transaction wrote or read, or the start of a range that it read.
+  ///   The shard that owns it is a participant and is queried if the participants are unknown. Only
+  ///   a final outcome from that shard is conclusive: being prepared there implies nothing about
+  ///   the other shards
   record Token(TxnId txn, List<ShardId> participants, Key anchor) {
     public Token {
       participants = List.copyOf(participants);

@@ -3,7 +3,7 @@ package meridian.model;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// How bytes are shown to people in messages and traces.
+/// Internal: formats bytes for display in messages and traces.
 final class Printable {
   static final int SHOWN_MAX = 64;
 

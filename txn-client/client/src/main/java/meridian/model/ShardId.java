@@ -1,8 +1,8 @@
 package meridian.model;
 
-/// The number of a shard and of the group that replicates it. Shard 0 is the directory.
+/// The identifier of a shard and of its replication group. Shard 0 is the directory.
 public record ShardId(int number) implements Comparable<ShardId> {
-  /// The shard that keeps the shard map, and keys of the cluster's own.
+  /// The shard that stores the shard map and the cluster's internal keys.
   public static final ShardId DIRECTORY = new ShardId(0);
 
   @Override

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Which shard owns which keys and which nodes replicate it. Shards are in key order and cover
-/// every key without a gap or an overlap; each epoch of the map replaces the one before.
+/// Internal: the assignment of key ranges to shards and of shards to nodes. Shards are in key order
+/// and cover every key without a gap or an overlap; each epoch of the map replaces the one before.
 ///
 /// @param keyless shards that are about to get their first keys, or have ceded their last
 public record ShardMap(long epoch, List<Shard> shards, List<Shard> keyless, Migrations migrations) {

@@ -1,6 +1,6 @@
 package meridian.model;
 
-/// What SQL clients and the servers' access checks must agree on. Internal to Meridian.
+/// Internal: constants shared by SQL clients and the servers' access checks.
 public final class SqlSpace {
   /// The prefix of all keys that SQL stores.
   public static final Key ROOT = Key.utf8("sql");

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads tuples as [TupleText] prints them. Internal to Meridian.
+/// Internal: parses tuples in the format of [TupleText].
 public final class TupleParser {
   private static final String TEXT = "\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"";
   private static final String QUOTED = "(?:" + TEXT + "|" + TEXT.replace('"', '\'') + ")";
@@ -71,7 +71,7 @@ public final class TupleParser {
       return Long.parseLong(text);
     } catch (NumberFormatException tooLarge) {
       throw new IllegalArgumentException(
-          "a part of a tuple is a whole number of 64 bits, not '" + text + "'", tooLarge);
+          "a number in a tuple must fit in 64 bits: " + text, tooLarge);
     }
   }
 
@@ -99,7 +99,7 @@ public final class TupleParser {
       case '\\', '\'', '"' -> escape.charAt(1);
       default ->
           throw new IllegalArgumentException(
-              "unknown escape " + escape + "; want \\n, \\t, \\r, \\\\, \\\", \\' or \\xHH");
+              "unknown escape " + escape + "; expected \\n, \\t, \\r, \\\\, \\\", \\' or \\xHH");
     };
   }
 }

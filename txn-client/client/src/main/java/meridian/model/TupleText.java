@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/// Keys of tuples as people read and type them: `("order","gala",42)`. In the quotes `\"`, `\\`,
+/// Internal: formats tuple keys as text, such as `("order","gala",42)`. In the quotes `\"`, `\\`,
 /// `\n`, `\t` and `\xHH`, which is a byte, stand for what cannot be typed or seen.
 public final class TupleText {
   private static final int SPACE = 0x20;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Encodes tuples as keys that sort part by part.
+/// Internal: encodes tuples as keys that sort part by part.
 ///
 /// Booleans, UUIDs and the contents of texts and byte strings have FoundationDB's encoding: a zero
 /// byte ends a string, and one within it is followed by `0xff`. The type codes of strings differ,
@@ -108,7 +108,7 @@ final class Tuples {
   }
 
   private static String notATuple(Key key) {
-    return "the key is no tuple: " + Printable.of(key.unsafeBytes(), HexFormat.of());
+    return "the key is not a tuple: " + Printable.of(key.unsafeBytes(), HexFormat.of());
   }
 
   private static byte[] unescaped(ByteBuffer in) {

@@ -1,50 +1,53 @@
 package meridian.model;
 
-/// Names one attempt at one transaction (rule C7).
+/// The identifier of one attempt of a transaction (rule C7).
 ///
-/// @param begin when its first attempt began; its age, kept by every later attempt
-/// @param incarnation drawn at random when the client that minted it started, so that ids never
-///   collide
-/// @param sequence counts the transactions of that incarnation
-/// @param attempt counts from 0; a resend keeps it, a new run of the closure raises it
+/// @param begin the start time of the first attempt, which determines the transaction's age and is
+///   the same in all attempts
+/// @param incarnation a random number that the issuing client chose at startup to avoid collisions
+/// @param sequence the number of the transaction within that incarnation
+/// @param attempt the attempt number, starting at 0; incremented when the transaction body runs
+///   again, but not when a request is resent
 public record TxnId(Timestamp begin, long incarnation, long sequence, int attempt)
     implements Comparable<TxnId> {
   private static final int HEX = 16;
   private static final int PARTS = 4;
 
-  /// A transaction that has lost so many attempts has what it read kept for the next (rule L6).
+  /// The number of failed attempts after which the keys that a transaction read are reserved for
+  /// its next attempt (rule L6).
   public static final int OFTEN = 5;
 
-  /// The id of the next attempt at the same transaction.
+  /// Returns the identifier of the next attempt of the same transaction.
   public TxnId nextAttempt() {
     return new TxnId(begin, incarnation, sequence, attempt + 1);
   }
 
-  /// Whether this is at least the attempt that makes it often, should it lose.
+  /// Returns whether at least [#OFTEN] attempts will have failed if this one fails.
   public boolean hasTriedOften() {
     return attempt + 1 >= OFTEN;
   }
 
-  /// Whether both are attempts at one transaction.
+  /// Returns whether this and `other` identify attempts of the same transaction.
   public boolean isSameTransaction(TxnId other) {
     return begin.equals(other.begin)
         && incarnation == other.incarnation
         && sequence == other.sequence;
   }
 
-  /// Whether this transaction is older, which decides who may wait (rule L5). Total over ids.
+  /// Returns whether this transaction is older than `other`. Age is a total order on identifiers
+  /// and determines which transaction may wait for a lock (rule L5).
   public boolean isOlderThan(TxnId other) {
     return compareTo(other) < 0;
   }
 
-  /// Reads what `toString` wrote.
+  /// Parses an identifier in the format of [#toString].
   ///
-  /// @throws IllegalArgumentException if the text is no transaction id
+  /// @throws IllegalArgumentException if the string is not a transaction identifier
   public static TxnId parse(String text) {
     String[] parts = text.split("-", -1);
     if (parts.length != PARTS) {
       throw new IllegalArgumentException(
-          "not a transaction id (want BEGIN-INCARNATION-SEQUENCE-ATTEMPT): " + text);
+          "not a transaction id (expected BEGIN-INCARNATION-SEQUENCE-ATTEMPT): " + text);
     }
     try {
       return new TxnId(

@@ -3,7 +3,7 @@ package meridian.model;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What one participant shard is asked to vote on: its part of a transaction (rule L7). Immutable
+/// Internal: the part of a transaction on which one participant shard votes (rule L7). Immutable
 /// for a transaction id, and hashed: whoever resends it repeats it to the letter.
 ///
 /// @param txn whose part

@@ -2,7 +2,7 @@ package meridian.model;
 
 import java.nio.charset.StandardCharsets;
 
-/// Texts as bytes, no two texts as the same.
+/// Internal: strict UTF-8 encoding, which never maps two strings to the same bytes.
 final class Utf8 {
   private Utf8() {}
 
@@ -13,9 +13,8 @@ final class Utf8 {
       if (Character.isSurrogate(text.charAt(i))) {
         if (!Character.isSupplementaryCodePoint(text.codePointAt(i))) {
           throw new IllegalArgumentException(
-              "the text has half a character (an unpaired surrogate) at %d; bytes that are no text"
-                      .formatted(i)
-                  + " want Key.of or Value.of");
+              "the text has an unpaired surrogate at index %d; for binary data,".formatted(i)
+                  + " use Key.of or Value.of");
         }
         i++;
       }

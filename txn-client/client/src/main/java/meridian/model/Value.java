@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.OptionalLong;
 
-/// A value: a string of bytes, immutable. Counters are decimal text, so that `add` and people
-/// agree.
+/// An immutable byte string stored under a key. Counters are stored as decimal text, so `add`
+/// operates on human-readable numbers.
 public final class Value {
-  /// No bytes; a value like any other, and not the same as no value.
+  /// The value of length zero. It is an ordinary value, distinct from an absent one.
   public static final Value EMPTY = new Value(new byte[0]);
 
   private static final int DECIMAL_LENGTH_MAX = 20;
@@ -19,29 +19,29 @@ public final class Value {
     this.bytes = bytes;
   }
 
-  /// A value of a copy of these bytes.
+  /// Returns a value that contains a copy of the given bytes.
   public static Value of(byte[] bytes) {
     return new Value(bytes.clone());
   }
 
-  /// A value that takes these bytes over: the caller must never change them again.
+  /// Returns a value backed by the given array. The caller must not modify the array afterwards.
   public static Value wrap(byte[] bytes) {
     return new Value(bytes);
   }
 
-  /// The UTF-8 encoding of a text.
+  /// Returns a value that contains the UTF-8 encoding of the given string.
   ///
-  /// @throws IllegalArgumentException if the text has half a character
+  /// @throws IllegalArgumentException if the string contains an unpaired surrogate
   public static Value utf8(String text) {
     return wrap(Utf8.encode(text));
   }
 
-  /// A counter.
+  /// Returns a counter value: the given number as decimal text.
   public static Value number(long number) {
     return wrap(Long.toString(number).getBytes(StandardCharsets.US_ASCII));
   }
 
-  /// The counter that this value is, or empty if it is not a decimal number that fits 64 bits.
+  /// Returns this value as a number, or an empty optional if it is not a 64-bit decimal integer.
   public OptionalLong asNumber() {
     if (bytes.length == 0 || bytes.length > DECIMAL_LENGTH_MAX) {
       return OptionalLong.empty();
@@ -53,22 +53,22 @@ public final class Value {
     }
   }
 
-  /// Length in bytes.
+  /// Returns the length of this value in bytes.
   public int size() {
     return bytes.length;
   }
 
-  /// A copy of the bytes.
+  /// Returns a copy of the bytes of this value.
   public byte[] toByteArray() {
     return bytes.clone();
   }
 
-  /// The bytes themselves, for encoders; never to be written to.
+  /// Returns the backing array, for use by encoders. The caller must not modify it.
   public byte[] unsafeBytes() {
     return bytes;
   }
 
-  /// The bytes decoded as UTF-8.
+  /// Returns the bytes of this value decoded as UTF-8.
   public String toUtf8() {
     return new String(bytes, StandardCharsets.UTF_8);
   }
@@ -83,7 +83,8 @@ public final class Value {
     return Arrays.hashCode(bytes);
   }
 
-  /// For people, and not to be parsed; see `toUtf8`.
+  /// Returns a human-readable form that is not intended for parsing. Use [#toUtf8] to decode a
+  /// value.
   @Override
   public String toString() {
     return Printable.of(bytes, HexFormat.of());

@@ -2,7 +2,7 @@ package meridian.model;
 
 import java.util.List;
 
-/// What a transaction does to one key.
+/// Internal: a transaction's change to one key.
 public sealed interface Write {
   Key key();
 

@@ -1,3 +1,5 @@
-/// The words that everything else is said in: keys, times, names, transactions. Pure: no clock,
-/// thread, socket or file.
+/// Provides the basic value types: keys, values, timestamps, identifiers and transaction outcomes.
+/// This package uses no clocks, threads, sockets or files.
+///
+/// Types whose description begins with "Internal:" are not intended for applications.
 package meridian.model;

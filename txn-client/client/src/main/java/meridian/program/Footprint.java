@@ -5,8 +5,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import meridian.model.Key;
 
-/// The keys that a program may touch, which must be known before it is run: they are locked for it,
-/// and what they hold is brought to whoever runs it.
+/// Internal: the keys that a program may access, which must be known in advance so that they can be
+/// locked and their values sent to the nodes that run it.
 ///
 /// @param reads whose values it needs
 /// @param writes which it may set or delete

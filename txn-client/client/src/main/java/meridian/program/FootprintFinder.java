@@ -12,8 +12,8 @@ import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.model.Write;
 
-/// Tells which keys a program touches, as far as that can be told without knowing what any of them
-/// holds: it walks through all that the program might do.
+/// Internal: finds the keys that a program accesses in any branch, as far as they can be determined
+/// without reading values.
 final class FootprintFinder {
   /// What a datum comes to, if that can be told.
   private sealed interface Guess {

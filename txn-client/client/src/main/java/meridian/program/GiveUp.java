@@ -3,7 +3,7 @@ package meridian.program;
 import java.nio.charset.StandardCharsets;
 import meridian.model.Limits;
 
-/// Ends a run from within; never seen outside.
+/// Internal: aborts a program run, and never escapes the interpreter.
 final class GiveUp extends Exception {
   private static final long serialVersionUID = 1;
 

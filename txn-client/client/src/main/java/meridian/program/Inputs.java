@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import meridian.model.Key;
 import meridian.model.Value;
 
-/// What the keys held that programs read, before the first of them was run. Together with the
-/// programs it says all that they do.
+/// Internal: the values of the keys that a batch of programs reads, before the first program runs.
+/// Together with the programs it says all that they do.
 ///
 /// @param values empty where a key had none
 public record Inputs(SortedMap<Key, Optional<Value>> values) {

@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Value;
 
-/// Something that a procedure has to be told.
+/// A named, typed parameter of a [Procedure].
 public record Parameter(String name, Type type) {
-  /// What a value has to be.
+  /// The type that an argument must have.
   public enum Type {
-    NUMBER("a whole number of 64 bits"),
-    TEXT("a text in UTF-8"),
-    /// Anything: a key that was made of several parts, say.
+    /// A 64-bit integer in decimal text.
+    NUMBER("a 64-bit integer"),
+    /// Valid UTF-8 text.
+    TEXT("UTF-8 text"),
+    /// Arbitrary bytes, such as a tuple key.
     BYTES("bytes");
 
     private final String meaning;
@@ -23,7 +25,7 @@ public record Parameter(String name, Type type) {
       this.meaning = meaning;
     }
 
-    /// As people write it.
+    /// Returns the name of this type in source text.
     public String label() {
       return name().toLowerCase(java.util.Locale.ROOT);
     }
@@ -59,19 +61,22 @@ public record Parameter(String name, Type type) {
     }
   }
 
+  /// Returns a parameter of type [Type#NUMBER].
   public static Parameter number(String name) {
     return new Parameter(name, Type.NUMBER);
   }
 
+  /// Returns a parameter of type [Type#TEXT].
   public static Parameter text(String name) {
     return new Parameter(name, Type.TEXT);
   }
 
+  /// Returns a parameter of type [Type#BYTES].
   public static Parameter bytes(String name) {
     return new Parameter(name, Type.BYTES);
   }
 
-  /// As people write it.
+  /// Returns this parameter as source text, such as `amount number`.
   @Override
   public String toString() {
     return name + " " + type.label();

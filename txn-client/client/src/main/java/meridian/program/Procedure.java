@@ -10,48 +10,52 @@ import java.util.regex.Pattern;
 import meridian.model.Limits;
 import meridian.model.Value;
 
-/// A program with a name and parameters, which a cluster keeps to be called by that name. What a
-/// version of it does never changes.
+/// A stored procedure: a program with a name and parameters that the cluster stores and clients
+/// call by name. The behavior of a stored version never changes.
 public record Procedure(Signature signature, Program program) {
   private static final int PARAMETERS_MAX = 100;
 
   /// As names in programs are, so that nothing that is shown needs quotes.
   private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
 
-  /// Whether a procedure can have such a name.
+  /// Returns whether the given string is a valid procedure name.
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
   }
 
-  /// One that is not kept yet.
+  /// Returns a procedure that has not been stored yet. Its version is 0.
   public static Procedure of(String name, List<Parameter> parameters, Program program) {
     return new Procedure(new Signature(name, 0, parameters), program);
   }
 
-  /// Reads one that is written as text: `pay(from text, amount number) { add from (0 - amount) }`.
+  /// Parses a procedure from source text, such as `pay(from text, amount number) { add from (0 -
+  /// amount) }`.
   ///
-  /// @throws IllegalArgumentException if it is none; the message says where and what is wanted
+  /// @throws IllegalArgumentException if the syntax is invalid; the message states the position and
+  ///   what was expected
   public static Procedure parse(String text) {
     return new ProcedureReader(text).procedure();
   }
 
+  /// Returns the name of this procedure.
   public String name() {
     return signature.name();
   }
 
-  /// The same as it is kept.
+  /// Returns a copy of this procedure with the given stored version number.
   public Procedure withVersion(int version) {
     return new Procedure(new Signature(name(), version, signature.parameters()), program);
   }
 
-  /// Whether both do the same when called by the same name.
+  /// Returns whether `other` has the same name, parameters and program, regardless of its version.
   public boolean isSameAs(Procedure other) {
     return withVersion(0).equals(other.withVersion(0));
   }
 
-  /// Checks that a call tells it what it wants, and nothing else.
+  /// Checks that the arguments match the parameters of this procedure.
   ///
-  /// @throws IllegalArgumentException if not; the message says what to do
+  /// @throws IllegalArgumentException if an argument is missing, unknown or of the wrong type; the
+  ///   message states the remedy
   public void check(Map<String, Value> arguments) {
     signature
         .complaintAbout(arguments)
@@ -61,9 +65,9 @@ public record Procedure(Signature signature, Program program) {
             });
   }
 
-  /// Why it cannot be kept, if it cannot.
+  /// Validates this procedure and returns an error message if it cannot be stored.
   ///
-  /// @param bytes as long as it is when it is sent
+  /// @param bytes the encoded size of the procedure
   public Optional<String> complaint(int bytes) {
     if (!isName(name())) {
       return Optional.of(
@@ -72,7 +76,7 @@ public record Procedure(Signature signature, Program program) {
     }
     if (program.version() != Program.VERSION || program.steps().isEmpty()) {
       return Optional.of(
-          "the procedure %s wants steps, in version %d of the language"
+          "the procedure %s must have at least one step and use language version %d"
               .formatted(name(), Program.VERSION));
     }
     if (bytes > Limits.PROCEDURE_BYTES_MAX) {
@@ -86,7 +90,7 @@ public record Procedure(Signature signature, Program program) {
   private Optional<String> complaintAboutNames() {
     if (signature.parameters().size() > PARAMETERS_MAX) {
       return Optional.of(
-          "the procedure %s has more than %d parameters: put some together"
+          "the procedure %s has more than %d parameters: combine some of them"
               .formatted(name(), PARAMETERS_MAX));
     }
     Set<String> parameters = new TreeSet<>();
@@ -94,11 +98,11 @@ public record Procedure(Signature signature, Program program) {
       String name = parameter.name();
       if (!isName(name) || Tokens.isWord(name)) {
         return Optional.of(
-            "'%s' cannot be a parameter's name: use letters, digits and '_', and no word of the language"
+            "'%s' cannot be a parameter's name: use letters, digits and '_', and avoid reserved words"
                 .formatted(name));
       }
       if (!parameters.add(name)) {
-        return Optional.of("the parameter %s is there twice: rename one".formatted(name));
+        return Optional.of("the parameter %s is declared twice: rename one".formatted(name));
       }
     }
     Collection<String> unknown = new ProgramSurvey(program).unknown(parameters);
@@ -106,11 +110,11 @@ public record Procedure(Signature signature, Program program) {
         .findFirst()
         .map(
             name ->
-                "the procedure %s uses '%s', which is no parameter and has no value: correct the name, or add the parameter"
+                "the procedure %s uses '%s', which is neither a parameter nor a variable: correct the name, or add the parameter"
                     .formatted(name(), name));
   }
 
-  /// The procedure as text, which `parse` reads.
+  /// Returns this procedure as source text that [#parse] accepts.
   @Override
   public String toString() {
     return withVersion(0).signature + " {\n" + program.toString().indent(2) + "}";

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads procedures that are written as text: `NAME(PARAMETER TYPE, ...) { STEPS }`. What is in the
+/// Internal: parses procedures of the form `NAME(PARAMETER TYPE, ...) { STEPS }`. What is in the
 /// braces is a program.
 final class ProcedureReader {
   private static final Pattern HEAD =
       Pattern.compile("\\s*(?<name>[^\\s(){},]+)\\s*\\((?<parameters>[^(){}]*)\\)\\s*\\{");
 
   private static final String USAGE =
-      "want NAME(PARAMETER TYPE, ...) { STEPS }, as in pay(who text, amount number) { add who amount }";
+      "expected NAME(PARAMETER TYPE, ...) { STEPS }, as in pay(who text, amount number) { add who amount }";
 
   private final String text;
   private final Matcher head;
@@ -48,7 +48,7 @@ final class ProcedureReader {
                   .orElseThrow(
                       () ->
                           new IllegalArgumentException(
-                              "a parameter has a name and a type of %s, unlike '%s'"
+                              "expected a parameter name and a type (%s), not '%s'"
                                   .formatted(
                                       String.join(", ", Parameter.Type.labels()), one.strip())))));
     }

@@ -3,45 +3,49 @@ package meridian.program;
 import java.util.List;
 import java.util.Set;
 
-/// A one-shot transaction: some code over keys, which is sent whole, put in order with all others
-/// that want the same keys, and run by each replica from its log. Nobody's conflict makes it fail.
-/// It knows no clock, no chance and no fractions, so that it does the same wherever it runs.
+/// A one-shot transaction, expressed as code that reads and writes keys. A program is sent in full,
+/// ordered with all others that access the same keys, and executed by each replica from its log. It
+/// does not fail because of conflicts. The language has no clock, randomness or fractional numbers,
+/// so execution is deterministic.
 ///
-/// @param version of the language; what a version means never changes
+/// @param version the language version; the semantics of a version never change
+/// @param steps the steps, in execution order
 public record Program(int version, List<Step> steps) {
-  /// The version of the language that people write.
+  /// The language version in which applications write programs.
   public static final int VERSION = 1;
 
-  /// The same for a program that goes with others: it strays if they have left no room for what it
-  /// writes (rule Q12).
+  /// The language version of a batched program. It differs from [#VERSION] only in that the program
+  /// ends as [ProgramEnd.Strayed] if the batch has no space left for its writes (rule Q12).
   public static final int VERSION_IN_BATCHES = 2;
 
   public Program {
     steps = List.copyOf(steps);
   }
 
+  /// Returns a program with the given steps, in language version [#VERSION].
   public static Program of(Step... steps) {
     return new Program(VERSION, List.of(steps));
   }
 
-  /// Reads a program that is written as text.
+  /// Parses a program from source text.
   ///
-  /// @throws IllegalArgumentException if it is none; the message says where and what is wanted
+  /// @throws IllegalArgumentException if the syntax is invalid; the message states the position and
+  ///   what was expected
   public static Program parse(String text) {
     return new ProgramReader(text, List.of()).program();
   }
 
-  /// The names of its `return` steps, whether or not a run reaches them.
+  /// Returns the names in this program's `return` steps, whether or not execution reaches them.
   public Set<String> returnedNames() {
     return new ProgramSurvey(this).returned();
   }
 
-  /// Whether it contains a [Datum.Tuple], which release 0.1.0 cannot read.
+  /// Returns whether this program contains a [Datum.Tuple], which release 0.1.0 cannot read.
   public boolean computesTuples() {
     return new ProgramSurvey(this).computesTuples();
   }
 
-  /// The program as text, which `parse` reads.
+  /// Returns this program as source text that [#parse] accepts.
   @Override
   public String toString() {
     return new ProgramPrinter().print(this);

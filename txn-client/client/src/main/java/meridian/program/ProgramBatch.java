@@ -11,8 +11,8 @@ import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
 
-/// What programs do that run one after the other, each on what those before it have left. It is a
-/// function of the programs and of what their keys held at first.
+/// Internal: the result of running programs in order, each seeing the writes of earlier ones. It is
+/// a function of the programs and of what their keys held at first.
 ///
 /// @param ends one for each program, in their order
 /// @param written what the keys hold afterwards that were set or deleted

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.model.Value;
 
-/// A program that is ready to be run.
+/// Internal: a program with its arguments and footprint, ready to run.
 ///
 /// @param arguments what it is to know by name
 public record ProgramCall(

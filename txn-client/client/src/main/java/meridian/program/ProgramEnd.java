@@ -5,7 +5,7 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Value;
 
-/// What a program came to.
+/// Internal: the result of running a program.
 public sealed interface ProgramEnd {
   /// It ran to its end, and what it wrote has happened.
   record Returned(List<Returning> values) implements ProgramEnd {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.model.Value;
 
-/// Writes a program as the text that [ProgramReader] reads.
+/// Internal: formats a program as source text that [ProgramReader] accepts.
 final class ProgramPrinter {
   private static final String INDENT = "  ";
 

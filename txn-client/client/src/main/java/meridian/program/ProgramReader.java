@@ -8,7 +8,7 @@ import meridian.model.Value;
 import meridian.program.Tokens.Kind;
 import meridian.program.Tokens.Token;
 
-/// Reads programs that are written as text:
+/// Internal: parses programs from source text, such as:
 ///
 /// ```
 /// let left = (get "alice") - 10
@@ -60,8 +60,8 @@ final class ProgramReader {
               || (tokens.peek().kind() == endKind && tokens.peek().text().equals(end));
       if (!isOver) {
         throw tokens.wrong(
-            "a step ends here: begin the next on a new line, or put brackets around what"
-                + " belongs together");
+            "expected the end of the step: start the next on a new line, or put parentheses"
+                + " around the expression");
       }
     }
   }
@@ -119,7 +119,7 @@ final class ProgramReader {
     while (!tokens.take("]")) {
       items.add(datum());
       if (!tokens.take(",") && !tokens.peek().text().equals("]")) {
-        throw tokens.wrong("a list goes on with ',' and ends with ']'");
+        throw tokens.wrong("expected ',' or ']' in the list");
       }
     }
     return items;
@@ -305,20 +305,20 @@ final class ProgramReader {
   private IllegalArgumentException noDatum() {
     tokens.back();
     return tokens.wrong(
-        "want a value: a number, a \"text\", 0x and bytes, a name, get KEY or nothing");
+        "expected a value: a number, a \"text\", 0x and hex digits, a name, get KEY or nothing");
   }
 
   private long number(Token token, String sign) {
     try {
       return Long.parseLong(sign + token.text());
     } catch (NumberFormatException tooLarge) {
-      throw tokens.wrong(token.at(), "the number does not fit 64 bits");
+      throw tokens.wrong(token.at(), "the number does not fit in 64 bits");
     }
   }
 
   private byte[] bytes(Token token) {
     if (token.text().length() % 2 != 0) {
-      throw tokens.wrong(token.at(), "0x wants two digits for each byte");
+      throw tokens.wrong(token.at(), "0x needs two digits for each byte");
     }
     return HexFormat.of().parseHex(token.text().substring(2));
   }
@@ -326,7 +326,7 @@ final class ProgramReader {
   private void deeper() {
     if (++depth > DEPTH_MAX) {
       throw tokens.wrong(
-          "it is nested more than " + DEPTH_MAX + " deep: give a part a name with let");
+          "the program is nested more than " + DEPTH_MAX + " deep: name subexpressions with let");
     }
   }
 }

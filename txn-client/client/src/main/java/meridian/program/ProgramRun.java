@@ -11,7 +11,8 @@ import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.model.Write;
 
-/// One run of a program. It always ends, whatever the program says, and never throws.
+/// Internal: the interpreter for one run of a program. It always ends, whatever the program says,
+/// and never throws.
 final class ProgramRun {
   private static final long NO_NUMBER = 0;
 

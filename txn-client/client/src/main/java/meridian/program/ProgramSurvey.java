@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The names and instructions that occur in a program, in any branch.
+/// Internal: the names and instructions that occur in any branch of a program.
 final class ProgramSurvey {
   private final SortedSet<String> used = new TreeSet<>();
   private final SortedSet<String> given = new TreeSet<>();

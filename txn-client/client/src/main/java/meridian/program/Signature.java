@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.model.Value;
 
-/// How a procedure is called.
+/// The name, version and parameters of a [Procedure].
 ///
-/// @param version 1 or more; 0 as long as it is not kept anywhere
+/// @param name the name by which the procedure is called
+/// @param version the version, starting at 1, or 0 if the procedure has not been stored
+/// @param parameters the declared parameters
 public record Signature(String name, int version, List<Parameter> parameters) {
   public Signature {
     parameters = List.copyOf(parameters);
@@ -20,12 +22,12 @@ public record Signature(String name, int version, List<Parameter> parameters) {
       Value value = arguments.get(parameter.name());
       if (value == null) {
         return Optional.of(
-            "%s was not told %s, %s: add it"
+            "%s is missing the argument %s (%s): add it"
                 .formatted(this, parameter.name(), parameter.type().meaning()));
       }
       if (!parameter.type().holds(value)) {
         return Optional.of(
-            "%s wants %s as %s, which '%s' is not"
+            "%s expects %s for %s, not '%s'"
                 .formatted(this, parameter.type().meaning(), parameter.name(), value));
       }
     }
@@ -36,7 +38,7 @@ public record Signature(String name, int version, List<Parameter> parameters) {
         .map(name -> "%s has no parameter '%s': leave it out".formatted(this, name));
   }
 
-  /// As people write it: `pay@2(from text, amount number)`.
+  /// Returns this signature as text, such as `pay@2(from text, amount number)`.
   @Override
   public String toString() {
     return name

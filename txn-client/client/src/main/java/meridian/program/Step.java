@@ -2,17 +2,18 @@ package meridian.program;
 
 import java.util.List;
 
-/// Something that a program does.
+/// A statement in a [Program].
 public sealed interface Step {
-  /// Sets the value of a key; no value deletes it.
+  /// Sets the value of a key, or deletes the key if the value is absent.
   record Put(Datum key, Datum value) implements Step {}
 
-  /// Adds to a counter.
+  /// Adds `delta` to the counter stored under a key.
   record Add(Datum key, Datum delta) implements Step {}
 
-  /// Gives a name to what something comes to now.
+  /// Binds a variable to the current value of an expression.
   record Let(String name, Datum value) implements Step {}
 
+  /// Runs `then` if the condition is true, and `otherwise` if it is false.
   record If(Condition condition, List<Step> then, List<Step> otherwise) implements Step {
     public If {
       then = List.copyOf(then);
@@ -20,7 +21,7 @@ public sealed interface Step {
     }
   }
 
-  /// Does the same for each of a list, which has the name meanwhile.
+  /// Runs `steps` once for each item, with the variable `name` bound to that item.
   record For(String name, List<Datum> items, List<Step> steps) implements Step {
     public For {
       items = List.copyOf(items);
@@ -28,10 +29,10 @@ public sealed interface Step {
     }
   }
 
-  /// Gives up unless a condition holds: then nothing of the program happens, and the caller is told
-  /// the reason.
+  /// Aborts the program unless the condition is true. An aborted program has no effect, and the
+  /// caller receives `otherwise` as the reason.
   record Require(Condition condition, Datum otherwise) implements Step {}
 
-  /// Tells the caller something, by a name.
+  /// Adds a named value to the result that the caller receives. Execution continues.
   record Return(String name, Datum value) implements Step {}
 }

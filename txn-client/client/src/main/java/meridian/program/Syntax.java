@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.Value;
 
-/// The words that programs are written with in Java, to be imported statically:
+/// Factory methods for building programs in Java, intended for static import:
 ///
 /// ```java
 /// Program move = Program.of(
@@ -21,28 +21,32 @@ public final class Syntax {
 
   // --- data ---
 
+  /// Returns a constant with the UTF-8 encoding of the given string.
   public static Datum text(String text) {
     return value(Value.utf8(text));
   }
 
+  /// Returns a constant with the given number as decimal text.
   public static Datum number(long number) {
     return value(Value.number(number));
   }
 
+  /// Returns a constant with the given value.
   public static Datum value(Value value) {
     return new Datum.Constant(Optional.of(value));
   }
 
-  /// The bytes of a key, to make another one of it.
+  /// Returns a constant with the bytes of a key, from which other keys can be computed.
   public static Datum key(Key key) {
     return value(Value.of(key.toByteArray()));
   }
 
-  /// A tuple key whose parts may be computed: `tuple("job", get(next))`.
+  /// Returns an expression for a tuple key whose parts may be computed, such as `tuple("job",
+  /// get(next))`.
   ///
-  /// @param parts each a constant as in [Key#tuple], a [TuplePart], or a computed [Datum]. A `join`
-  ///   is a text, and any other Datum is a number.
-  /// @throws IllegalArgumentException if one is anything else
+  /// @param parts the parts, each a constant as in [Key#tuple], a [TuplePart], or a computed
+  ///   [Datum]. A `join` is encoded as a string, and any other `Datum` as a number
+  /// @throws IllegalArgumentException if a part is none of these
   public static Datum tuple(Object... parts) {
     List<TuplePart> typed = Stream.of(parts).map(TuplePart::of).toList();
     List<Key> encoded = new ArrayList<>();
@@ -56,102 +60,119 @@ public final class Syntax {
     return value(TuplePart.concatenate(encoded)); // Every release can run a constant.
   }
 
-  /// A tuple part that is a text.
+  /// Returns a tuple part that encodes the value as a string.
   public static TuplePart textPart(Datum value) {
     return new TuplePart(TuplePart.Type.TEXT, value);
   }
 
-  /// A tuple part that is a byte string.
+  /// Returns a tuple part that encodes the value as a byte string.
   public static TuplePart bytesPart(Datum value) {
     return new TuplePart(TuplePart.Type.BYTES, value);
   }
 
-  /// A tuple part that is a boolean, from the text `true` or `false`.
+  /// Returns a tuple part that encodes the text `true` or `false` as a boolean.
   public static TuplePart booleanPart(Datum value) {
     return new TuplePart(TuplePart.Type.BOOLEAN, value);
   }
 
-  /// A tuple part that is a UUID, from its text.
+  /// Returns a tuple part that encodes a UUID given in text form.
   public static TuplePart uuidPart(Datum value) {
     return new TuplePart(TuplePart.Type.UUID, value);
   }
 
-  /// No value: what a key holds that is not there.
+  /// Returns the absent value, which is also the result of reading a key that does not exist.
   public static Datum nothing() {
     return new Datum.Constant(Optional.empty());
   }
 
-  /// An argument, or what `let` or `each` gave a name.
+  /// Returns a reference to an argument or to a variable bound by [#let] or [#each].
   public static Datum name(String name) {
     return new Datum.Name(name);
   }
 
+  /// Returns an expression for the value of a key, including the effects of earlier steps.
   public static Datum get(Datum key) {
     return new Datum.Get(key);
   }
 
+  /// Returns an expression for the value of a key, including the effects of earlier steps.
   public static Datum get(Key key) {
     return get(key(key));
   }
 
+  /// Returns an expression for `then` if the condition is true, and `otherwise` if it is false.
   public static Datum choose(Condition condition, Datum then, Datum otherwise) {
     return new Datum.Choice(condition, then, otherwise);
   }
 
+  /// Returns the negation of a condition.
   public static Condition not(Condition condition) {
     return new Condition.Not(condition);
   }
 
   // --- steps ---
 
+  /// Returns a step that sets the value of a key, or deletes the key if the value is absent.
   public static Step put(Datum key, Datum value) {
     return new Step.Put(key, value);
   }
 
+  /// Returns a step that sets the value of a key, or deletes the key if the value is absent.
   public static Step put(Key key, Datum value) {
     return put(key(key), value);
   }
 
+  /// Returns a step that deletes a key.
   public static Step delete(Datum key) {
     return put(key, nothing());
   }
 
+  /// Returns a step that deletes a key.
   public static Step delete(Key key) {
     return delete(key(key));
   }
 
+  /// Returns a step that adds `delta` to a counter. An absent value is treated as 0.
   public static Step add(Datum key, Datum delta) {
     return new Step.Add(key, delta);
   }
 
+  /// Returns a step that adds `delta` to a counter. An absent value is treated as 0.
   public static Step add(Key key, Datum delta) {
     return add(key(key), delta);
   }
 
+  /// Returns a step that binds a variable to the current value of an expression.
   public static Step let(String name, Datum value) {
     return new Step.Let(name, value);
   }
 
+  /// Returns a step that runs `then` if the condition is true.
   public static Step when(Condition condition, Step... then) {
     return new Step.If(condition, List.of(then), List.of());
   }
 
+  /// Returns a step that runs `then` if the condition is true, and `otherwise` if it is false.
   public static Step when(Condition condition, List<Step> then, List<Step> otherwise) {
     return new Step.If(condition, then, otherwise);
   }
 
+  /// Returns a step that runs `steps` once for each item, with `name` bound to that item.
   public static Step each(String name, List<Datum> items, Step... steps) {
     return new Step.For(name, items, List.of(steps));
   }
 
+  /// Returns a step that aborts the program with the reason `otherwise` if the condition is false.
   public static Step require(Condition condition, Datum otherwise) {
     return new Step.Require(condition, otherwise);
   }
 
+  /// Returns a step that aborts the program with the reason `otherwise` if the condition is false.
   public static Step require(Condition condition, String otherwise) {
     return require(condition, text(otherwise));
   }
 
+  /// Returns a step that adds a named value to the result without ending the program.
   public static Step returning(String name, Datum value) {
     return new Step.Return(name, value);
   }

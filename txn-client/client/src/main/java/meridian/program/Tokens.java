@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The words and signs of a program's text, taken one after the other.
+/// Internal: the tokenizer for a program's source text.
 final class Tokens {
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -59,7 +59,7 @@ final class Tokens {
     int brackets = 0;
     while (at < text.length()) {
       if (!matcher.find(at) || matcher.start() != at) {
-        throw wrong(at, "nothing begins with '" + text.substring(at, at + 1) + "'");
+        throw wrong(at, "unexpected character '" + text.substring(at, at + 1) + "'");
       }
       for (Kind kind : Kind.values()) {
         if (kind != Kind.LAST && matcher.group(kind.name().toLowerCase(Locale.ROOT)) != null) {
@@ -96,14 +96,14 @@ final class Tokens {
 
   void expect(String wanted) {
     if (!take(wanted)) {
-      throw wrong("want '" + wanted + "' here");
+      throw wrong("expected '" + wanted + "' here");
     }
   }
 
   String name() {
     Token token = peek();
     if (token.kind != Kind.NAME || isWord(token.text)) {
-      throw wrong("want a name here, of letters, digits and '_'");
+      throw wrong("expected a name consisting of letters, digits and '_'");
     }
     return take().text;
   }

@@ -10,20 +10,20 @@ import meridian.model.Key;
 import meridian.model.TupleParser;
 import meridian.model.Value;
 
-/// One part of a [Datum.Tuple]. Values have no types, so the program states the type: the text
-/// `"42"` and the number 42 are the same value, but different parts.
+/// A part of a [Datum.Tuple]. Values are untyped, so the program specifies the type: the string
+/// `"42"` and the number 42 are the same value, but different tuple parts.
 public record TuplePart(Type type, Datum value) {
-  /// How a value becomes a part.
+  /// The type as which a value is encoded in a tuple.
   public enum Type {
-    /// Decimal text; no value counts as 0.
+    /// An integer, given as decimal text. An absent value is treated as 0.
     NUMBER,
-    /// UTF-8.
+    /// A string, given in UTF-8.
     TEXT,
-    /// Any value.
+    /// A byte string with any content.
     BYTES,
-    /// The text `true` or `false`.
+    /// A boolean, given as the text `true` or `false`.
     BOOLEAN,
-    /// Text in the 36-character form.
+    /// A UUID, given in its 36-character text form.
     UUID;
 
     String label() {

@@ -1,12 +1,11 @@
-/// Programs: one-shot transactions that are sent whole and run where the data is. Pure: what a
-/// program does is a function of its steps, its arguments and the values that it reads, and is the
-/// same on every machine and in every release.
+/// Provides programs: one-shot transactions that are sent in full and run on the servers that store
+/// the data. A program's effect depends only on its steps, its arguments and the values that it
+/// reads, and is the same on every machine and in every release.
 ///
-/// ```
-/// Program        steps over data and conditions; Syntax writes them, ProgramReader reads text
-/// Footprint      which keys it touches
-/// ProgramCall    a program with its arguments and its footprint, ready to be run
-/// ProgramRun     runs one, ProgramBatch several, one after the other
-/// Procedure      a program with a name and parameters; ProcedureReader reads text
-/// ```
+/// A [Program] consists of steps over expressions and conditions. It is built with [Syntax] or
+/// parsed from source text. A [Procedure] is a program with a name and parameters.
+///
+/// Internally, a [Footprint] lists the keys that a program accesses, and a [ProgramCall] combines a
+/// program with its arguments and footprint. `ProgramRun` executes one call, and [ProgramBatch]
+/// executes several in order. `ProgramReader` and `ProcedureReader` are the parsers.
 package meridian.program;

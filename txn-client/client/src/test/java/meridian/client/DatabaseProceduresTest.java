@@ -69,7 +69,7 @@ class DatabaseProceduresTest {
   @Test
   void whatIsWrongIsSaidBeforeAnythingRuns() {
     database.procedures().create(visit(1));
-    assertRefused("was not told page", () -> database.call("visit", Map.of()));
+    assertRefused("is missing the argument page", () -> database.call("visit", Map.of()));
     assertRefused("there is no procedure 'vist'", () -> database.call("vist", HOME));
     assertRefused("there is no procedure", () -> database.call("visit", 7, HOME));
     assertRefused("versions begin with 1", () -> database.call("visit", 0, HOME));

@@ -58,23 +58,23 @@ class ProcedureTest {
 
   @Test
   void anErrorTellsWhereItIsAndWhatIsWanted() {
-    String usage = "want NAME(PARAMETER TYPE, ...) { STEPS }";
+    String usage = "expected NAME(PARAMETER TYPE, ...) { STEPS }";
     for (String text : List.of("", "pay", "pay(a text)", "pay {}", "pay(a text) { add a 1", "{}")) {
       assertTrue(refusal(text).startsWith(usage), text);
     }
     assertTrue(refusal("pay(a text) {\n  add a 1\n  ad a 1 }").startsWith("line 3, column 3"));
     assertTrue(refusal("pay(a text) { ad a 1 }").startsWith("line 1, column 15 at 'ad'"));
     assertEquals(
-        "a parameter has a name and a type of number, text, bytes, unlike 'a string'",
+        "expected a parameter name and a type (number, text, bytes), not 'a string'",
         refusal("pay(a string) { add a 1 }"));
-    assertTrue(refusal("pay(a text,) { add a 1 }").endsWith("unlike ''"));
+    assertTrue(refusal("pay(a text,) { add a 1 }").endsWith("not ''"));
   }
 
   @Test
   void whatCouldNeverBeCalledIsNotKept() {
     assertEquals(
         Optional.of(
-            "the procedure f uses 'amuont', which is no parameter and has no value: correct the name,"
+            "the procedure f uses 'amuont', which is neither a parameter nor a variable: correct the name,"
                 + " or add the parameter"),
         complaint("f(amount number) { if 1 = 1 { add \"n\" (get (\"a\" ++ amuont)) } }"));
     assertEquals(
@@ -85,7 +85,7 @@ class ProcedureTest {
     assertTrue(complaint("f-g() { add \"n\" 1 }").orElseThrow().contains("'f-g' cannot be"));
     assertTrue(complaint("f".repeat(64) + "() { add \"n\" 1 }").isPresent());
     Procedure empty = Procedure.of("f", List.of(), Program.of());
-    assertTrue(empty.complaint(1).orElseThrow().contains("wants steps"));
+    assertTrue(empty.complaint(1).orElseThrow().contains("at least one step"));
     Program later = new Program(Program.VERSION + 1, Program.parse("add \"n\" 1").steps());
     assertTrue(Procedure.of("f", List.of(), later).complaint(1).isPresent());
     List<Parameter> many = IntStream.range(0, 101).mapToObj(i -> Parameter.text("p" + i)).toList();
@@ -102,13 +102,13 @@ class ProcedureTest {
     assertDoesNotThrow(
         () -> Procedure.parse(PAY).check(Map.of("from", text, "amount", ten, "note", bytes)));
     assertEquals(
-        pay + "was not told amount, a whole number of 64 bits: add it",
+        pay + "is missing the argument amount (a 64-bit integer): add it",
         refusal(Map.of("from", text)));
     assertEquals(
-        pay + "wants a whole number of 64 bits as amount, which 'ten' is not",
+        pay + "expects a 64-bit integer for amount, not 'ten'",
         refusal(Map.of("from", text, "amount", Value.utf8("ten"), "note", bytes)));
     assertEquals(
-        pay + "wants a text in UTF-8 as from, which '0xff' is not",
+        pay + "expects UTF-8 text for from, not '0xff'",
         refusal(Map.of("from", bytes, "amount", ten, "note", bytes)));
     assertEquals(
         pay + "has no parameter 'to': leave it out",
