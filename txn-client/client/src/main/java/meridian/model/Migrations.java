@@ -4,10 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Which keys have passed from one shard to another lately, and which are about to. A cluster makes
-/// one migration at a time, so that of two maps one knows all that the other does (rule H1).
-///
-/// **Internal**: not part of the public API.
+/// Internal: the recent and planned migrations of key ranges between shards. A cluster makes one
+/// migration at a time, so that of two maps one knows all that the other does (rule H1).
 ///
 /// @param count how many were made since the cluster began
 /// @param recent the last of them, the oldest first

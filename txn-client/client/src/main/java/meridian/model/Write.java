@@ -2,9 +2,7 @@ package meridian.model;
 
 import java.util.List;
 
-/// What a transaction does to one key.
-///
-/// **Internal**: not part of the public API.
+/// Internal: a transaction's change to one key.
 public sealed interface Write {
   Key key();
 

@@ -175,12 +175,12 @@ class ShellTest {
   void saysWhatIsWrongWithProceduresAndCalls() {
     shell.run("create procedure f(n number) { add \"a\" n }", "", false);
     assertFails(ExitCode.USAGE, "line 1, column 7 at 'ad'", "create procedure g() { ad \"a\" 1 }");
-    assertFails(ExitCode.USAGE, "want NAME(PARAMETER TYPE", "create procedure g");
+    assertFails(ExitCode.USAGE, "expected NAME(PARAMETER TYPE", "create procedure g");
     assertFails(ExitCode.USAGE, "only a procedure", "create table t");
     assertFails(ExitCode.USAGE, "usage: call NAME", "call f n");
     assertFails(ExitCode.USAGE, "'n' is there twice", "call f n 1 n 2");
     assertFails(ExitCode.USAGE, "'x' is not a version", "call f@x n 1");
-    assertFails(ExitCode.FAILED, "wants a whole number", "call f n ten");
+    assertFails(ExitCode.FAILED, "expects a 64-bit integer", "call f n ten");
     assertFails(ExitCode.FAILED, "there is no procedure 'g'", "call g");
     assertFails(ExitCode.FAILED, "transaction by itself", "begin; call f n 1");
     shell.run("rollback", "", false);

@@ -2,6 +2,7 @@ package meridian.harness.junit;
 
 import java.io.IOException;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Optional;
 import meridian.checker.Level;
 import meridian.checker.Options;
@@ -96,8 +97,8 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   private static Shared shared(ExtensionContext context) {
     MeridianTest settings = settings(context);
     ExtensionContext owner = settings.sharedCluster() ? context.getRoot() : annotated(context);
-    return owner
+    return Objects.requireNonNull(owner
         .getStore(OURS.append(settings.sharedCluster()))
-        .getOrComputeIfAbsent(settings.nodes(), Shared::start, Shared.class);
+        .getOrComputeIfAbsent(settings.nodes(), Shared::start, Shared.class));
   }
 }
