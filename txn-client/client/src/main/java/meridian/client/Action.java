@@ -1,8 +1,8 @@
 package meridian.client;
 
-/// The code of a transaction that returns nothing. It may be run more than once: see the package.
+/// A transaction body that returns no result. It may run more than once; see [meridian.client].
 ///
-/// @param <X> what else it may throw
+/// @param <X> the type of exception that the body may throw
 @FunctionalInterface
 public interface Action<X extends Exception> {
   void act(Transaction tx) throws X;

@@ -5,18 +5,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.tls.TlsFiles;
 
-/// Where a cluster is, and what a client shows to be let in.
+/// The endpoints of a cluster and the credentials used to connect to it.
 ///
-/// @param endpoints its coordinators, the nearest first
+/// @param endpoints the coordinators, nearest first
 public record Address(List<Endpoint> endpoints, TlsFiles tls, Optional<Login> login) {
   public Address {
     endpoints = List.copyOf(endpoints);
   }
 
-  /// Reads what [Meridian#connect(String, Options)] takes. Without a login in `uri`, the one of the
-  /// environment counts.
+  /// Parses a URI in the format of [Meridian#connect(String,Options)]. If `uri` contains no login,
+  /// the login is taken from the environment.
   ///
-  /// @param tls the certificates to use unless `uri` names some
+  /// @param tls the certificates to use if `uri` specifies none
   /// @throws IllegalArgumentException if `uri` is malformed
   public static Address parse(String uri, TlsFiles tls) {
     Login.Split split = Login.split(uri);
@@ -26,7 +26,7 @@ public record Address(List<Endpoint> endpoints, TlsFiles tls, Optional<Login> lo
         split.login().or(Login::ofEnvironment));
   }
 
-  /// The endpoints alone: a password must not end up on a screen or in a log.
+  /// Returns only the endpoints, so that the password is never displayed or logged.
   @Override
   public String toString() {
     return endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));

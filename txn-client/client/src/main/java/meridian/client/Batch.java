@@ -13,10 +13,12 @@ import meridian.program.Step;
 import meridian.program.Syntax;
 import meridian.txn.NoEffect;
 
-/// Writes that happen together, and what has to hold for them, declared up front. They fail because
-/// of nobody else: what only sets and deletes reads nothing, and the rest goes to the servers as a
-/// program, as far as it is not too large for one. Done in the order given; a later write of a key
-/// replaces an earlier.
+/// A group of atomic writes and their preconditions, declared in advance. Writes are applied in
+/// order; a later write to a key replaces an earlier one.
+///
+/// A batch does not fail because of concurrent transactions: one that only puts and deletes
+/// performs no reads, and any other runs on the servers as a program, unless it exceeds the size
+/// limits for programs.
 ///
 /// ```java
 /// boolean isMine = db.batch(new Batch().require(lock, Optional.empty()).put(lock, me));
@@ -43,26 +45,28 @@ public final class Batch {
   private final List<Requirement> required = new ArrayList<>();
   private final List<Write> writes = new ArrayList<>();
 
-  /// Has nothing be written unless a key holds this when the batch commits, nothing being a thing
-  /// to expect. Costs no further round trip.
+  /// Adds a precondition: the batch writes nothing unless the key has the expected value at commit
+  /// time. This needs no additional round trip.
+  ///
+  /// @param expected the required value, or empty if the key must be absent
   public Batch require(Key key, Optional<Value> expected) {
     required.add(new Requirement(key, expected));
     return this;
   }
 
-  /// Sets a value.
+  /// Sets the value of a key.
   public Batch put(Key key, Value value) {
     writes.add(new Write.Put(key, Optional.of(value)));
     return this;
   }
 
-  /// Takes a key away, whether or not it is there.
+  /// Deletes a key if it exists.
   public Batch delete(Key key) {
     writes.add(new Write.Put(key, Optional.empty()));
     return this;
   }
 
-  /// Adds to a counter. A value that is not a number fails the batch.
+  /// Adds `delta` to a counter. The batch fails if the current value is not a number.
   public Batch add(Key key, long delta) {
     writes.add(new Write.Add(key, delta));
     return this;

@@ -7,15 +7,16 @@ import meridian.history.Op;
 import meridian.model.Key;
 import meridian.model.Value;
 
-/// For code whose history a checker is to judge (see [Options#withRecorder]); no other needs it.
+/// Operations for code whose history is verified by an isolation checker (see
+/// [Options#withRecorder]). Other code does not need this class.
 ///
-/// A checker learns most from lists: one shows the order of everything that was ever appended to
-/// it. They are kept in one value each, their elements separated by spaces, and written down as
-/// lists.
+/// Lists give a checker the most information, because one read reveals the order of all earlier
+/// appends. Each list is stored as a single value with space-separated elements and is recorded in
+/// the history as a list.
 public final class Checked {
   private Checked() {}
 
-  /// Appends an element, which has no space in it, to a list.
+  /// Appends an element to a list. The element must not contain spaces.
   public static void append(Transaction tx, Key key, String element) {
     Transaction quiet = unrecorded(tx);
     Optional<Value> before = quiet.get(key);
@@ -24,7 +25,7 @@ public final class Checked {
     record(tx, new Op.Append(ReadTransaction.text(key), element));
   }
 
-  /// The elements of a list, the oldest first.
+  /// Returns the elements of a list, oldest first.
   public static List<String> readList(Transaction tx, Key key) {
     List<String> elements =
         unrecorded(tx)
@@ -35,13 +36,13 @@ public final class Checked {
     return elements;
   }
 
-  /// The same transaction, but what is done through this is not written down. For code that says
-  /// itself what it did, by `record`.
+  /// Returns a view of the transaction whose operations are not recorded. Intended for code that
+  /// reports its own operations with [#record].
   public static Transaction unrecorded(Transaction tx) {
     return new Transaction(tx.driver(), tx.attempt(), Optional.empty());
   }
 
-  /// Writes down that a transaction did something; nothing happens where nobody records.
+  /// Records an operation of a transaction. Has no effect if the connection has no recorder.
   public static void record(Transaction tx, Op op) {
     tx.record(op);
   }

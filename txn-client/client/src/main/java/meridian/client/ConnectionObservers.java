@@ -14,10 +14,10 @@ public final class ConnectionObservers {
 
   /// Observes the connections to one cluster.
   public interface Observer {
-    /// Whether a new connection is one to observe.
+    /// Returns whether a new connection should be observed.
     boolean observes(List<Endpoint> endpoints, Options options);
 
-    /// The recorder that the connection uses instead of the one in its options.
+    /// Returns the recorder that the connection uses instead of the one in its options.
     Recorder recorder(Options options);
 
     /// Called before the application receives the connection.

@@ -265,7 +265,7 @@ final class CoordinatorStream {
                               ping();
                             }
                           }))
-          .onFailure(silent -> over("it takes nothing, and does not answer"));
+          .onFailure(silent -> over("the coordinator accepts no data and does not answer pings"));
     }
 
     /// Closes the connection too: one that died unnoticed must not be used again.
@@ -285,12 +285,12 @@ final class CoordinatorStream {
             if (message.encoding().equals("identity")) {
               read(message.payload().getBytes());
             } else {
-              over("it sends compressed frames, which are not spoken here");
+              over("the coordinator sent a compressed frame, which is not supported");
             }
           });
       response.invalidMessageHandler(invalid -> over("unreadable frame: " + invalid.getMessage()));
       response.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
-      response.errorHandler(error -> over("it has broken the stream off: " + error));
+      response.errorHandler(error -> over("the coordinator aborted the stream: " + error));
       response.endHandler(ended -> ended(response));
     }
 

@@ -27,13 +27,14 @@ import meridian.txn.Session;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnOptions.Reads;
 
-/// A connection to a store; for any number of threads, which share its streams. What one thread has
-/// seen committed, every later transaction of the same connection comes after. `newSession` is for
-/// those who are to have nothing to do with each other.
+/// A connection to a cluster. Instances are thread-safe, and all threads share the connection's
+/// streams. Once any thread has observed a commit, all later transactions on the connection are
+/// ordered after it. Use [#newSession] for independent callers.
 ///
-/// Every call has a deadline, the connection's unless `with` says otherwise, and throws one of the
-/// three kinds of [MeridianException]. What is called `execute` does the same as its namesake
-/// without it, and tells what that cost.
+/// Every call has a timeout, which is the connection's unless overridden by [#with]. Failures are
+/// reported as one of the three subclasses of [MeridianException]. The `execute` methods behave
+/// like their counterparts, such as `transact`, `read` and `batch`, but return a [Result] with
+/// execution statistics.
 public final class Database implements AutoCloseable {
   private final Driver driver;
   private final Memory memory;
@@ -60,52 +61,54 @@ public final class Database implements AutoCloseable {
     this.isView = isView;
   }
 
-  /// The same connection used in another way. The region and the recorder stay as they are. There
-  /// is no need to close it, and to do so has no effect: the connection is closed where it was
-  /// made.
+  /// Returns a view of this connection with different options. The region and the recorder are
+  /// unchanged. The view need not be closed, and closing it has no effect; close the original
+  /// connection instead.
   public Database with(Options other) {
     return new Database(driver, memory, other, recording, true);
   }
 
-  /// Another session over the same connection. It comes after what it has itself seen and written,
-  /// and not after what others have; so its [ReadOptions#SESSION] waits for nobody else's writes.
-  /// It costs next to nothing: take one for each request that an application serves, or for each of
-  /// its users. `resume` has it go on from another. There is no need to close it; see `with`.
+  /// Returns a new session on this connection. The session is ordered only after its own reads and
+  /// writes, so its [ReadOptions#SESSION] reads do not wait for the writes of other sessions.
+  ///
+  /// Sessions are lightweight: an application can create one per request or per user. Use [#resume]
+  /// to continue from another session. A session need not be closed; see [#with].
   public Database newSession() {
     return new Database(driver, new Memory(), options, recording.map(Recording::another), true);
   }
 
-  /// The same connection, with another deadline for each call; see `with`.
+  /// Returns a view of this connection with the given timeout for each call; see [#with].
   public Database withTimeout(Duration timeout) {
     return with(options.withTimeout(timeout));
   }
 
-  /// The same connection, with transactions of another level; see `with`.
+  /// Returns a view of this connection with the given isolation level; see [#with].
   public Database at(Isolation level) {
     return with(options.withIsolation(level));
   }
 
-  /// How it is used.
+  /// Returns the options in effect.
   public Options options() {
     return options;
   }
 
   // --- transactions ---
 
-  /// Runs code as a transaction, on this thread, again after conflicts, and returns what it
-  /// returned when that has committed. **The code may run more than once.**
+  /// Runs `work` as a transaction on the calling thread, retrying after conflicts, and returns its
+  /// result once the transaction has committed. **The body may run more than once.**
   ///
-  /// @throws RetriableException if it did not commit within its deadline and attempts
-  /// @throws PermanentException if it can never work
-  /// @throws UnknownOutcomeException if it may or may not have committed
-  /// @throws X what the code threw, over reads that hold; nothing of what it wrote happens
+  /// @throws RetriableException if the transaction did not commit within its timeout and attempt
+  ///   limit
+  /// @throws PermanentException if retrying cannot succeed
+  /// @throws UnknownOutcomeException if the transaction may or may not have committed
+  /// @throws X if the body threw it and its reads were valid; its writes are discarded
   public <T extends @org.jspecify.annotations.Nullable Object, X extends Exception> T transact(
       Work<T, X> work) throws X {
     return execute(work).value();
   }
 
-  /// Does the same for code that returns nothing, as in `db.transact(tx -> { tx.put(key, value);
-  /// })`.
+  /// Equivalent to [#transact(Work)] for a body that returns no result, for example `db.transact(tx
+  /// -> { tx.put(key, value); })`.
   @SuppressWarnings("overloads") // none is ambiguous, as a Work is an Action
   public <X extends Exception> void transact(Action<X> action) throws X {
     this.<Boolean, X>execute(
@@ -115,48 +118,48 @@ public final class Database implements AutoCloseable {
         });
   }
 
-  /// Does what `transact` does, for code that throws nothing that is checked. So it is for
-  /// languages that check nothing, as in Kotlin's `db.transaction { tx -> tx.put(key, value) }`:
-  /// those cannot tell what `transact` is to throw.
+  /// Equivalent to [#transact(Work)] for a body that throws no checked exceptions. Intended for
+  /// languages without checked exceptions, which cannot infer the exception type of `transact`. For
+  /// example, in Kotlin: `db.transaction { tx -> tx.put(key, value) }`.
   public <T extends @org.jspecify.annotations.Nullable Object> T transaction(
       Function<? super Transaction, ? extends T> code) {
     return this.<T, RuntimeException>transact(code::apply);
   }
 
-  /// Does what `transact` does, and tells what it cost.
+  /// Equivalent to [#transact(Work)], but also returns execution statistics.
   public <T extends @org.jspecify.annotations.Nullable Object, X extends Exception>
       Result<T> execute(Work<T, X> work) throws X {
     return run(within(options.timeout()).at(options.isolation()), work);
   }
 
-  /// Does what `transact` does on a thread of its own. What it throws, the future throws. The
-  /// future only tells: to cancel it, or to complete it, does not stop the transaction, which goes
-  /// on and may commit.
+  /// Runs [#transact(Work)] on a new thread. If it throws, the future completes exceptionally.
+  /// Cancelling or completing the future does not stop the transaction, which may still commit.
   public <T extends @org.jspecify.annotations.Nullable Object> CompletableFuture<T> transactAsync(
       Work<T, ? extends Exception> work) {
     return async(() -> transact(work));
   }
 
-  /// Does what `transactAsync` does, and tells what it cost.
+  /// Equivalent to [#transactAsync], but also returns execution statistics.
   public <T extends @org.jspecify.annotations.Nullable Object>
       CompletableFuture<Result<T>> executeAsync(Work<T, ? extends Exception> work) {
     return async(() -> execute(work));
   }
 
-  /// Runs code that only reads. A single strict read needs no commit; more are validated by one.
-  /// Throws what `transact` does, but for [UnknownOutcomeException].
+  /// Runs a read-only transaction. A single strict read needs no commit; multiple strict reads are
+  /// validated by a commit. Throws the same exceptions as [#transact(Work)], except
+  /// [UnknownOutcomeException].
   public <T extends @org.jspecify.annotations.Nullable Object, X extends Exception> T read(
       ReadOptions how, ReadWork<T, X> work) throws X {
     return execute(how, work).value();
   }
 
-  /// Does what `read` does, for the same code that `transaction` takes.
+  /// Equivalent to [#read] for a body that throws no checked exceptions; see [#transaction].
   public <T extends @org.jspecify.annotations.Nullable Object> T reading(
       ReadOptions how, Function<? super ReadTransaction, ? extends T> code) {
     return this.<T, RuntimeException>read(how, code::apply);
   }
 
-  /// Does what `read` does, and tells what it cost.
+  /// Equivalent to [#read], but also returns execution statistics.
   public <T extends @org.jspecify.annotations.Nullable Object, X extends Exception>
       Result<T> execute(ReadOptions how, ReadWork<T, X> work) throws X {
     TxnOptions plain = within(how.timeout().orElse(options.timeout()));
@@ -167,38 +170,39 @@ public final class Database implements AutoCloseable {
     return run(reading, work::run);
   }
 
-  /// Runs a program: a transaction that is sent whole and run where the data is. Those who want the
-  /// same keys wait for their turn, and none fails because of another.
+  /// Runs a program, which is a transaction that is sent in full and executed on the servers.
+  /// Programs that access the same keys are queued and do not abort each other.
   ///
-  /// @throws GaveUpException if the program gave itself up
-  /// @throws RetriableException if it was not run within its deadline
-  /// @throws PermanentException if it can never work
-  /// @throws UnknownOutcomeException if it may or may not have been run
+  /// @throws GaveUpException if the program aborted itself
+  /// @throws RetriableException if the program did not run within the timeout
+  /// @throws PermanentException if retrying cannot succeed
+  /// @throws UnknownOutcomeException if the program may or may not have run
   public Result<Returned> execute(Program program) {
     return execute(program, Map.of());
   }
 
-  /// Does the same with what the program is to know by name.
+  /// Runs a program with named arguments; see [#execute(Program)].
   public Result<Returned> execute(Program program, Map<String, Value> arguments) {
     return new ProgramRunner(driver, memory, within(options.timeout()), recording)
         .run(program, arguments);
   }
 
-  /// Runs a procedure that the cluster keeps, in its newest version.
+  /// Runs the latest version of a stored procedure. See [#execute(Program)] for further exceptions.
   ///
-  /// @param arguments a value for each of its parameters
-  /// @throws PermanentException if there is none of this name, or it wants other arguments
-  /// @throws GaveUpException if its program gave itself up; for the rest see `execute(program)`
+  /// @param arguments a value for each parameter
+  /// @throws PermanentException if the procedure does not exist or the arguments do not match its
+  ///   parameters
+  /// @throws GaveUpException if the procedure aborted itself
   public Result<Returned> call(String procedure, Map<String, Value> arguments) {
     return execute(procedures().find(procedure), arguments);
   }
 
-  /// Runs a certain version of a procedure.
+  /// Runs the given version of a stored procedure.
   public Result<Returned> call(String procedure, int version, Map<String, Value> arguments) {
     return execute(procedures().find(procedure, version), arguments);
   }
 
-  /// Runs a procedure that was found before, or that is kept nowhere.
+  /// Runs a procedure that was looked up earlier or that is not stored in the cluster.
   public Result<Returned> execute(Procedure procedure, Map<String, Value> arguments) {
     try {
       procedure.check(arguments);
@@ -208,15 +212,17 @@ public final class Database implements AutoCloseable {
     return execute(procedure.program(), arguments);
   }
 
-  /// The procedures that the cluster keeps.
+  /// Returns an object for managing the cluster's stored procedures.
   public Procedures procedures() {
     return new Procedures(driver, micros(options.timeout()));
   }
 
-  /// Changes what a user or a role may do, all at once or not at all. For administrators.
+  /// Internal: atomically changes the permissions of a user or role, for the SQL layer. Requires
+  /// administrator privileges.
   ///
-  /// @return what holds now, for the prefix of each change
-  /// @throws UnknownOutcomeException without a token, if the change may have taken effect
+  /// @return the resulting access for the prefix of each change
+  /// @throws UnknownOutcomeException if the change may have taken effect; the exception has no
+  ///   token
   public List<Access> changeAccess(String name, List<AccessChange> changes) {
     long micros = micros(options.timeout());
     return driver.await(
@@ -224,20 +230,21 @@ public final class Database implements AutoCloseable {
         done -> driver.enter(session -> session.changeAccess(name, changes, micros, done)));
   }
 
-  /// The cluster's users, settings and procedures as rows, for backups.
+  /// Returns an object for backing up and restoring the cluster's users, settings and procedures as
+  /// rows.
   public Metadata metadata() {
     return new Metadata(driver, micros(options.timeout()));
   }
 
-  /// Begins a transaction to be ended by hand, within a minute.
+  /// Begins a transaction that the caller must commit or roll back within one minute.
   public OpenTransaction begin() {
     return begin(Duration.ofMillis(Limits.TXN_MILLIS_MAX));
   }
 
-  /// Begins a transaction to be ended by hand. Each of its reads, and its commit, may take as long
-  /// as any call of this connection.
+  /// Begins a transaction that the caller must commit or roll back. The connection's timeout
+  /// applies separately to each read and to the commit.
   ///
-  /// @param timeout for all of it, up to a minute
+  /// @param timeout the timeout for the whole transaction, at most one minute
   public OpenTransaction begin(Duration timeout) {
     long eachMicros = Math.min(micros(timeout), micros(options.timeout()));
     try {
@@ -248,15 +255,16 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// Begins a transaction whose reads are all of one moment. If it writes, its commit makes sure
-  /// that what it has read is still so.
+  /// Begins a transaction that reads from a single snapshot. If the transaction writes, its commit
+  /// validates that the data it read is unchanged.
   ///
-  /// @param timeout for all of it, up to a minute
-  /// @param how one of `SESSION`, `stale` and `at`
+  /// @param timeout the timeout for the whole transaction, at most one minute
+  /// @param how snapshot read options, such as [ReadOptions#SESSION], [ReadOptions#stale] or
+  ///   [ReadOptions#at]
   public OpenTransaction begin(Duration timeout, ReadOptions how) {
     if (how.reads() != Reads.SNAPSHOT) {
       throw new PermanentException(
-          "only reads of one moment can be chosen for a transaction: SESSION, stale or at");
+          "begin accepts only snapshot reads: use SESSION, stale, maxStaleness or at");
     }
     long eachMicros = Math.min(micros(timeout), micros(options.timeout()));
     try {
@@ -267,13 +275,15 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// Finds out how a transaction ended that was unknown; unknown again, if nobody can tell in time.
-  /// A transaction that nobody has heard of is ended by this: it will never commit. A program that
-  /// has written nothing because it gave up, or has to be sent again, is aborted. So is a batch or
-  /// `compareAndSet` whose requirement did not hold.
+  /// Resolves an unknown transaction outcome. The result is again unknown if the outcome cannot be
+  /// determined within the timeout. If the cluster has no record of the transaction, this method
+  /// aborts it, so that it can never commit.
   ///
-  /// @param outcomeToken of an [UnknownOutcomeException], in this process or another
-  /// @throws PermanentException if it is no such token
+  /// A program that wrote nothing, because it aborted itself or must be resent, is reported as
+  /// aborted. So is a batch or [#compareAndSet] whose precondition failed.
+  ///
+  /// @param outcomeToken the token of an [UnknownOutcomeException] from this or another process
+  /// @throws PermanentException if the token is malformed
   public Outcome outcome(String outcomeToken) {
     try {
       return outcome(Tokens.parse(outcomeToken));
@@ -282,7 +292,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// The same for a token that was read already.
+  /// Equivalent to [#outcome(String)] for a parsed token.
   public Outcome outcome(Outcome.Token token) {
     var found = new CompletableFuture<Outcome>();
     driver.enter(
@@ -297,38 +307,39 @@ public final class Database implements AutoCloseable {
 
   // --- single operations, each a transaction of its own; strict, whatever level others have ---
 
-  /// The value of a key, strictly serializable.
+  /// Returns the value of a key, or empty if it is absent. The read is strictly serializable.
   public Optional<Value> get(Key key) {
     return get(key, ReadOptions.STRICT);
   }
 
-  /// The value of a key.
+  /// Returns the value of a key, or empty if it is absent, using the given read options.
   public Optional<Value> get(Key key, ReadOptions how) {
     return read(how, tx -> tx.get(key));
   }
 
-  /// The value of a key, strictly serializable, when it has come.
+  /// Reads the value of a key asynchronously. The read is strictly serializable.
   public CompletableFuture<Optional<Value>> getAsync(Key key) {
     return async(() -> get(key));
   }
 
-  /// The values of those of the keys that have one, all of one moment.
+  /// Returns the values of the given keys at a single point in time, omitting absent keys.
   public Map<Key, Value> getAll(List<Key> keys) {
     return getAll(keys, ReadOptions.STRICT);
   }
 
-  /// The values of those of the keys that have one.
+  /// Returns the values of the given keys, omitting absent keys, using the given read options.
   public Map<Key, Value> getAll(List<Key> keys, ReadOptions how) {
     return read(how, tx -> tx.getAll(keys));
   }
 
-  /// The keys of a range that have a value, strictly serializable; see `scan(range, how)`.
+  /// Returns a strictly serializable scan of a range; see [#scan(KeyRange,ReadOptions)].
   public RangeScan scan(KeyRange range) {
     return scan(range, ReadOptions.STRICT);
   }
 
-  /// The keys of a range that have a value. A list is of one moment; pages are each of their own,
-  /// unless they are read from a [Snapshot].
+  /// Returns a scan of the entries in a range. [RangeScan#list] reads at a single point in time.
+  /// Each page of a paged scan is read at its own point in time, unless the scan belongs to a
+  /// [Snapshot].
   public RangeScan scan(KeyRange range, ReadOptions how) {
     return new RangeScan(
         range,
@@ -337,63 +348,76 @@ public final class Database implements AutoCloseable {
             new Pages(this, how, keys, limit, reverse, onProgress));
   }
 
-  /// The state of a moment ago on all shards, kept until it is closed.
+  /// Opens a snapshot of all shards at a time in the past. The snapshot is retained until it is
+  /// closed.
   ///
-  /// @param age how long ago; less than a second costs waiting. With zero, the snapshot includes
-  ///   all that this session has written or seen
+  /// @param age the age of the snapshot. Below one second, reads have to wait. If zero, the
+  ///   snapshot includes everything that this session has written or read
   public Snapshot snapshot(Duration age) {
     // The estimate of the time can come from a coordinator whose clock is behind.
     return snapshotAt(
         age.isZero() ? Timestamp.max(now(), seen()) : now().minusMillis(age.toMillis()));
   }
 
-  /// The state as of a timestamp, kept until it is closed. Reads fail if it was gone before.
+  /// Opens a snapshot at the given timestamp. The snapshot is retained until it is closed. Reads
+  /// fail if its versions had already been discarded.
   public Snapshot snapshotAt(Timestamp at) {
     return new Snapshot(this, driver, at);
   }
 
-  /// Sets a value.
+  /// Sets the value of a key.
   ///
-  /// @return when that was committed
+  /// @return the commit timestamp
   public Timestamp put(Key key, Value value) {
     return execute(new Batch().put(key, value)).commitTimestamp().orElseThrow();
   }
 
-  /// Sets a value on a thread of its own, and tells when that was committed; see `transactAsync`.
+  /// Sets the value of a key on a new thread; see [#transactAsync].
+  ///
+  /// @return a future for the commit timestamp
   public CompletableFuture<Timestamp> putAsync(Key key, Value value) {
     return async(() -> put(key, value));
   }
 
-  /// Takes a key away, whether or not it is there.
+  /// Deletes a key if it exists.
   ///
-  /// @return when that was committed
+  /// @return the commit timestamp
   public Timestamp delete(Key key) {
     return execute(new Batch().delete(key)).commitTimestamp().orElseThrow();
   }
 
-  /// Adds to a counter, and returns what it comes to. Those who add to the same one wait for their
-  /// turn, and none fails because of another.
+  /// Adds `delta` to a counter and returns the new value. An absent key counts as 0. Concurrent
+  /// additions to the same counter are queued and do not abort each other.
+  ///
+  /// @throws GaveUpException if the current value is not a 64-bit decimal integer or the sum
+  ///   overflows
   public long add(Key key, long delta) {
     Program program =
         Program.of(Syntax.add(key, Syntax.number(delta)), Syntax.returning("sum", Syntax.get(key)));
-    return execute(program).value().number("sum");
+    try {
+      return execute(program).value().number("sum");
+    } catch (GaveUpException failed) {
+      // The program's reason omits the key, and must stay the same across releases.
+      throw new GaveUpException("cannot add to key " + key + ": " + failed.getMessage());
+    }
   }
 
-  /// Sets a value if the key holds what is expected, nothing being a thing to expect.
+  /// Sets a key to `update` if its current value equals `expected`.
   ///
-  /// @return whether it did
+  /// @param expected the required value, or empty if the key must be absent
+  /// @return `true` if the value was set
   public boolean compareAndSet(Key key, Optional<Value> expected, Value update) {
     return batch(new Batch().require(key, expected).put(key, update));
   }
 
-  /// Makes several writes at once.
+  /// Applies a batch of writes atomically.
   ///
-  /// @return whether all held that the batch requires; otherwise nothing was written
+  /// @return `true` if all preconditions held; otherwise nothing was written
   public boolean batch(Batch batch) {
     return execute(batch).value();
   }
 
-  /// Does what `batch` does, and tells what it cost.
+  /// Equivalent to [#batch], but also returns execution statistics.
   public Result<Boolean> execute(Batch batch) {
     return asProgram(batch).orElseGet(() -> this.run(within(options.timeout()), batch::applyTo));
   }
@@ -415,47 +439,52 @@ public final class Database implements AutoCloseable {
 
   // --- the connection ---
 
-  /// The store's time, as far as it is known here: late by the way that its last answer took.
+  /// Returns this client's estimate of the cluster's time. The estimate lags by the transit time of
+  /// the last response.
   public Timestamp now() {
     return driver.tell(Session::now);
   }
 
-  /// Whether the server that has answered the last read had next to no commits or strict reads to
-  /// serve. Work in the background need not hold back then. False if that is not known.
+  /// Returns whether the server that answered the last read was serving almost no commits or strict
+  /// reads, in which case background work need not be throttled. Returns `false` if this is
+  /// unknown.
   public boolean isServerQuiet() {
     return driver.tell(Session::isServerQuiet);
   }
 
-  /// The largest timestamp that was read or committed in this session.
+  /// Returns the highest timestamp that this session has read or committed.
   public Timestamp seen() {
     return driver.tell(session -> memory.seen());
   }
 
-  /// Makes every transaction of this session from now on come after what another has seen.
+  /// Orders all subsequent transactions of this session after a timestamp observed by another
+  /// session.
   ///
-  /// @throws PermanentException if that lies in the future: it is of another store, or clocks are
-  ///   wrong
+  /// @throws PermanentException if the timestamp is in the future, because it comes from another
+  ///   cluster or clocks are wrong
   public void saw(Timestamp ts) {
     driver.enter(
         session -> {
           if (!session.isPlausible(ts)) {
             throw new PermanentException(
-                "the token's time " + ts + " lies in the future: is it of another store?");
+                "the token's timestamp "
+                    + ts
+                    + " is in the future: check that it comes from this cluster");
           }
           memory.saw(ts);
         });
   }
 
-  /// What this session has seen, as one word. Given to `resume` of another, in any region and
-  /// through any coordinator, that one sees what was written here, and nothing older than what was
-  /// read here.
+  /// Returns a token, without whitespace, that represents what this session has observed. A session
+  /// that passes it to [#resume], in any region and through any coordinator, sees this session's
+  /// writes and never reads older data than this session has read.
   public String sessionToken() {
     return Tokens.format(seen());
   }
 
-  /// Takes up where the session that gave out a token has left off.
+  /// Continues from the point at which another session issued the given [#sessionToken].
   ///
-  /// @throws PermanentException if the text is no such token, or of another store
+  /// @throws PermanentException if the token is malformed or comes from another cluster
   public void resume(String sessionToken) {
     Timestamp ts;
     try {
@@ -466,9 +495,11 @@ public final class Database implements AutoCloseable {
     saw(ts);
   }
 
-  /// Ends the connection, for everyone who uses it. What is under way ends by its deadline. Has no
-  /// effect on what `with` returned. With a recorder it first waits, for the time-out at most,
-  /// until the cluster has told what programs of unknown outcome wrote.
+  /// Closes the connection for all threads and sessions. Operations in progress end by their
+  /// deadlines. Has no effect when called on a view returned by [#with].
+  ///
+  /// If a recorder is configured, this method first waits, up to the timeout, for the cluster to
+  /// report the writes of programs whose outcome is unknown.
   @Override
   public void close() {
     if (!isView) {

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.net.HostPort;
 
-/// Where a coordinator listens.
+/// The host and port of a coordinator.
 public record Endpoint(String host, int port) {
   private static final String SCHEME = "meridian://";
 
-  /// Reads `meridian://host:port,host:port`, the nearest first; the scheme may be left out, and an
-  /// IPv6 address stands in brackets. What follows a question mark is not about endpoints.
+  /// Parses `meridian://host:port,host:port`, which lists the nearest endpoint first. The scheme is
+  /// optional, IPv6 addresses are enclosed in brackets, and any query string is ignored.
   ///
-  /// @throws IllegalArgumentException if that is not what it says
+  /// @throws IllegalArgumentException if `uri` is malformed
   public static List<Endpoint> parseAll(String uri) {
     int question = uri.indexOf('?');
     String addresses = question < 0 ? uri : uri.substring(0, question);
@@ -27,24 +27,24 @@ public record Endpoint(String host, int port) {
     try {
       HostPort address = HostPort.parse(text);
       if (address.port() == 0) {
-        throw new IllegalArgumentException("want HOST:PORT with a port above 0");
+        throw new IllegalArgumentException("expected HOST:PORT with a port above 0");
       }
       return new Endpoint(address.host(), address.port());
     } catch (IllegalArgumentException wrong) {
       if (uri.contains("@")) {
         // Without the text and the cause: both may hold part of a password.
         throw new IllegalArgumentException(
-            "not an address: want meridian://USER:PASSWORD@HOST:PORT, with %3F for ?"
+            "not an address: expected meridian://USER:PASSWORD@HOST:PORT, with %3F for ?"
                 + " in the password");
       }
       throw new IllegalArgumentException(
-          "not an endpoint: '%s' in '%s': %s; several are separated by commas"
+          "not an endpoint: '%s' in '%s': %s; separate multiple endpoints with commas"
               .formatted(text, uri, wrong.getMessage()),
           wrong);
     }
   }
 
-  /// Its address, as all addresses are written.
+  /// Returns this endpoint as a [HostPort], the common address format.
   public HostPort address() {
     return new HostPort(host, port);
   }

@@ -1,7 +1,7 @@
 package meridian.client;
 
-/// A program has given itself up, with the reason that it says. Nothing of it happened, and nothing
-/// but other data would make it do anything else.
+/// Thrown when a program aborts itself. The message contains the program's reason. The program had
+/// no effect, and retrying gives the same result unless the data changes.
 public final class GaveUpException extends PermanentException {
   private static final long serialVersionUID = 1;
 

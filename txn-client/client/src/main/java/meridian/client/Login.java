@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 
-/// Who a client is, for clusters that have users.
+/// The user name and password for a cluster that requires authentication.
 public record Login(String user, String password) {
   private static final String SCHEME = "meridian://";
 
@@ -30,7 +30,7 @@ public record Login(String user, String password) {
     int colon = rest.indexOf(':');
     if (colon < 0 || colon > at) {
       throw new IllegalArgumentException(
-          "'%s' has no password: want meridian://USER:PASSWORD@HOST:PORT, or set MERIDIAN_PASSWORD"
+          "'%s' has no password: use meridian://USER:PASSWORD@HOST:PORT, or set MERIDIAN_PASSWORD"
               .formatted(rest.substring(0, at)));
     }
     Login login =
@@ -42,8 +42,9 @@ public record Login(String user, String password) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
   }
 
-  /// What `MERIDIAN_USER` and `MERIDIAN_PASSWORD` say, if both are there: a password on a command
-  /// line can be read by everybody on the machine.
+  /// Returns the login given by the environment variables `MERIDIAN_USER` and `MERIDIAN_PASSWORD`,
+  /// or empty unless both are set. Prefer these to a password on the command line, which is visible
+  /// to all users of the machine.
   public static Optional<Login> ofEnvironment() {
     return of(System.getenv());
   }
@@ -56,13 +57,13 @@ public record Login(String user, String password) {
                     .map(password -> new Login(user, password)));
   }
 
-  /// The header that says so in HTTP.
+  /// Returns the value of the HTTP `Authorization` header for this login.
   public String authorization() {
     byte[] both = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
     return "Basic " + Base64.getEncoder().encodeToString(both);
   }
 
-  /// Without the password: such texts end up in logs.
+  /// Returns only the user name, so that the password is never logged.
   @Override
   public String toString() {
     return user;

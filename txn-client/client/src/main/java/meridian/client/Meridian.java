@@ -13,7 +13,7 @@ import meridian.model.NodeId;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
 
-/// The entry point: connects to a store.
+/// The entry point for connecting to a cluster.
 public final class Meridian {
   private Meridian() {}
 
@@ -24,16 +24,17 @@ public final class Meridian {
     return connect(uri, Options.defaults());
   }
 
-  /// Connects to the first coordinator that answers. The others are used for failover.
+  /// Connects to the first coordinator that responds. The others are used for failover.
   ///
-  /// @param uri `meridian://host:port,host:port`, the nearest coordinator first; for TLS with
-  ///   `?ca=FILE&cert=FILE&key=FILE` after them, which win over those in the options; for a cluster
-  ///   with users `meridian://user:password@host:port`, or what the environment variables
-  ///   `MERIDIAN_USER` and `MERIDIAN_PASSWORD` say
-  /// @throws IllegalArgumentException if the uri names no endpoints, or certificates cannot be used
-  /// @throws RetriableException if no coordinator answers in time
-  /// @throws PermanentException if the cluster does not let this user in, or the thread is
-  ///   interrupted
+  /// For TLS, append `?ca=FILE&cert=FILE&key=FILE` to the URI; these files override those in
+  /// `options`. To authenticate, use `meridian://user:password@host:port` or set the environment
+  /// variables `MERIDIAN_USER` and `MERIDIAN_PASSWORD`.
+  ///
+  /// @param uri `meridian://host:port,host:port`, the nearest coordinator first
+  /// @throws IllegalArgumentException if `uri` contains no endpoints or the certificates are
+  ///   unusable
+  /// @throws RetriableException if no coordinator responds within the connect timeout
+  /// @throws PermanentException if authentication fails or the thread is interrupted
   public static Database connect(String uri, Options options) {
     Address address = Address.parse(uri, options.tls());
     var observer = ConnectionObservers.find(address.endpoints(), options);
@@ -45,9 +46,9 @@ public final class Meridian {
     return database;
   }
 
-  /// Connects over another transport.
+  /// Connects using a custom transport.
   ///
-  /// @throws RetriableException if no coordinator answers in time
+  /// @throws RetriableException if no coordinator responds within the connect timeout
   public static Database connect(Transport transport, Options options) {
     return over(start(transport, options), options);
   }
@@ -66,7 +67,7 @@ public final class Meridian {
     return host;
   }
 
-  /// A database over a session that the caller hosts, as the simulator does.
+  /// Internal: returns a database backed by a session that the caller hosts. Used by the simulator.
   public static Database over(SessionHost host, Options options) {
     return database(host, options, options.recorder());
   }

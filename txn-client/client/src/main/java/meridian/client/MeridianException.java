@@ -6,9 +6,9 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.TxnId;
 
-/// Something did not work. Nothing else is thrown by a connection or a transaction, but for what
-/// the application's own code throws. The three kinds differ in what is known of the transaction,
-/// and that is what a caller must decide by.
+/// The base class of failures reported by connections and transactions. Exceptions thrown by
+/// application code propagate unchanged. The three subclasses differ in what is known about the
+/// transaction's outcome, which determines how the caller should respond.
 public abstract sealed class MeridianException extends RuntimeException
     permits RetriableException, PermanentException, UnknownOutcomeException {
   private static final long serialVersionUID = 1;
@@ -23,22 +23,23 @@ public abstract sealed class MeridianException extends RuntimeException
     this.reason = reason;
   }
 
-  /// Why the operation failed. Test this instead of the message, whose wording may change.
+  /// Returns the reason for the failure. Test this instead of the message, whose wording may
+  /// change.
   public ErrorReason errorReason() {
     return errorReason;
   }
 
-  /// Why the store refused it, if it was the store.
+  /// Returns the abort reason, if the cluster rejected the operation.
   public Optional<AbortReason> reason() {
     return reason;
   }
 
-  /// The key to blame, if it is one.
+  /// Returns the key that caused the failure, if any.
   public Optional<Key> key() {
     return reason.flatMap(AbortReason::key);
   }
 
-  /// The transaction that was in the way, if one was.
+  /// Returns the ID of the conflicting transaction, if any.
   public Optional<TxnId> holder() {
     return reason.flatMap(AbortReason::holder);
   }

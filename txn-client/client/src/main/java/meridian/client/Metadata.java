@@ -14,8 +14,8 @@ import meridian.txn.ClientMessage.RestoreMetadata.Step;
 import meridian.txn.MetadataRow;
 import meridian.txn.Session;
 
-/// A cluster's users, settings and procedures as rows, for backups. Nodes and shards are never
-/// among them. Every method throws a [PermanentException] unless an administrator calls it.
+/// Provides a cluster's users, settings and procedures as rows, for backups. Nodes and shards are
+/// never included. Every method throws [PermanentException] unless the caller is an administrator.
 public final class Metadata {
   /// A request ends after so many bytes of rows, far below the limits of a transaction.
   private static final int REQUEST_BYTES = 512 * 1024;
@@ -30,12 +30,12 @@ public final class Metadata {
     this.timeoutMicros = timeoutMicros;
   }
 
-  /// The newest rows, in the order of their keys.
+  /// Returns the latest rows in key order.
   public List<MetadataRow> read() {
     return read(Timestamp.ZERO);
   }
 
-  /// The rows as of a moment that the cluster still has.
+  /// Returns the rows as of a timestamp that the cluster still retains.
   public List<MetadataRow> read(Timestamp at) {
     var rows = new ArrayList<MetadataRow>();
     while (true) {
@@ -48,16 +48,17 @@ public final class Metadata {
     }
   }
 
-  /// Throws if the cluster would refuse to restore one of these rows. Changes nothing.
+  /// Throws an exception if the cluster would refuse to restore any of the rows. Makes no changes.
   public void check(List<MetadataRow> rows) {
     send(rows, Step.CHECK, Step.CHECK);
   }
 
-  /// Adds rows that `read` has returned, here or in another cluster, in the same order. Many rows
-  /// take several transactions: call it again if it fails half way. A cluster that gets its first
-  /// users this way asks for passwords afterwards, on this connection too.
+  /// Restores rows returned by [#read()] on this or another cluster. The rows must be in their
+  /// original order. A large restore uses several transactions; if it fails partway, call this
+  /// method again. Restoring a cluster's first users enables authentication, including for this
+  /// connection.
   ///
-  /// @throws PermanentException if the cluster has one of the rows with another value
+  /// @throws PermanentException if one of the rows already exists with a different value
   public void restore(List<MetadataRow> rows) {
     // Users come last, since they may lock this connection out.
     Map<Boolean, List<MetadataRow>> byIsUser =

@@ -3,8 +3,8 @@ package meridian.client;
 import java.util.Optional;
 import meridian.txn.Attempt;
 
-/// A transaction that its user ends by hand. It runs once: after a conflict, begin another. To
-/// close one that was not committed rolls it back.
+/// A transaction that the caller explicitly commits or rolls back. It is not retried: after a
+/// conflict, begin a new one. Closing an uncommitted transaction rolls it back.
 public final class OpenTransaction extends Transaction implements AutoCloseable {
   private final Runner runner;
   private boolean isOver;
@@ -15,20 +15,20 @@ public final class OpenTransaction extends Transaction implements AutoCloseable 
     this.runner = runner;
   }
 
-  /// Makes all of it happen.
+  /// Commits this transaction.
   ///
-  /// @throws RetriableException if it did not, because of others or of time
-  /// @throws UnknownOutcomeException if nobody answered in time
-  /// @throws PermanentException if it was ended before
+  /// @throws RetriableException if the transaction aborted because of a conflict or a timeout
+  /// @throws UnknownOutcomeException if no response arrived in time
+  /// @throws PermanentException if the transaction has already ended
   public Result<Optional<Void>> commit() {
     runner.ask(session -> attempt().commit());
     isOver = true;
     return runner.finish();
   }
 
-  /// Drops all of it.
+  /// Rolls back this transaction, discarding its writes.
   ///
-  /// @throws PermanentException if it was ended before
+  /// @throws PermanentException if the transaction has already ended
   public void rollback() {
     runner.ask(session -> attempt().rollback());
     isOver = true;

@@ -7,15 +7,15 @@ import meridian.model.Isolation;
 import meridian.model.RegionId;
 import meridian.tls.TlsFiles;
 
-/// How a database is connected to and used, unless a call says otherwise.
+/// Connection settings, and the defaults for calls on the connection.
 ///
-/// @param timeout how long a transaction may take, all its attempts together; at most a minute
-/// @param attemptsMax how often the code of a transaction may run
-/// @param connectTimeout how long `connect` waits for a coordinator to answer
-/// @param region where this client is, if it knows; coordinators keep it for their statistics
-/// @param isolation what transactions are promised
-/// @param recorder where every attempt is written down for a checker, if anywhere
-/// @param tls the certificates for TLS, unless the URI names some
+/// @param timeout the timeout for a transaction, including all attempts; at most one minute
+/// @param attemptsMax the maximum number of times that a transaction body runs
+/// @param connectTimeout how long `connect` waits for a coordinator to respond
+/// @param region the client's region, if known; coordinators use it for statistics
+/// @param isolation the isolation level of transactions
+/// @param recorder the recorder, if any, that logs every attempt for an isolation checker
+/// @param tls the TLS certificates to use if the URI specifies none
 public record Options(
     Duration timeout,
     int attemptsMax,
@@ -24,7 +24,7 @@ public record Options(
     Isolation isolation,
     Optional<Recorder> recorder,
     TlsFiles tls) {
-  /// Without TLS.
+  /// Creates options without TLS.
   public Options(
       Duration timeout,
       int attemptsMax,
@@ -35,7 +35,8 @@ public record Options(
     this(timeout, attemptsMax, connectTimeout, region, isolation, recorder, TlsFiles.NONE);
   }
 
-  /// Ten seconds for a transaction and for connecting, and as many attempts as fit in.
+  /// Returns the default options: transaction and connect timeouts of ten seconds, and no limit on
+  /// attempts.
   public static Options defaults() {
     return new Options(
         Duration.ofSeconds(10),
@@ -46,39 +47,40 @@ public record Options(
         Optional.empty());
   }
 
-  /// The same with another time for transactions.
+  /// Returns a copy with the given transaction timeout.
   public Options withTimeout(Duration time) {
     return new Options(time, attemptsMax, connectTimeout, region, isolation, recorder, tls);
   }
 
-  /// The same with so many attempts at most.
+  /// Returns a copy with the given maximum number of attempts.
   public Options withAttemptsMax(int attempts) {
     return new Options(timeout, attempts, connectTimeout, region, isolation, recorder, tls);
   }
 
-  /// The same with another time for connecting.
+  /// Returns a copy with the given connect timeout.
   public Options withConnectTimeout(Duration time) {
     return new Options(timeout, attemptsMax, time, region, isolation, recorder, tls);
   }
 
-  /// The same for a client in a region.
+  /// Returns a copy with the given client region.
   public Options withRegion(String name) {
     return new Options(
         timeout, attemptsMax, connectTimeout, new RegionId(name), isolation, recorder, tls);
   }
 
-  /// The same with transactions of another level.
+  /// Returns a copy with the given isolation level.
   public Options withIsolation(Isolation level) {
     return new Options(timeout, attemptsMax, connectTimeout, region, level, recorder, tls);
   }
 
-  /// The same, writing every attempt down. The recorder stays the caller's to close.
+  /// Returns a copy that records every attempt. The caller remains responsible for closing the
+  /// recorder.
   public Options withRecorder(Recorder to) {
     return new Options(
         timeout, attemptsMax, connectTimeout, region, isolation, Optional.of(to), tls);
   }
 
-  /// The same over TLS, with certificates from these files.
+  /// Returns a copy that uses TLS with the given certificate files.
   public Options withTls(TlsFiles files) {
     return new Options(timeout, attemptsMax, connectTimeout, region, isolation, recorder, files);
   }

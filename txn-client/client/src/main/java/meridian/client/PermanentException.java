@@ -5,10 +5,11 @@ import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.txn.InvalidRequest;
 
-/// The operation can never work as it was asked for; nothing of its transaction happened. The
-/// message names the thing, the limit and the remedy. Thrown too when the connection or the
-/// transaction had been ended before, and in a thread that is interrupted while it reads, whose
-/// reason is then of the kind CANCELLED.
+/// Thrown when an operation cannot succeed as requested. Its transaction had no effect. The message
+/// states the cause, the limit and the remedy.
+///
+/// Also thrown if the connection is closed, the transaction has already ended, or the thread is
+/// interrupted during a read. After an interrupt, the kind of [#reason()] is `CANCELLED`.
 public sealed class PermanentException extends MeridianException permits GaveUpException {
   private static final long serialVersionUID = 1;
 
@@ -37,8 +38,8 @@ public sealed class PermanentException extends MeridianException permits GaveUpE
     this.isTransactionTooLarge = false;
   }
 
-  /// Whether a transaction read or wrote too much in total, so that splitting it can help. The
-  /// reason is then `LIMIT_EXCEEDED`.
+  /// Returns whether the transaction read or wrote too much data in total, so that splitting it may
+  /// help. If so, [#errorReason()] is `LIMIT_EXCEEDED`.
   public boolean isTransactionTooLarge() {
     return isTransactionTooLarge;
   }

@@ -7,18 +7,17 @@ import meridian.txn.Session;
 import meridian.txn.StoredProcedures;
 import meridian.wire.ProcedureCodec;
 
-/// The procedures that a cluster keeps: programs with a name and parameters, which
-/// [Database#call(String, java.util.Map)] runs.
+/// Manages a cluster's stored procedures. A procedure is a named program with parameters, run by
+/// [Database#call(String,java.util.Map)].
 ///
 /// ```java
 /// db.procedures().create(Procedure.parse("visit(page text) { add page 1 }"));
 /// db.call("visit", Map.of("page", Value.utf8("home")));
 /// ```
 ///
-/// Who creates another one under a name that is taken creates its next version. The versions before
-/// stay as they are, until they are removed, and their numbers are never used again. All clients
-/// call the new one within two seconds. Every method throws a [MeridianException] if it cannot do
-/// what it is for.
+/// Creating a procedure under an existing name adds a new version, which all clients use within two
+/// seconds. Earlier versions remain unchanged until they are removed, and version numbers are never
+/// reused. Every method throws [MeridianException] on failure.
 public final class Procedures {
   private static final int NEWEST = 0;
   private static final int ALL = 0;
@@ -33,10 +32,10 @@ public final class Procedures {
     this.timeoutMicros = timeoutMicros;
   }
 
-  /// Has a procedure kept. Nothing changes if the newest under its name does the same already, so
-  /// that an application may do this whenever it starts.
+  /// Stores a procedure. Has no effect if the latest version with that name is equivalent, so an
+  /// application can call this method at every startup.
   ///
-  /// @return the same with its version
+  /// @return the procedure with its version number
   public Procedure create(Procedure procedure) {
     ProcedureCodec.complaint(procedure)
         .ifPresent(
@@ -46,11 +45,12 @@ public final class Procedures {
     return driver.await(true, done -> stored.create(procedure, timeoutMicros, done));
   }
 
-  /// The newest under a name.
+  /// Returns the latest version of the named procedure.
   public Procedure find(String name) {
     return ask(name, NEWEST);
   }
 
+  /// Returns the given version of the named procedure.
   public Procedure find(String name, int version) {
     return ask(name, checked(version));
   }
@@ -61,24 +61,25 @@ public final class Procedures {
 
   private static int checked(int version) {
     if (version < 1) {
-      throw new PermanentException("versions begin with 1, unlike " + version);
+      throw new PermanentException("invalid version " + version + ": expected 1 or more");
     }
     return version;
   }
 
-  /// All versions of all, by name.
+  /// Returns the signatures of all versions of all procedures, ordered by name.
   public List<Signature> list() {
     return driver.await(done -> stored.list(timeoutMicros, done));
   }
 
-  /// Takes all versions away.
+  /// Removes all versions of a procedure.
   ///
-  /// @return what is gone
+  /// @return the signatures of the removed versions
   public List<Signature> remove(String name) {
     return take(name, ALL);
   }
 
-  /// Takes one version away; if that is the newest, the one before it is the newest then.
+  /// Removes one version of a procedure. If it was the latest, the previous version becomes the
+  /// latest.
   public List<Signature> remove(String name, int version) {
     return take(name, checked(version));
   }

@@ -85,7 +85,8 @@ final class ProgramRunner {
               startedNanos);
       case ProgramEnd.GaveUp(String reason) -> throw new GaveUpException(reason);
       case ProgramEnd.Strayed strayed ->
-          throw new IllegalStateException("it went on after it had strayed to " + strayed.key());
+          throw new IllegalStateException(
+              "the program continued after accessing undeclared key " + strayed.key());
     };
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.StreamSupport;
 import meridian.model.KeyRange;
 import meridian.txn.Entry;
 
-/// What to read of a range. Reads when asked for rows, again each time.
+/// A lazy scan of a key range. The range is read again each time its rows are requested.
 public final class RangeScan {
   /// Reads all rows.
   interface Rows {
@@ -46,7 +46,7 @@ public final class RangeScan {
     this.isReverse = isReverse;
   }
 
-  /// The same, of so many rows at most.
+  /// Returns a scan limited to `rowsMax` rows.
   ///
   /// @param rowsMax 1 or more. Passing 0 removes the limit; that use is deprecated. Use [#take] for
   ///   a computed number.
@@ -54,9 +54,10 @@ public final class RangeScan {
     return new RangeScan(range, rows, pages, rowsMax, isReverse);
   }
 
-  /// The same, of so many rows at most. With 0 it reads nothing and has no rows.
+  /// Returns a scan limited to `rowsMax` rows. If `rowsMax` is 0, the scan is empty and performs no
+  /// reads.
   ///
-  /// @throws IllegalArgumentException if the number is negative
+  /// @throws IllegalArgumentException if `rowsMax` is negative
   public RangeScan take(int rowsMax) {
     if (rowsMax < 0) {
       throw new IllegalArgumentException("cannot take " + rowsMax + " rows: expected 0 or more");
@@ -64,30 +65,31 @@ public final class RangeScan {
     return rowsMax == 0 ? EMPTY : limit(rowsMax);
   }
 
-  /// The same from the other end.
+  /// Returns a scan in the opposite direction.
   public RangeScan reverse() {
     return new RangeScan(range, rows, pages, limit, !isReverse);
   }
 
-  /// The rows, all of them in memory.
+  /// Reads all rows into memory and returns them.
   public List<Entry> list() {
     return rows.read(range, limit, isReverse);
   }
 
-  /// The rows one by one, read a page at a time as they are asked for.
+  /// Returns a stream of the rows, which fetches one page at a time on demand.
   public Stream<Entry> stream() {
     return StreamSupport.stream(pages().spliterator(), false).flatMap(List::stream);
   }
 
-  /// The rows, a page at a time, each read when it is asked for; none is empty.
+  /// Returns the rows as non-empty pages, each fetched on demand.
   public Iterable<List<Entry>> pages() {
     return pages(() -> {});
   }
 
-  /// As `pages()`, for callers that limit the time without progress. Outside a transaction, one
-  /// page can take any number of reads that find only deleted keys.
+  /// Equivalent to [#pages()], with a progress callback for callers that enforce an idle timeout.
+  /// Outside a transaction, fetching one page can take any number of reads that find only deleted
+  /// keys.
   ///
-  /// @param onProgress runs after each such read, on the thread that iterates
+  /// @param onProgress called on the iterating thread after each such read
   public Iterable<List<Entry>> pages(Runnable onProgress) {
     return () -> new PageIterator(pages.start(range, limit, isReverse, onProgress));
   }
@@ -113,7 +115,7 @@ public final class RangeScan {
     @Override
     public List<Entry> next() {
       if (!hasNext()) {
-        throw new NoSuchElementException("the range is at its end");
+        throw new NoSuchElementException("the scan has no more pages");
       }
       List<Entry> page = next;
       next = List.of();

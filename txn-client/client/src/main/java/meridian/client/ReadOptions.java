@@ -8,40 +8,45 @@ import meridian.txn.InvalidRequest;
 import meridian.txn.Moment;
 import meridian.txn.TxnOptions;
 
-/// How to read outside of a transaction.
+/// Options for reads outside a read-write transaction.
 ///
-/// @param reads how true the answer is; STRICT is strictly serializable
-/// @param moment as of when, where it is a snapshot
-/// @param timeout how long it may take; nothing for the database's
+/// @param reads the consistency mode; `STRICT` is strictly serializable
+/// @param moment the point in time for snapshot reads
+/// @param timeout the timeout, or empty to use that of the database
 public record ReadOptions(TxnOptions.Reads reads, Moment moment, Optional<Duration> timeout) {
-  /// Strictly serializable: what is read was so at one moment between question and answer. Costs a
-  /// round trip to the shard's leader and on to a majority.
+  /// Strictly serializable reads, which reflect a single point in time between request and
+  /// response. Requires a round trip to the shard's leader and from there to a majority of
+  /// replicas.
   public static final ReadOptions STRICT =
       new ReadOptions(TxnOptions.Reads.STRICT, Moment.OF_LATE, Optional.empty());
 
-  /// Whatever the nearest replica has: committed, but perhaps old, and not of the same age for
-  /// different keys. Costs no wide-area round trip where a replica is near.
+  /// Reads from the nearest replica. The data is committed but may be stale, by different amounts
+  /// for different keys. Needs no wide-area round trip if a replica is nearby.
   public static final ReadOptions NEAREST =
       new ReadOptions(TxnOptions.Reads.NEAREST, Moment.OF_LATE, Optional.empty());
 
-  /// The state of one moment on all shards, from the nearest replicas: about a second ago, or as of
-  /// the last thing that this session has read or written, if that is later. So it shows what was
-  /// written here, and never goes back. Costs no wide-area round trip where a replica is near; it
-  /// may wait for up to a second for what was written just now to arrive there. All who use one
-  /// [Database] are one session, unless they have their own: see [Database#newSession].
+  /// Reads a consistent snapshot of all shards from the nearest replicas. The snapshot is about one
+  /// second old, or as of the session's latest read or write if that is later. A session therefore
+  /// sees its own writes, and its reads are monotonic.
+  ///
+  /// Needs no wide-area round trip if a replica is nearby, but may wait up to one second for a
+  /// recent write to reach that replica. All callers of a [Database] share one session unless they
+  /// use [Database#newSession].
   public static final ReadOptions SESSION = asOf(Moment.OF_LATE);
 
-  /// Strictly serializable, too, but from the nearest replicas, as of their clocks: costs no
-  /// wide-area round trip where a replica is near. For this the cluster file must say how far the
-  /// clocks of the cluster may differ; then every write takes longer. While clocks are seen to
-  /// differ by more, leaders are asked as for a strict read.
+  /// Strictly serializable reads from the nearest replicas, at the current time of their clocks.
+  /// Needs no wide-area round trip if a replica is nearby.
+  ///
+  /// The cluster file must specify a maximum clock skew, which increases the latency of every
+  /// write. While the observed skew exceeds that bound, reads go to the leaders as with [#STRICT].
   public static final ReadOptions NOW =
       new ReadOptions(TxnOptions.Reads.NOW, Moment.OF_LATE, Optional.empty());
 
-  /// The same as SESSION, of so long ago, unless this session has seen something later. It then
-  /// waits as SESSION does; `maxStaleness` does not.
+  /// Returns options like [#SESSION] with the given snapshot age. If the session has observed a
+  /// later timestamp, reads use that timestamp and may wait as with `SESSION`; [#maxStaleness]
+  /// avoids this wait.
   ///
-  /// @throws PermanentException if that is not a time in the past
+  /// @throws PermanentException if `age` is negative
   public static ReadOptions stale(Duration age) {
     try {
       return asOf(new Moment.Recent(TimeUnit.MICROSECONDS.convert(age), true));
@@ -50,11 +55,11 @@ public record ReadOptions(TxnOptions.Reads reads, Moment moment, Optional<Durati
     }
   }
 
-  /// The state of one moment on all shards, no older than this, whatever this session has seen or
-  /// written. From two seconds on it waits for nobody, as long as the nearest replicas are not
-  /// further behind than that.
+  /// Returns options that read a consistent snapshot of all shards no older than `age`, regardless
+  /// of what the session has read or written. With an age of two seconds or more, reads do not wait
+  /// unless the nearest replicas lag by more than that.
   ///
-  /// @throws PermanentException if that is not a time in the past
+  /// @throws PermanentException if `age` is negative
   public static ReadOptions maxStaleness(Duration age) {
     try {
       return asOf(new Moment.Recent(TimeUnit.MICROSECONDS.convert(age), false));
@@ -63,10 +68,11 @@ public record ReadOptions(TxnOptions.Reads reads, Moment moment, Optional<Durati
     }
   }
 
-  /// The state as of a timestamp, whatever this session has seen.
+  /// Returns options that read at the given timestamp, regardless of what the session has observed.
+  /// Reads throw [PermanentException] if the timestamp is in the future or older than the history
+  /// that the shards retain.
   ///
-  /// @throws PermanentException if there is no such time; and when reading, if it is longer ago
-  ///   than the shards remember, or in the future
+  /// @throws PermanentException if the timestamp is zero
   public static ReadOptions at(Timestamp ts) {
     try {
       return asOf(new Moment.Exactly(ts));
@@ -79,7 +85,7 @@ public record ReadOptions(TxnOptions.Reads reads, Moment moment, Optional<Durati
     return new ReadOptions(TxnOptions.Reads.SNAPSHOT, moment, Optional.empty());
   }
 
-  /// The same, within another time.
+  /// Returns a copy with the given timeout.
   public ReadOptions within(Duration time) {
     return new ReadOptions(reads, moment, Optional.of(time));
   }

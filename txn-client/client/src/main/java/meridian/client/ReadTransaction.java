@@ -23,10 +23,11 @@ import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Scan;
 
-/// What a transaction can read, and all that the code of [Database#read] can do.
+/// The read operations of a transaction. A body passed to [Database#read] is limited to these.
 ///
-/// For one thread at a time. Every method may throw [PermanentException] for what can never work
-/// and [RetriableException] where there is no time left; code lets both through.
+/// Instances must be used by one thread at a time. Every method may throw [PermanentException] if
+/// the request cannot succeed, or [RetriableException] if the timeout has expired. A transaction
+/// body should let both propagate.
 public abstract sealed class ReadTransaction permits Transaction {
   private static final String HEX = "0x";
 
@@ -40,25 +41,25 @@ public abstract sealed class ReadTransaction permits Transaction {
     this.journal = journal;
   }
 
-  /// Its id. Another attempt at the same has another.
+  /// Returns the transaction ID. Each attempt has a different ID.
   public TxnId id() {
     return attempt.txn();
   }
 
-  /// The value of a key.
+  /// Returns the value of a key, or empty if it is absent.
   public Optional<Value> get(Key key) {
     return getEntry(key).map(Entry::value);
   }
 
-  /// The value of a key, and when it was committed.
+  /// Returns the value of a key with its commit timestamp, or empty if the key is absent.
   public Optional<Entry> getEntry(Key key) {
     Optional<Entry> entry = driver.await(then -> attempt.get(key, then));
     recordRead(key, entry);
     return entry;
   }
 
-  /// The values of those of the keys that have one, in the order given; read together, in one
-  /// round.
+  /// Returns the values of the given keys in the order given, omitting absent keys. The keys are
+  /// read in a single round of requests.
   public Map<Key, Value> getAll(List<Key> keys) {
     List<Optional<Entry>> entries = driver.await(then -> attempt.getAll(keys, then));
     var values = new LinkedHashMap<Key, Value>();
@@ -69,14 +70,15 @@ public abstract sealed class ReadTransaction permits Transaction {
     return values;
   }
 
-  /// The keys of a range that have a value, in order. Nothing is read until the rows are asked for.
+  /// Returns a scan of the entries in a range, in key order. Nothing is read until the rows are
+  /// requested.
   public RangeScan scan(KeyRange range) {
     return new RangeScan(
         range, this::rows, (keys, limit, reverse, onProgress) -> pages(keys, limit, reverse));
   }
 
-  /// Has ranges read together, in one round as far as limits allow, for `known` to tell. For layers
-  /// above this one that know early what they will ask for.
+  /// Internal: prefetches ranges for [#known], in a single round of requests where limits allow.
+  /// Used by higher layers, such as SQL, that can predict their reads.
   public void readAhead(List<Wanted> ranges) {
     var requests = new ArrayList<Consumer<Consumer<Answer<Boolean>>>>();
     for (int from = 0; from < ranges.size(); from += Limits.PAGE_ROWS_MAX) {
@@ -89,8 +91,8 @@ public abstract sealed class ReadTransaction permits Transaction {
     driver.awaitAll(requests);
   }
 
-  /// What can be told of a range without asking anybody: what this transaction has read of it, with
-  /// its own writes over that.
+  /// Internal: returns the rows of a range that are available without contacting a server. These
+  /// are the rows that this transaction has read, overlaid with its own writes.
   public Known known(Wanted wanted) {
     Scan scan = start(wanted.range(), wanted.limit(), wanted.reverse());
     boolean isWhole = driver.tell(session -> scan.advance().isEmpty());
@@ -99,12 +101,12 @@ public abstract sealed class ReadTransaction permits Transaction {
     return new Known(rows, isWhole);
   }
 
-  /// What a range would hold if the store had nothing in it: the transaction's own writes.
+  /// Internal: returns this transaction's own writes in a range, as if the store were empty.
   public List<Entry> own(KeyRange range, boolean reverse) {
     return driver.tell(session -> attempt.buffer().own(range, reverse));
   }
 
-  /// Whether all of a range was read and nothing was found there, whatever was written since.
+  /// Internal: returns whether the entire range was read and found empty, ignoring later writes.
   public boolean wasEmpty(KeyRange range) {
     return driver.tell(session -> attempt.buffer().wasEmpty(range));
   }

@@ -1,8 +1,9 @@
 package meridian.client;
 
-/// Code that only reads. It may be run more than once: see the package.
+/// The body of a read-only transaction. It may run more than once; see [meridian.client].
 ///
-/// @param <X> what else it may throw
+/// @param <T> the result type
+/// @param <X> the type of exception that the body may throw
 @FunctionalInterface
 public interface ReadWork<
     T extends @org.jspecify.annotations.Nullable Object, X extends Exception> {

@@ -9,16 +9,16 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
-/// What came of a transaction that committed, and what it cost.
+/// The result and execution statistics of a committed transaction.
 ///
-/// @param value what its code returned
-/// @param commitTimestamp its place among all others; nothing where it was a single read, which
-///   needs none, or did nothing
-/// @param txn the attempt that committed
-/// @param attempts how often its code ran, 1 or more
-/// @param shards that it read from or wrote to, in order
-/// @param regions of the coordinators that answered it
-/// @param elapsed from its start to its commit
+/// @param value the value returned by the transaction body
+/// @param commitTimestamp the transaction's position in the commit order; empty for a single read,
+///   which needs no commit, and for an empty transaction
+/// @param txn the ID of the attempt that committed
+/// @param attempts the number of times that the body ran, at least 1
+/// @param shards the shards read or written, in order
+/// @param regions the regions of the coordinators that responded
+/// @param elapsed the time from start to commit
 public record Result<T extends @org.jspecify.annotations.Nullable Object>(
     T value,
     Optional<Timestamp> commitTimestamp,

@@ -4,8 +4,8 @@ import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 
-/// The transaction did not happen, and never will; the same code may succeed in a new one. It has
-/// been tried already, for as long as its deadline and its attempts allowed.
+/// Thrown when a transaction did not commit and never will, but the same code may succeed in a new
+/// transaction. The client has already retried as far as the timeout and attempt limit allow.
 public final class RetriableException extends MeridianException {
   private static final long serialVersionUID = 1;
 

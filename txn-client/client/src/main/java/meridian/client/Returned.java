@@ -8,12 +8,12 @@ import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.program.Program;
 
-/// What a program has returned.
+/// The values returned by a program.
 ///
-/// @param values by name, in the order in which it returned them; without those that had no value
-/// @param batch how many programs were run as one transaction with it, itself included; 0 where
-///   nobody remembers, or it was run by the client
-/// @param sequencer the node that put it in order, if that is known
+/// @param values the values by name, in the order returned; absent values are omitted
+/// @param batch the number of programs, including this one, that ran as one transaction; 0 if this
+///   is no longer known or the client ran the program
+/// @param sequencer the node that ordered the program, if known
 public record Returned(SequencedMap<String, Value> values, int batch, Optional<NodeId> sequencer) {
   public Returned {
     if (!(values instanceof ReturnedValues)) {
@@ -21,19 +21,19 @@ public record Returned(SequencedMap<String, Value> values, int batch, Optional<N
     }
   }
 
-  /// By a sequencer that is not known.
+  /// Creates a result whose sequencer is unknown.
   public Returned(SequencedMap<String, Value> values, int batch) {
     this(values, batch, Optional.empty());
   }
 
-  /// One of the values.
+  /// Returns the named value, or empty if it is absent.
   public Optional<Value> get(String name) {
     return Optional.ofNullable(values.get(name));
   }
 
-  /// One of the values as a number; no value counts as 0.
+  /// Returns the named value as a number, or 0 if it is absent.
   ///
-  /// @throws java.util.NoSuchElementException if it is no number
+  /// @throws java.util.NoSuchElementException if the value is not a number
   /// @throws IllegalArgumentException if the program has no `return` step with this name
   public long number(String name) {
     if (values instanceof ReturnedValues checked) {

@@ -119,7 +119,8 @@ final class Runner implements Body {
   Result<Optional<Void>> finish() {
     while (true) {
       switch (take()) {
-        case Step.Run run -> throw new IllegalStateException("it was to run once");
+        case Step.Run run ->
+            throw new IllegalStateException("an explicit transaction cannot be retried");
         case Step.Ended ended -> note(ended);
         case Step.Finished(TxnResult result) -> {
           check(result);
@@ -182,7 +183,7 @@ final class Runner implements Body {
     var reason =
         AbortReason.of(
             AbortReason.Kind.DEADLINE,
-            "nobody confirmed in time what was read, and nothing was written");
+            "the reads were not validated in time, and nothing was written");
     MeridianException late =
         Driver.failure(reason, ErrorReason.UNAVAILABLE, attemptsNote(result) + troubleNote(reason));
     thrown.ifPresent(late::initCause);
@@ -207,7 +208,7 @@ final class Runner implements Body {
 
   private String troubleNote(AbortReason reason) {
     return reason.kind() == AbortReason.Kind.DEADLINE && !driver.lastTrouble().isEmpty()
-        ? "; last trouble: " + driver.lastTrouble()
+        ? "; last connection error: " + driver.lastTrouble()
         : "";
   }
 

@@ -4,20 +4,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import meridian.txn.Session;
 
-/// Gives a session its time and its messages. Applications need none of their own: this is where
-/// the simulator runs the library in virtual time.
+/// Internal: supplies a session with time and messages. The simulator implements this interface to
+/// run the library in virtual time; applications need not implement it.
 public interface SessionHost extends AutoCloseable {
-  /// Does something with the session, while nobody else does.
+  /// Runs an action with exclusive access to the session.
   void step(Consumer<Session> action);
 
-  /// The calling thread is about to wait for what the session calls back. A host that runs its
-  /// threads in turns returns only when that has come.
+  /// Called before the current thread waits for a callback from the session. A host that schedules
+  /// its threads cooperatively returns only after the callback has occurred.
   default void beforeWaiting(BooleanSupplier hasCome) {}
 
-  /// To be asked within a step.
+  /// Returns whether this host is closed. Must be called within [#step].
   boolean isClosed();
 
-  /// Why the last stream was lost, for people; empty if none was.
+  /// Returns a human-readable reason for the last stream failure, or an empty string if there was
+  /// none.
   default String lastTrouble() {
     return "";
   }

@@ -8,9 +8,9 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
-/// The state of one moment on all shards, kept for as long as this is open: for an export, or a
-/// scan that takes minutes. What is read by it costs no wide-area round trip where a replica is
-/// near.
+/// A consistent view of all shards at one timestamp, retained while this object is open. Suitable
+/// for exports and scans that take minutes. Reads need no wide-area round trip if a replica is
+/// nearby.
 ///
 /// ```java
 /// try (Snapshot then = db.snapshot(Duration.ofSeconds(2))) {
@@ -18,8 +18,9 @@ import meridian.model.Value;
 /// }
 /// ```
 ///
-/// Servers keep it for a day at most, and forget it about half a minute after they last heard from
-/// here; who reads it after that is told that it is gone. To keep old versions costs disk space.
+/// Servers retain a snapshot for at most one day, and release it about 30 seconds after their last
+/// contact with this client. Later reads fail with an error saying that the state is gone.
+/// Retaining old versions uses disk space.
 public final class Snapshot implements AutoCloseable {
   private final Database database;
   private final Driver driver;
@@ -33,31 +34,32 @@ public final class Snapshot implements AutoCloseable {
     driver.enter(session -> session.keep(at));
   }
 
-  /// As of when it is.
+  /// Returns the timestamp of this snapshot.
   public Timestamp at() {
     return at;
   }
 
-  /// The value that a key had then.
+  /// Returns the value of a key in this snapshot, or empty if it is absent.
   public Optional<Value> get(Key key) {
     return database.get(key, reads());
   }
 
-  /// The values of those of the keys that had one.
+  /// Returns the values of the given keys in this snapshot, omitting absent keys.
   public Map<Key, Value> getAll(List<Key> keys) {
     return database.getAll(keys, reads());
   }
 
-  /// The keys of a range that had a value, all pages as of the same moment.
+  /// Returns a scan of the entries in a range. All pages are read from this snapshot.
   public RangeScan scan(KeyRange range) {
     return database.scan(range, reads());
   }
 
-  /// Checks that every shard of a range still has this state, with one small read of each. Call it
-  /// after the last read. A rebuild of a shard that was read earlier can abort a transaction that
-  /// it has shown, and later reads of other shards then lack the rest of that transaction.
+  /// Verifies that every shard of a range still has this snapshot, using one small read per shard.
+  /// Call this method after the last read: rebuilding a shard can abort a transaction whose writes
+  /// were already read from it, and later reads of other shards then miss the rest of that
+  /// transaction.
   ///
-  /// @throws PermanentException if the state is gone
+  /// @throws PermanentException if the snapshot is no longer available
   public void confirm(KeyRange range) {
     Optional<Key> next = Optional.of(range.start());
     while (next.filter(range::contains).isPresent()) {
@@ -66,12 +68,12 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
-  /// How to read it, for [Database#read].
+  /// Returns options for reading this snapshot with [Database#read].
   public ReadOptions reads() {
     return ReadOptions.at(at);
   }
 
-  /// Lets go of it. So does closing the connection.
+  /// Releases this snapshot. Closing the connection also releases it.
   @Override
   public void close() {
     if (!isClosed) {

@@ -12,10 +12,13 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
-/// Tokens of unknown outcomes as text, to be kept and asked with later: `TXN@SHARD+SHARD@KEY@SUM`,
-/// the key in hexadecimal, the shards empty where they are not known, and a checksum of what comes
-/// before: to ask a shard that took no part would have the transaction refused there. And tokens of
-/// sessions: `sTIME`, the packed timestamp in hexadecimal.
+/// Converts tokens to and from text, so that they can be stored and used later.
+///
+/// An outcome token has the form `TXN@SHARD+SHARD@KEY@SUM`. The key is hexadecimal, the shard list
+/// is empty if unknown, and `SUM` is a checksum of the preceding text. The checksum guards against
+/// querying a shard that did not participate, which would then reject the transaction.
+///
+/// A session token has the form `sTIME`, where `TIME` is the packed timestamp in hexadecimal.
 public final class Tokens {
   private static final int PARTS = 4;
   private static final String SESSION = "s";
@@ -23,7 +26,7 @@ public final class Tokens {
 
   private Tokens() {}
 
-  /// The token as one word.
+  /// Formats an outcome token as a string without whitespace.
   public static String format(Outcome.Token token) {
     String shards =
         token.participants().stream()
@@ -56,19 +59,20 @@ public final class Tokens {
     } catch (NumberFormatException notANumber) {
       // Told below.
     }
-    throw new IllegalArgumentException("not a session's token (want sTIME): " + text);
+    throw new IllegalArgumentException("not a session token (expected sTIME): " + text);
   }
 
-  /// Reads what `format` wrote.
+  /// Parses a string produced by [#format(Outcome.Token)].
   ///
-  /// @throws IllegalArgumentException if the text is no token
+  /// @throws IllegalArgumentException if the text is not a valid token
   public static Outcome.Token parse(String text) {
     String[] parts = text.split("@", -1);
     if (parts.length != PARTS) {
-      throw new IllegalArgumentException("not a token (want TXN@SHARDS@KEY@SUM): " + text);
+      throw new IllegalArgumentException("not a token (expected TXN@SHARDS@KEY@SUM): " + text);
     }
     if (!sum(text.substring(0, text.lastIndexOf('@'))).equals(parts[PARTS - 1])) {
-      throw new IllegalArgumentException("not a token as it was given, copy it again: " + text);
+      throw new IllegalArgumentException(
+          "the token's checksum does not match, copy it again: " + text);
     }
     List<ShardId> shards =
         Arrays.stream(parts[1].split("\\+"))

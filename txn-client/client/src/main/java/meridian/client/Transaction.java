@@ -6,21 +6,23 @@ import meridian.model.Key;
 import meridian.model.Value;
 import meridian.txn.Attempt;
 
-/// A transaction under way: what it reads, with its own writes over it, and what it writes, which
-/// appears when it commits, all at once or not at all.
+/// A transaction in progress. Its reads reflect its own writes, and its writes become visible
+/// atomically when it commits.
 ///
-/// **What it has read is known to be true only when it commits.** Until then each read comes from
-/// the nearest replica, as new as that one is, so that two reads may not fit together: the total of
-/// two accounts may be off in the middle of a transfer. The commit finds out, and has the code run
-/// again; so code may see what never was, but nothing that comes of it stands, an exception that it
-/// throws included. Code that must not even see it, because it would loop or allocate without
-/// bounds, uses the level [meridian.model.Isolation#SNAPSHOT], whose reads are all of one moment.
+/// **Reads are validated only at commit.** Until then, each read returns the current data of the
+/// nearest replica, so two reads may be inconsistent. For example, the total of two accounts may be
+/// wrong during a transfer. The commit detects this and the body runs again. A body may thus
+/// observe a state that never existed, but all results of that attempt are discarded, including any
+/// exception that it throws.
+///
+/// If inconsistent reads could make the body loop or allocate without bound, use
+/// [meridian.model.Isolation#SNAPSHOT], which performs all reads at one timestamp.
 public sealed class Transaction extends ReadTransaction permits OpenTransaction {
   Transaction(Driver driver, Attempt attempt, Optional<Recording.Journal> journal) {
     super(driver, attempt, journal);
   }
 
-  /// Sets a value.
+  /// Sets the value of a key.
   public void put(Key key, Value value) {
     driver().enter(session -> attempt().put(key, value));
     if (isRecorded()) {
@@ -28,7 +30,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     }
   }
 
-  /// Takes a key away, whether or not it is there.
+  /// Deletes a key if it exists.
   public void delete(Key key) {
     driver().enter(session -> attempt().delete(key));
     if (isRecorded()) {
@@ -36,8 +38,10 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     }
   }
 
-  /// Adds to a counter, and returns what it comes to. No value counts as 0; a value that is not a
-  /// decimal number of 64 bits is a [PermanentException], and so is a sum that is none.
+  /// Adds `delta` to a counter and returns the new value. An absent key counts as 0.
+  ///
+  /// @throws PermanentException if the current value is not a 64-bit decimal integer or the sum
+  ///   overflows
   public long add(Key key, long delta) {
     recordRead(key, driver().await(then -> attempt().get(key, then)));
     long sum = driver().<Long>await(then -> attempt().add(key, delta, then));
@@ -45,9 +49,10 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     return sum;
   }
 
-  /// Sets a value if the key holds what is expected, nothing being a thing to expect.
+  /// Sets a key to `update` if its current value equals `expected`.
   ///
-  /// @return whether it did
+  /// @param expected the required value, or empty if the key must be absent
+  /// @return `true` if the value was set
   public boolean compareAndSet(Key key, Optional<Value> expected, Value update) {
     boolean holds = get(key).equals(expected);
     if (holds) {
@@ -56,19 +61,19 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     return holds;
   }
 
-  /// A place among its writes, for `undoTo`.
+  /// Internal: returns a savepoint for [#undoTo]. Used by the SQL layer.
   public Mark mark() {
     return new Mark(driver().tell(session -> attempt().buffer().mark()), opsRecorded());
   }
 
-  /// Takes back everything that was written since a mark. What was read stays read, and the commit
-  /// validates it.
+  /// Internal: discards all writes made since a savepoint. Reads are retained and are still
+  /// validated at commit.
   public void undoTo(Mark mark) {
     driver().enter(session -> attempt().buffer().undoTo(mark.writes()));
     forgetWrites(mark.ops());
   }
 
-  /// A place among a transaction's writes.
+  /// Internal: a savepoint in a transaction's sequence of writes.
   public static final class Mark {
     private final int writes;
     private final int ops;
@@ -87,8 +92,8 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     }
   }
 
-  /// About how many bytes its commit comes to by now; see [meridian.model.Limits] for how many it
-  /// may.
+  /// Returns the approximate current size of the commit request, in bytes. See
+  /// [meridian.model.Limits] for the maximum.
   public long approximateSize() {
     return attempt().buffer().approximateSizeBytes();
   }

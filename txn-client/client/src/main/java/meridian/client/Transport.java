@@ -4,46 +4,48 @@ import java.util.List;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.ClientMessage.Request;
 
-/// What carries requests to coordinators and answers back. Endpoints are named by their place in
-/// the order of nearness, from 0. No method blocks, and none calls its events before it returns.
+/// Carries requests to coordinators and replies back to the client. Endpoints are identified by a
+/// zero-based index, nearest first. Methods must not block or invoke [Events] callbacks before
+/// returning.
 public interface Transport extends AutoCloseable {
-  /// Told what happens on the streams; from any thread, for one endpoint from one at a time.
+  /// A listener for stream events. Callbacks may run on any thread, but never concurrently for the
+  /// same endpoint.
   interface Events {
-    /// A stream stands: what is sent from now on goes out on it.
+    /// Called when a stream is established. Subsequent requests are sent on it.
     void onUp(int endpoint);
 
-    /// A stream could not be opened, or was lost with what was on it.
+    /// Called when a stream could not be opened, or was lost along with its in-flight messages.
     void onDown(int endpoint, String why);
 
-    /// Whoever is there does not let this client in: the name or the password is wrong. It will not
-    /// help to try again.
+    /// Called when the server rejects the user name or password. Retrying cannot succeed.
     default void onNotLetIn(int endpoint, String why) {
       onDown(endpoint, why);
     }
 
-    /// What is sent there waits on this machine from now on, or has all left: until then nobody
-    /// there is to blame for silence. A stream that stands anew is not held up.
+    /// Called when outgoing requests start to queue locally, and again when the queue has drained.
+    /// In between, a lack of replies does not indicate a server failure. A newly established stream
+    /// has no backlog.
     default void onHeldUp(int endpoint, boolean isHeldUp) {}
 
-    /// Answers came.
+    /// Called when replies arrive.
     void onReplies(int endpoint, List<Reply> replies);
   }
 
-  /// How many endpoints there are.
+  /// Returns the number of endpoints.
   int endpoints();
 
-  /// Called once, before anything else.
+  /// Starts this transport. Called once, before it is used.
   ///
-  /// @param incarnation drawn at random by this client
+  /// @param incarnation a random identifier chosen by this client
   void start(long incarnation, Events events);
 
-  /// Opens a stream, instead of any that there is.
+  /// Opens a stream to an endpoint, replacing any existing one.
   void open(int endpoint);
 
-  /// Sends on the stream, if it stands; otherwise nothing happens.
+  /// Sends a request if the endpoint's stream is established; otherwise does nothing.
   void send(int endpoint, Request request);
 
-  /// Ends all streams.
+  /// Closes all streams.
   @Override
   void close();
 }

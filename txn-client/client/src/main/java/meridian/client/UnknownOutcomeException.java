@@ -5,8 +5,9 @@ import meridian.model.ErrorReason;
 import meridian.model.Outcome;
 import meridian.txn.UnconfirmedChange;
 
-/// The transaction happened, or it did not: no answer came in time, and its effects may yet appear.
-/// Running the same code again may do it twice. Ask `Database.outcome` with the token first.
+/// Thrown when no response arrived in time, so the transaction may or may not have committed. Its
+/// effects may still appear, and running the same code again may apply them twice. Before retrying,
+/// pass the token to [Database#outcome(String)].
 public final class UnknownOutcomeException extends MeridianException {
   private static final long serialVersionUID = 1;
 
@@ -14,9 +15,9 @@ public final class UnknownOutcomeException extends MeridianException {
 
   UnknownOutcomeException(Outcome.Token token) {
     super(
-        "no answer said in time whether transaction "
+        "timed out before learning whether transaction "
             + token.txn()
-            + " committed; ask Database.outcome with the token "
+            + " committed; call Database.outcome with the token "
             + Tokens.format(token),
         ErrorReason.OUTCOME_UNKNOWN,
         Optional.empty());
@@ -28,8 +29,9 @@ public final class UnknownOutcomeException extends MeridianException {
     this.outcomeToken = "";
   }
 
-  /// What to ask `Database.outcome` with, in this process or another; one word. Empty for a change
-  /// of rights, procedures or metadata: read those to find out.
+  /// Returns the token to pass to [Database#outcome(String)] in this or another process. The token
+  /// contains no whitespace. It is empty for changes to permissions, procedures or metadata; read
+  /// those back to determine the outcome.
   public String outcomeToken() {
     return outcomeToken;
   }

@@ -5,9 +5,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/// Which release this is: the version its build was given.
+/// The release version of this library, as set by the build.
 public final class Version {
-  /// For example `0.2.0`.
+  /// The version string, for example `0.2.0`.
   public static final String CURRENT = read();
 
   private Version() {}

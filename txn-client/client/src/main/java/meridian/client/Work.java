@@ -1,14 +1,16 @@
 package meridian.client;
 
-/// The code of a transaction. It may be run more than once: see the package.
+/// A transaction body that returns a result. It may run more than once; see [meridian.client].
 ///
-/// @param <X> what else it may throw
+/// @param <T> the result type
+/// @param <X> the type of exception that the body may throw
 @FunctionalInterface
 public interface Work<T extends @org.jspecify.annotations.Nullable Object, X extends Exception>
     extends Action<X> {
   T run(Transaction tx) throws X;
 
-  /// So that a lambda which could be either is taken for this.
+  /// Runs the body and discards its result. `Work` extends [Action] so that a lambda compatible
+  /// with both resolves to `Work`.
   @Override
   default void act(Transaction tx) throws X {
     run(tx);

@@ -1,4 +1,4 @@
-/// What an application calls. Start at [Meridian#connect(String)]:
+/// The client API for applications. The entry point is [Meridian#connect(String)]:
 ///
 /// ```java
 /// try (Database db = Meridian.connect("meridian://localhost:7101")) {
@@ -12,25 +12,32 @@
 /// }
 /// ```
 ///
-/// **The code of a transaction may run more than once.** What it did before a conflict did not
-/// happen, so it must have no effect but through its transaction, and keep nothing from one run to
-/// the next. What it reads is known to fit together only once it commits; see [Transaction].
+/// **A transaction body may run more than once.** An attempt that conflicts is discarded, so the
+/// body must have no side effects outside its transaction and must carry no state between attempts.
+/// Its reads are known to be consistent only once it commits; see [Transaction].
 ///
-/// What else there is, by what it is for:
-/// - one thing at a time: [Database#get], `put`, `add`, `compareAndSet`, with `getAsync` and
-///   `putAsync` for those who do not want to wait;
-/// - writes without reads, or only if some keys hold what is expected: [Batch];
-/// - reads without writes, as true or as near as wanted: [Database#read] with [ReadOptions];
-/// - ranges, whole, in pages or as a stream: [RangeScan]; the same state for a long time:
-///   [Snapshot];
-/// - transactions that begin and end in different places: [Database#begin()].
+/// The API also provides:
+/// - single operations: [Database#get], `put`, `add` and `compareAndSet`, and the asynchronous
+///   `getAsync` and `putAsync`;
+/// - blind or conditional writes: [Batch];
+/// - read-only transactions with a choice of consistency and latency: [Database#read] with
+///   [ReadOptions];
+/// - range reads as a list, pages or a stream: [RangeScan];
+/// - long-lived consistent views: [Snapshot];
+/// - transactions with explicit commit and rollback: [Database#begin()].
 ///
-/// Keys of several parts are made by [meridian.model.Key#tuple].
+/// Use [meridian.model.Key#tuple] to create composite keys.
 ///
-/// What goes wrong comes as one of three: [RetriableException], it did not happen and may yet;
-/// [PermanentException], it did not happen and never will; [UnknownOutcomeException], it happened
-/// or it did not, and [Database#outcome(String)] finds out by the exception's *outcome token*. A
-/// *session token* is another thing: [Database#sessionToken] says what a connection has seen, for
-/// another to go on from there.
+/// Failures are reported as one of three exceptions:
+/// - [RetriableException]: the transaction had no effect, and a retry may succeed;
+/// - [PermanentException]: the transaction had no effect, and a retry cannot succeed;
+/// - [UnknownOutcomeException]: the transaction may or may not have committed. Pass the exception's
+///   *outcome token* to [Database#outcome(String)] to find out.
+///
+/// A *session token*, returned by [Database#sessionToken], is unrelated: it captures what a session
+/// has observed, so that another session can continue from that point.
+///
+/// Types and members marked "Internal:" serve Meridian's own components and are not intended for
+/// applications.
 @org.jspecify.annotations.NullMarked
 package meridian.client;

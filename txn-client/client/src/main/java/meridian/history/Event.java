@@ -6,14 +6,14 @@ import java.util.OptionalLong;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 
-/// One attempt at a transaction, from outside.
+/// One transaction attempt, as observed by the client.
 ///
-/// @param session who ran it; the attempts of one session follow one another
-/// @param invokeMicros before anything of it could happen
-/// @param completeMicros when its outcome was known; never, where that is unknown
-/// @param ts its commit timestamp, if it has one
-/// @param level the isolation that it asked for, such as `strict-serializable`
-/// @param ops what it did, in its order; of an attempt that did not happen, what it tried
+/// @param session the session that ran the attempt; the attempts of a session are sequential
+/// @param invokeMicros a time before the attempt could have had any effect
+/// @param completeMicros the time at which the outcome became known, or empty if it is unknown
+/// @param ts the commit timestamp, if any
+/// @param level the requested isolation level, such as `strict-serializable`
+/// @param ops the operations in execution order; for an aborted attempt, those that it tried
 public record Event(
     int session,
     TxnId txn,
@@ -23,7 +23,7 @@ public record Event(
     Optional<Timestamp> ts,
     String level,
     List<Op> ops) {
-  /// How it ended.
+  /// The outcome of an attempt.
   public enum Outcome {
     COMMITTED("committed"),
     ABORTED("aborted"),
@@ -40,7 +40,7 @@ public record Event(
     ops = List.copyOf(ops);
   }
 
-  /// The event as one line of JSON, without its end.
+  /// Returns this event as one line of JSON, without a line terminator.
   public String toJson() {
     var json = new JsonText(128 + 32 * ops.size());
     json.raw("{\"session\":").raw(session).raw(",\"txn\":").text(txn.toString());

@@ -26,7 +26,7 @@ final class HistoryFile implements Closeable {
       out.write('\n');
       out.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot record: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot write to the history file: " + e.getMessage(), e);
     } finally {
       lock.unlock();
     }

@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/// Appends events to a file as they end. For any number of threads at once; each line is whole, and
-/// is with the operating system before `record` returns, so that a killed process loses none.
+/// Appends events to a file as they complete. Instances are thread-safe. Each line is written whole
+/// and passed to the operating system before [#record] returns, so no recorded event is lost if the
+/// process is killed.
 public final class Recorder implements AutoCloseable {
   private final IntSupplier sessions;
   private final Consumer<Event> sink;
@@ -21,23 +22,25 @@ public final class Recorder implements AutoCloseable {
     this.resource = resource;
   }
 
-  /// Passes events to a consumer instead of a file. Both arguments must be thread-safe.
+  /// Internal: returns a recorder that passes events to a consumer instead of a file. Used by the
+  /// test harness. Both arguments must be thread-safe.
   ///
   /// @param sessions supplies unique session numbers
   public static Recorder forwarding(IntSupplier sessions, Consumer<Event> sink) {
     return new Recorder(sessions, sink, () -> {});
   }
 
-  /// Appends to a file, which is made if it is not there.
+  /// Returns a recorder that appends to a file, creating the file if necessary.
   ///
-  /// @throws UncheckedIOException if it cannot be written
+  /// @throws UncheckedIOException if the file cannot be written
   public static Recorder to(Path file) {
     return to(file, 0);
   }
 
-  /// The same for one of several processes whose files will be put together.
+  /// Equivalent to [#to(Path)] for one of several processes whose files will be merged.
   ///
-  /// @param firstSession above all that the other processes use
+  /// @param firstSession the first session number, greater than all those used by the other
+  ///   processes
   public static Recorder to(Path file, int firstSession) {
     try {
       var out = new HistoryFile(file);
@@ -47,20 +50,21 @@ public final class Recorder implements AutoCloseable {
     }
   }
 
-  /// A number that no other session of this recorder has.
+  /// Returns a session number that is unique within this recorder.
   public int newSession() {
     return sessions.getAsInt();
   }
 
-  /// Writes an event down. Those of one session must come in its order.
+  /// Records an event. The events of a session must be recorded in order.
   ///
-  /// @throws UncheckedIOException if it cannot be written: what follows would be a history with
-  ///   holes
+  /// @throws UncheckedIOException if the event cannot be written; continuing would leave gaps in
+  ///   the history
   public void record(Event event) {
     sink.accept(event);
   }
 
-  /// What times in events are of: this machine's monotonic clock, in microseconds.
+  /// Returns the current time of this machine's monotonic clock, in microseconds. Event times use
+  /// this clock.
   public static long nowMicros() {
     return System.nanoTime() / 1_000;
   }

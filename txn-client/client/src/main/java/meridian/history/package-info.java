@@ -1,5 +1,4 @@
-/// What clients saw, written down for a checker: one line of JSON for each attempt at a
-/// transaction.
+/// Records client histories for an isolation checker, as one line of JSON per transaction attempt.
 ///
 /// ```json
 /// {"session":3,"txn":"...","invoke":10,"complete":25,"outcome":"committed","ts":"1f",
@@ -8,9 +7,10 @@
 ///         ["read","z",7,"1e"]]}
 /// ```
 ///
-/// The last read also says which version of `z` it saw: the one that was committed at 1e.
+/// The last read also identifies the version of `z` that it saw, which was committed at timestamp
+/// `1e`.
 ///
-/// Times are in microseconds of the machine's monotonic clock: they can be compared between the
-/// processes of one machine, and between no others.
+/// Times are in microseconds on the machine's monotonic clock. They are comparable only between
+/// processes on the same machine.
 @org.jspecify.annotations.NullMarked
 package meridian.history;

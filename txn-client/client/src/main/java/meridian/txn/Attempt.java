@@ -273,7 +273,7 @@ public final class Attempt {
     return !pages.isEmpty();
   }
 
-  private static final String TOO_LATE = "the transaction has ended before this was read";
+  private static final String TOO_LATE = "the transaction ended before this read completed";
 
   private void goOnUndated() {
     List<Runnable> waiting = undated;
@@ -338,8 +338,7 @@ public final class Attempt {
     @Override
     public void onReply(int endpoint, ClientMessage.Reply reply) {
       if (!(reply instanceof ClientMessage.ReadDone done)) {
-        doom(
-            AbortReason.of(AbortReason.Kind.INVALID, "a coordinator answers a read with " + reply));
+        doom(AbortReason.of(AbortReason.Kind.INVALID, "unexpected reply to a read: " + reply));
         return;
       }
       if (reads == 0 && run.isMisdated(done.clock())) {

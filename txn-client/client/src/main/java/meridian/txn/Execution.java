@@ -115,7 +115,7 @@ final class Execution implements Underway {
   private void scout() {
     long leftMicros = deadlineMicros - nowMicros();
     if (leftMicros <= 0) {
-      finish(new TxnEnd.Aborted(AbortReason.of(Kind.DEADLINE, "its keys kept changing")));
+      finish(new TxnEnd.Aborted(AbortReason.of(Kind.DEADLINE, "the program's keys kept changing")));
       return;
     }
     TxnOptions near = TxnOptions.within(leftMicros).reading(TxnOptions.Reads.NEAREST);

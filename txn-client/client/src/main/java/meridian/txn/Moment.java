@@ -12,7 +12,8 @@ public sealed interface Moment {
   record Recent(long agoMicros, boolean isAfterSession) implements Moment {
     public Recent {
       if (agoMicros < 0) {
-        throw new InvalidRequest("a snapshot of " + -agoMicros + " us from now: use 0 or more");
+        throw new InvalidRequest(
+            "the snapshot age is " + Seconds.format(agoMicros) + ": use 0 or more");
       }
     }
   }
@@ -21,7 +22,7 @@ public sealed interface Moment {
   record Exactly(Timestamp at) implements Moment {
     public Exactly {
       if (at.equals(Timestamp.ZERO)) {
-        throw new InvalidRequest("nothing was ever there at timestamp 0: use a later one");
+        throw new InvalidRequest("cannot read at timestamp 0: use a later one");
       }
     }
   }

@@ -34,7 +34,8 @@ public final class NoEffect {
               AbortReason.at(
                   Kind.READ_CONFLICT,
                   strayed.key(),
-                  "the program lacked a key or room in its batch, and did nothing: run it again"));
+                  "the program needed an undeclared key or did not fit in its batch, and had no"
+                      + " effect: run it again"));
     };
   }
 }

@@ -34,7 +34,7 @@ final class Questions {
       done.accept(
           answer
               .<Answer<T>>map(Answer.Ok::new)
-              .orElseGet(() -> failed(new InvalidRequest("it was answered with " + reply))));
+              .orElseGet(() -> failed(new InvalidRequest("unexpected reply: " + reply))));
     }
 
     void fail(RuntimeException why) {
@@ -76,7 +76,7 @@ final class Questions {
     @Override
     public void onReply(int endpoint, Reply reply) {
       if (!isRepeatable() && asked.read().apply(reply).isEmpty()) {
-        fail("it was answered with " + reply, true);
+        fail("unexpected reply: " + reply, true);
       } else {
         asked.answer(reply);
       }

@@ -258,7 +258,7 @@ final class Run implements Underway {
           attempt,
           error.<TxnEnd>map(TxnEnd.Failed::new).orElse(new TxnEnd.Committed(Optional.empty())));
     } else if (nowMicros() >= deadlineMicros) {
-      end(attempt, aborted(Kind.DEADLINE, "its time was up before it came to commit" + skewNote()));
+      end(attempt, aborted(Kind.DEADLINE, "timed out before the commit" + skewNote()));
     } else {
       long dueMicros = dueMicros();
       var settlement =
@@ -394,7 +394,9 @@ final class Run implements Underway {
   private String skewNote() {
     return skews == 0
         ? ""
-        : "; coordinators refused its id " + skews + " times: their clocks disagree, compare them";
+        : "; coordinators rejected the transaction ID "
+            + skews
+            + " times: their clocks disagree, compare them";
   }
 
   /// When something that is asked now is too late.

@@ -65,7 +65,7 @@ public final class Session {
   public Session(SessionConfig config, long incarnation, RandomGenerator chance) {
     if (new NodeId(incarnation).isServer() || incarnation == 0) {
       throw new IllegalArgumentException(
-          "the incarnation " + incarnation + " is a server's number");
+          "the incarnation " + incarnation + " is reserved for servers");
     }
     this.config = config;
     this.incarnation = incarnation;
@@ -187,7 +187,7 @@ public final class Session {
       List<AccessChange> changes,
       long timeoutMicros,
       Consumer<Answer<List<Access>>> done) {
-    new Questions(this, requests, "takes no grants from clients")
+    new Questions(this, requests, "does not accept grants from clients")
         .ask(
             id -> new ClientMessage.ChangeAccess(id, name, changes),
             timeoutMicros,

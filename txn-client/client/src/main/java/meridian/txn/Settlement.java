@@ -272,8 +272,8 @@ final class Settlement {
       } else {
         abort(
             Kind.DEADLINE,
-            "its commit could not be sent in time, so that nothing happened: no coordinator was"
-                + " reached, or larger ones before it took too long");
+            "the commit could not be sent in time and had no effect: no coordinator was"
+                + " reachable, or earlier, larger commits took too long");
       }
     }
   }

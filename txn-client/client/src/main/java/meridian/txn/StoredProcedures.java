@@ -28,7 +28,7 @@ public final class StoredProcedures {
   private final Map<String, Known> known = new TreeMap<>();
 
   StoredProcedures(Session session, Requests requests) {
-    this.questions = new Questions(session, requests, "keeps no procedures");
+    this.questions = new Questions(session, requests, "does not support stored procedures");
     this.questionsWithTuples = new Questions(session, requests, "has no computed tuples");
     this.requests = requests;
   }

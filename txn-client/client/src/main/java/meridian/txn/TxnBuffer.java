@@ -277,7 +277,7 @@ public final class TxnBuffer {
       case Write.Put put -> Optional.of(new Entry(key, put.value(), Optional.empty()));
       case Write.Delete delete -> Optional.empty();
       case Write.Computed computed ->
-          throw new IllegalStateException("programs alone compute writes: " + computed);
+          throw new IllegalStateException("only programs can compute writes: " + computed);
       case Write.Add add -> {
         long total = sum(key, number(key, row.map(Row::value)), add.delta());
         yield Optional.of(new Entry(key, Value.number(total), Optional.empty()));
@@ -295,7 +295,7 @@ public final class TxnBuffer {
       long kept = bytesReplaced + old.sizeBytes();
       if (kept > Limits.TXN_READ_BYTES_MAX) {
         throw InvalidRequest.transactionTooLarge(
-            ("the transaction has written over its own writes, and keeps %d bytes to take that back,"
+            ("the transaction holds %d bytes of undo data for its overwritten writes,"
                     + " the limit is %d: split it")
                 .formatted(kept, Limits.TXN_READ_BYTES_MAX));
       }
@@ -315,7 +315,7 @@ public final class TxnBuffer {
     long size = approximateSizeBytes() + (long) OVERHEAD_BYTES * keysMore + bytesMore;
     if (size > COMMIT_BYTES_MAX) {
       throw InvalidRequest.transactionTooLarge(
-          "what the transaction has read and written comes to %d bytes, the limit is %d: split it"
+          "the transaction's reads and writes total %d bytes, the limit is %d: split it"
               .formatted(size, COMMIT_BYTES_MAX));
     }
   }
@@ -345,7 +345,7 @@ public final class TxnBuffer {
       return Math.addExact(a, b);
     } catch (ArithmeticException overflow) {
       throw new InvalidRequest(
-          "cannot add " + b + " to key " + key + ": the sum does not fit 64 bits");
+          "cannot add " + b + " to key " + key + ": the sum does not fit in 64 bits");
     }
   }
 

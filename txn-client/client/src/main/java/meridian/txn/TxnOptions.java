@@ -48,7 +48,8 @@ public record TxnOptions(
     requireTime(timeoutMicros);
     requireTime(operationMicros);
     if (attemptsMax < 1) {
-      throw new InvalidRequest("attempts are limited to " + attemptsMax + ": use 1 or more");
+      throw new InvalidRequest(
+          "the maximum number of attempts is " + attemptsMax + ": use 1 or more");
     }
     if (isolation.isSnapshot() && reads != Reads.SNAPSHOT) {
       throw new InvalidRequest(
@@ -106,10 +107,15 @@ public record TxnOptions(
   }
 
   private static void requireTime(long micros) {
-    if (micros < 1 || micros > MICROS_MAX) {
+    if (micros < 1) {
       throw new InvalidRequest(
-          "the deadline is %d us away: a transaction may take 1 to %d us"
-              .formatted(micros, MICROS_MAX));
+          "the timeout is %s: use more than 0 s and at most %s"
+              .formatted(Seconds.format(micros), Seconds.format(MICROS_MAX)));
+    }
+    if (micros > MICROS_MAX) {
+      throw new InvalidRequest(
+          "the timeout is %s, the limit is %s: use a shorter timeout and split the transaction"
+              .formatted(Seconds.format(micros), Seconds.format(MICROS_MAX)));
     }
   }
 

@@ -72,8 +72,8 @@ class DatabaseProceduresTest {
     assertRefused("was not told page", () -> database.call("visit", Map.of()));
     assertRefused("there is no procedure 'vist'", () -> database.call("vist", HOME));
     assertRefused("there is no procedure", () -> database.call("visit", 7, HOME));
-    assertRefused("versions begin with 1", () -> database.call("visit", 0, HOME));
-    assertRefused("versions begin with 1", () -> database.procedures().remove("visit", 0));
+    assertRefused("invalid version 0", () -> database.call("visit", 0, HOME));
+    assertRefused("invalid version 0", () -> database.procedures().remove("visit", 0));
     Datum deep = Syntax.number(1);
     for (int i = 0; i < 300; i++) {
       deep = deep.plus(1);

@@ -247,11 +247,14 @@ class DatabaseTest {
 
     assertPermanent("the limit is 4096", () -> db.put(tooLong, ONE));
     assertPermanent("the limit is 4096", () -> db.get(tooLong));
-    assertPermanent("not a number", () -> db.add(A, 1));
+    assertPermanent("cannot add to key " + A + ": ", () -> db.add(A, 1));
     assertPermanent("not a number", () -> db.batch(new Batch().add(A, 1)));
     assertPermanent("ends before it starts", () -> db.scan(KeyRange.of(Z, A)).list());
     assertPermanent("the limit is -1", () -> db.scan(KeyRange.ALL).limit(-1).list());
-    assertPermanent("60000000", () -> db.withTimeout(Duration.ofHours(1)).put(A, ONE));
+    assertPermanent("the timeout is -0.25 s", () -> db.begin(Duration.ofMillis(-250)));
+    assertPermanent(
+        "the timeout is 3600 s, the limit is 60 s",
+        () -> db.withTimeout(Duration.ofHours(1)).put(A, ONE));
   }
 
   @Test
@@ -340,7 +343,7 @@ class DatabaseTest {
     assertInstanceOf(Outcome.Committed.class, db.outcome(token));
     assertPermanent("not a token", () -> db.outcome(db.sessionToken()));
     assertPermanent("copy it again", () -> db.outcome(token.replaceFirst("@[0-9]*", "@7")));
-    assertPermanent("not a session's token", () -> db.resume(token));
+    assertPermanent("not a session token", () -> db.resume(token));
     assertEquals(ONE, db.get(A).orElseThrow());
   }
 

@@ -12,17 +12,19 @@ import java.util.Set;
 import meridian.tls.Credentials;
 import meridian.tls.Handshakes;
 
-/// One attempt to reach somebody, with a client of its own: where a host accepts and then vanishes,
-/// before it has spoken HTTP/2, the connection stays pending, and later dials would wait for it
-/// too.
+/// Internal: a single connection attempt with its own gRPC client. If a host accepts a connection
+/// and disappears before the HTTP/2 handshake, the connection stays pending and would block later
+/// attempts on a shared client.
 public final class Dial {
-  /// The only version that is spoken: clients and servers are all ours.
+  /// The only supported TLS version, since both peers are always Meridian software.
   public static final String TLS = "TLSv1.3";
 
   private final Optional<Credentials> certificates;
   private final GrpcClient client;
 
-  /// @param certificates for TLS; nothing for plain text
+  /// Creates a connection attempt.
+  ///
+  /// @param certificates the TLS credentials, or empty for plaintext
   public Dial(
       Vertx vertx,
       GrpcClientOptions grpc,
@@ -47,7 +49,7 @@ public final class Dial {
     return client;
   }
 
-  /// Why nobody was reached, for people.
+  /// Returns a human-readable explanation of a connection failure.
   public String whyNotReached(Throwable failure) {
     Optional<String> ofTls = certificates.flatMap(ours -> Handshakes.explain(failure, ours));
     // Vert.x says so when the other side has closed the connection before it spoke HTTP/2. With TLS
@@ -64,7 +66,7 @@ public final class Dial {
                 : String.valueOf(failure.getMessage()));
   }
 
-  /// Leaves nothing of it.
+  /// Releases all resources of this attempt.
   public void close() {
     client.close();
   }

@@ -9,7 +9,8 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 
-/// What clients and servers need to dial for months somebody who is down, or has moved.
+/// Internal: utilities that let clients and servers keep reconnecting, for months, to a peer that
+/// is down or has changed its address.
 public final class Dialling {
   /// Vert.x takes this number for nanoseconds.
   private static final int HOSTS_FILE_NANOS = 500_000_000;
@@ -38,8 +39,8 @@ public final class Dialling {
     }
   }
 
-  /// Looks a name up anew at each dial: by itself, Vert.x reads the hosts file once, and keeps an
-  /// answer from DNS for as long as that says.
+  /// Returns options that resolve the host name again for each connection attempt. By default,
+  /// Vert.x reads the hosts file once and caches DNS responses for their time to live.
   public static AddressResolverOptions freshAddresses() {
     return new AddressResolverOptions()
         .setHostsRefreshPeriod(HOSTS_FILE_NANOS)

@@ -1,3 +1,3 @@
-/// The streams of a client over gRPC.
+/// Internal: support for client streams over gRPC.
 @org.jspecify.annotations.NullMarked
 package meridian.client.grpc;
