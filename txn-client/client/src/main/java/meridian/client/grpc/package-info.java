@@ -1,5 +1,3 @@
-/// The streams of a client over gRPC.
-///
-/// **Internal**: not part of the public API.
+/// Internal: support for client streams over gRPC.
 @org.jspecify.annotations.NullMarked
 package meridian.client.grpc;
