@@ -336,7 +336,6 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <doclint>none</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
           </configuration>

@@ -62,16 +62,29 @@
             <include>meridian/txn/Entry.java</include>
           </sourceFileIncludes>
           <sourceFileExcludes>
+            <exclude>meridian/client/ConnectionObservers.java</exclude>
+            <exclude>meridian/client/Known.java</exclude>
+            <exclude>meridian/client/SessionHost.java</exclude>
+            <exclude>meridian/client/Wanted.java</exclude>
             <exclude>meridian/model/BatchedProgram.java</exclude>
-            <exclude>meridian/model/Migrations.java</exclude>
+            <exclude>meridian/model/Complaint.java</exclude>
             <exclude>meridian/model/Digest.java</exclude>
             <exclude>meridian/model/Hlc.java</exclude>
             <exclude>meridian/model/Invariant.java</exclude>
             <exclude>meridian/model/Message.java</exclude>
+            <exclude>meridian/model/Migrations.java</exclude>
             <exclude>meridian/model/Observed.java</exclude>
             <exclude>meridian/model/ShardMap.java</exclude>
+            <exclude>meridian/model/SqlSpace.java</exclude>
+            <exclude>meridian/model/TupleParser.java</exclude>
+            <exclude>meridian/model/TupleText.java</exclude>
             <exclude>meridian/model/TxnPart.java</exclude>
             <exclude>meridian/model/Write.java</exclude>
+            <exclude>meridian/program/Footprint.java</exclude>
+            <exclude>meridian/program/Inputs.java</exclude>
+            <exclude>meridian/program/ProgramBatch.java</exclude>
+            <exclude>meridian/program/ProgramCall.java</exclude>
+            <exclude>meridian/program/ProgramEnd.java</exclude>
           </sourceFileExcludes>
         </configuration>
       </plugin>

@@ -69,7 +69,8 @@ public sealed interface ParticipantMessage extends Message {
   ///   where a member of its electorate reports a tentative vote that nothing has become of (rule
   ///   E5)
   /// @param migrations how many the asker knows of (rule H7)
-  /// @param lastMigration the last of those, from a coordinator (rule N11); earlier releases omit it
+  /// @param lastMigration the last of those, from a coordinator (rule N11); earlier releases omit
+  ///   it
   record QueryOrFence(
       ShardId shard,
       TxnId txn,

@@ -4,10 +4,10 @@ import java.util.Optional;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 
-/// When a leader closes the past by a TsLimit in the log (rule K2): every so often, in step with
-/// all other groups of its node, so that one batch and one frame a peer carry the limits of all; as
-/// soon as it is due where room for floors or a strong read wants it; and at once for a read that
-/// waits for it.
+/// When a leader closes the past by a ClosedTimestamp in the log (rule K2): every so often, in step
+/// with all other groups of its node, so that one batch and one frame a peer carry the limits of
+/// all; as soon as it is due where room for floors or a strong read wants it; and at once for a
+/// read that waits for it.
 ///
 /// A limit trails the clock, so that no write that is on its way is pushed above it. What a replica
 /// has applied of the log is all that it needs to know of closed timestamps: a promise about time

@@ -52,8 +52,8 @@ final class GarbageCollector {
   }
 
   /// Ends the snapshots that may have shown commits which a rebuild has lost (rule N14). It must
-  /// precede any TsLimit of the ballot. The log does not tell whether an earlier leader has done
-  /// so. Nodes recover from a rebuild of the directory by its counters instead (rule N9).
+  /// precede any ClosedTimestamp of the ballot. The log does not tell whether an earlier leader has
+  /// done so. Nodes recover from a rebuild of the directory by its counters instead (rule N9).
   void expireLostSnapshots(Voter leading, Timestamp clock, Effects out) {
     boolean isRebuilt = group.configuration().isRebuilt() && !shard.equals(ShardId.DIRECTORY);
     isExpiryProvisional = isRebuilt && !isRebuildRecorded();

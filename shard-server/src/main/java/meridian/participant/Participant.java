@@ -421,7 +421,7 @@ public final class Participant {
     collector.tick(leading, clock, now, out);
   }
 
-  /// Logs a TsLimit where one is due.
+  /// Logs a ClosedTimestamp where one is due.
   private void limitTime(Voter leading, Timestamp clock, Now now, Effects out) {
     Timestamp logged = leading.tail().closedTimestamp();
     boolean floors = leading.hasManyFloors() || shardState.hasManyFloors();

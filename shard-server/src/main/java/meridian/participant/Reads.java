@@ -56,7 +56,7 @@ final class Reads {
     /// It must show every write up to this timestamp (rule S13); zero without a clock bound.
     final Timestamp begin;
 
-    /// The TsLimit that it needs, once that is known.
+    /// The ClosedTimestamp that it needs, once that is known.
     Timestamp limit = Timestamp.ZERO;
 
     Waiting(
@@ -102,7 +102,7 @@ final class Reads {
   /// The newest probe that a majority has answered.
   private long probeConfirmed;
 
-  /// The largest TsLimit that a strong read of several keys has waited for.
+  /// The largest ClosedTimestamp that a strong read of several keys has waited for.
   private Timestamp limitAwaited = Timestamp.ZERO;
 
   /// The latest begin of a strict read under a clock bound.
@@ -183,7 +183,7 @@ final class Reads {
     return sentAt.equals(Timestamp.ZERO) ? arrival : Timestamp.min(sentAt, arrival);
   }
 
-  /// Whether a strict read has begun after a TsLimit, and so needs a later one.
+  /// Whether a strict read has begun after a ClosedTimestamp, and so needs a later one.
   boolean hasBegunAfter(Timestamp limit) {
     return beginMax.isAfter(limit);
   }
@@ -217,7 +217,7 @@ final class Reads {
     snapshots.changed();
   }
 
-  /// A TsLimit at or above this one is waited for.
+  /// A ClosedTimestamp at or above this one is waited for.
   Timestamp limitAwaited() {
     return Timestamp.max(Timestamp.max(limitAwaited, beginMax), snapshots.wanted());
   }
@@ -289,7 +289,7 @@ final class Reads {
   /// Whether what is applied may be shown: it holds all that was acknowledged before the read came,
   /// and nothing whose predecessor it lacks. Of one key the versions follow on each other, so that
   /// what came after the read need not be waited for; of several, one that is applied may have
-  /// begun after one that is still undecided, and all must lie under a TsLimit.
+  /// begun after one that is still undecided, and all must lie under a ClosedTimestamp.
   private boolean isClear(Waiting read, Voter voter) {
     if (read.limit.isAfter(shardState.closedTimestamp())) {
       return false;
@@ -314,8 +314,8 @@ final class Reads {
   /// Answers a read with what is applied.
   ///
   /// @param strong whether that is the last word on it
-  /// @param atOnce whether it is answered even if it is strong only under a later TsLimit
-  /// @return zero, or the TsLimit that it lacks, and then it has no answer yet
+  /// @param atOnce whether it is answered even if it is strong only under a later ClosedTimestamp
+  /// @return zero, or the ClosedTimestamp that it lacks, and then it has no answer yet
   private Timestamp serve(
       ParticipantMessage.ReadRequest request,
       NodeId from,

@@ -9,8 +9,8 @@ import meridian.model.Limits;
 /// @param outcomeMillis how long an outcome is remembered at least (rule G3); well above the
 ///   longest transaction
 /// @param collectMicros how often the watermark moves on
-/// @param closedLagMillis a TsLimit stays this far behind the clock, so that no write meets it;
-///   less than 0 where it is ahead of the clock (rule S9)
+/// @param closedLagMillis a ClosedTimestamp stays this far behind the clock, so that no write meets
+///   it; less than 0 where it is ahead of the clock (rule S9)
 /// @param closeMicros how often a leader logs one, so that the present can be read elsewhere soon
 /// @param snapshotMillis so far back the state can be read at least: old versions are kept for it
 /// @param aheadMillisMax a proposed timestamp further ahead of the clock is refused
@@ -33,7 +33,8 @@ public record Settings(
   /// the tables, which are sent as one message.
   static final long UNDECIDED_BYTES_MAX = 12L * 1024 * 1024;
 
-  /// With more bytes of floors in the tables, votes wait until a TsLimit drops them (rule M8).
+  /// With more bytes of floors in the tables, votes wait until a ClosedTimestamp drops them (rule
+  /// M8).
   static final long FLOOR_BYTES_MAX = 12L * 1024 * 1024;
 
   /// The link speed that a shard assumes while it waits for large parts (rule R4).

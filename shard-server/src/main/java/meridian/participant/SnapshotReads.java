@@ -23,11 +23,12 @@ import meridian.txn.Reading;
 
 /// Serves reads as of a timestamp, at any replica and without asking another (rule S8).
 ///
-/// The past is closed up to the largest TsLimit that is applied here. Whoever votes after it, in
-/// this ballot or in any later one, finds it in his log and votes above it (rule K2); whoever has
-/// voted before it stands before it in this log (rule P1). So the writes at or below the limit are
-/// those that are applied here and those that are undecided here, and a read waits for the latter.
-/// It does not matter who leads, nor whether that is known: what is applied is never taken back.
+/// The past is closed up to the largest ClosedTimestamp that is applied here. Whoever votes after
+/// it, in this ballot or in any later one, finds it in his log and votes above it (rule K2);
+/// whoever has voted before it stands before it in this log (rule P1). So the writes at or below
+/// the limit are those that are applied here and those that are undecided here, and a read waits
+/// for the latter. It does not matter who leads, nor whether that is known: what is applied is
+/// never taken back.
 final class SnapshotReads {
   /// A read held up for this long is given back to its coordinator.
   private static final long WAIT_MICROS = 5_000_000;

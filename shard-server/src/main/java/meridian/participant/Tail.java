@@ -73,7 +73,8 @@ final class Tail {
   /// As of earlier timestamps the state cannot be told, once the whole log is applied.
   private Timestamp horizon;
 
-  /// The largest watermark and TsLimit in the log, and the largest timestamp of anything in it.
+  /// The largest watermark and ClosedTimestamp in the log, and the largest timestamp of anything in
+  /// it.
   private Timestamp watermark;
 
   private Timestamp closedTimestamp;

@@ -12,9 +12,9 @@ import meridian.storage.Tables;
 
 /// What committed readers have seen: a later write in a range needs a timestamp above the range's
 /// floor, so that the order of timestamps is the order of conflicts (rule K1). A floor may be
-/// dropped only once a chosen TsLimit stands above it.
+/// dropped only once a chosen ClosedTimestamp stands above it.
 public final class Floors {
-  /// With this many floors, or so many bytes of keys in them, it is time for a TsLimit.
+  /// With this many floors, or so many bytes of keys in them, it is time for a ClosedTimestamp.
   static final int MANY = 20_000;
 
   static final long MANY_BYTES = 1024 * 1024;

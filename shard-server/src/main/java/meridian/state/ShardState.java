@@ -50,8 +50,8 @@ public final class ShardState {
 
   private final Floors floors = new Floors();
 
-  /// The largest TsLimit applied; everything that was prepared or committed here is at or below
-  /// ctsMax.
+  /// The largest ClosedTimestamp applied; everything that was prepared or committed here is at or
+  /// below ctsMax.
   private Timestamp closedTimestamp;
 
   private Timestamp ctsMax;

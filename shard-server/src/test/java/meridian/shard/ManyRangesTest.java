@@ -70,7 +70,7 @@ class ManyRangesTest {
     send(1, shards, reads, List.of(new Write.Delete(Key.utf8("a"))));
   }
 
-  /// Lets a validation take one step each time, while no TsLimit becomes due.
+  /// Lets a validation take one step each time, while no ClosedTimestamp becomes due.
   private void tick(int times) {
     for (int i = 0; i < times; i++) {
       bench.micros += 10_000;

@@ -107,7 +107,7 @@ final class Story {
       case Command.OnePhase o -> "OnePhase(" + name(o.part().txn()) + ")";
       case Command.Fence f -> "Fence(" + name(f.txn()) + ")";
       case Command.Decide d -> "Decide(" + name(d.txn()) + ", " + word(d.decision()) + ")";
-      case Command.ClosedTimestamp t -> "TsLimit";
+      case Command.ClosedTimestamp t -> "ClosedTimestamp";
       case Command.Collect c -> "Collect";
       case Command.Remap r ->
           r.map().migrations().plan().isPresent() ? "Remap(planned)" : "Remap(ceded)";

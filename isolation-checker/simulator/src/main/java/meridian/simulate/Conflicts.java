@@ -26,8 +26,8 @@ import meridian.state.ProgramEffects;
 /// Holds each shard's chosen log to the promise that the order of timestamps is the order of
 /// conflicts (rule K1): who votes YES on a write does so above everyone who has read or written the
 /// key and committed before, and who votes YES on a read above everyone who has written there; and
-/// everybody votes above every TsLimit that stands before. Clients of today could hardly tell; a
-/// snapshot at a timestamp would.
+/// everybody votes above every ClosedTimestamp that stands before. Clients of today could hardly
+/// tell; a snapshot at a timestamp would.
 final class Conflicts {
   /// What has committed in one shard, and up to where its past is closed.
   private static final class Shard {

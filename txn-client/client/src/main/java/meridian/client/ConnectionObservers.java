@@ -7,8 +7,6 @@ import meridian.history.Recorder;
 
 /// Internal: lets the test harness record the connections that an application opens itself.
 /// Consulted once per connection, never per transaction.
-///
-/// @hidden
 public final class ConnectionObservers {
   private static final List<Observer> OBSERVERS = new CopyOnWriteArrayList<>();
 

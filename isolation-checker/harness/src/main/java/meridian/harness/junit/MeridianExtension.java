@@ -97,8 +97,9 @@ final class MeridianExtension implements BeforeEachCallback, AfterEachCallback, 
   private static Shared shared(ExtensionContext context) {
     MeridianTest settings = settings(context);
     ExtensionContext owner = settings.sharedCluster() ? context.getRoot() : annotated(context);
-    return Objects.requireNonNull(owner
-        .getStore(OURS.append(settings.sharedCluster()))
-        .getOrComputeIfAbsent(settings.nodes(), Shared::start, Shared.class));
+    return Objects.requireNonNull(
+        owner
+            .getStore(OURS.append(settings.sharedCluster()))
+            .getOrComputeIfAbsent(settings.nodes(), Shared::start, Shared.class));
   }
 }
