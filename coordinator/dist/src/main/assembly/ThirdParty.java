@@ -54,7 +54,7 @@ public final class ThirdParty {
     file.section(
         "Third-party libraries in Meridian",
         """
-        Meridian uses these libraries, each under its own licence. A release's lib folder has them
+        Meridian uses these libraries, each under its own licence. A release's lib directory has them
         unmodified. Copies inside Meridian's jars are relocated to the package meridian.shaded.
         """);
     for (Path jar : thirdPartyJars()) {

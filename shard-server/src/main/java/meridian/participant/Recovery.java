@@ -132,7 +132,7 @@ final class Recovery {
         && !isOutdated(m, leading)
         && !leading.isWaiting(m.txn())
         && m.txn().begin().isAfter(leading.tail().watermark())) {
-      String why = "it had reached nobody but a follower of " + shard;
+      String why = "it was received solely by a follower of " + shard;
       leading.fence(
           m.txn(),
           m.participants(),

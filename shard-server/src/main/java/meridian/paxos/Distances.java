@@ -60,6 +60,6 @@ public record Distances(SortedMap<NodeId, SortedMap<NodeId, Long>> roundTripMicr
 
   /// The round trip to a node to which there must be one.
   static long micros(SortedMap<NodeId, Long> roundTrips, NodeId to) {
-    return Invariant.present(roundTrips.get(to), "nobody knows how far %s is", to);
+    return Invariant.present(roundTrips.get(to), "the distance to %s is unknown", to);
   }
 }

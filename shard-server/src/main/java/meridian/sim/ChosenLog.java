@@ -81,7 +81,7 @@ public final class ChosenLog implements Observer {
     List<NodeId> members(Ballot ballot) {
       return Invariant.present(
           configurations.get(ballot.configuration()),
-          "%s has a log of %s, and nobody has chosen its members",
+          "%s has a log of %s, whose members were never chosen",
           shard,
           ballot);
     }

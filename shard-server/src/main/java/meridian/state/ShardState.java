@@ -280,7 +280,7 @@ public final class ShardState {
       case Write.Delete delete -> Optional.empty();
       case Write.Add add -> Optional.of(Value.number(sum(before, add.delta()).orElse(add.delta())));
       case Write.Computed computed ->
-          throw new IllegalArgumentException("nobody has computed " + computed);
+          throw new IllegalArgumentException("unevaluated write: " + computed);
     };
   }
 

@@ -112,7 +112,7 @@ final class DevChanges {
     var _ = change.apply(keeper.map()); // A mistake changes nothing.
     keeper.use(Feature.MIGRATIONS);
     Optional<Migrations.Plan> plan =
-        keeper.cut("an operator wants it", change).cuts().migrations().plan();
+        keeper.cut("requested by an operator", change).cuts().migrations().plan();
     await(() -> !keeper.map().cuts().isChanging());
     if (plan.isPresent() && keeper.map().cuts().migrations().last().orElseThrow().isWithdrawal()) {
       throw new Refused(Contents.migration(plan.get()) + ": withdrawn");

@@ -20,7 +20,7 @@ public record HealthToken(String hash) {
 
   /// Commands of 0.1.0 compare a response with this exact text.
   public static final String WANTED =
-      "this address wants its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
+      "this address requires its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
 
   private static final String BEARER = "Bearer ";
 

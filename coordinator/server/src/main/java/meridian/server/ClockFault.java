@@ -46,7 +46,7 @@ final class ClockFault {
       long offsetMicros = Math.multiplyExact(Long.parseLong(text), MICROS_PER_MILLI);
       if (offsetMicros != clock.wallOffsetMicros()) {
         clock.setWallOffsetMicros(offsetMicros);
-        LOG.warning("the wall clock is offset by " + text + " ms, as " + file + " wants it");
+        LOG.warning("the wall clock is offset by " + text + " ms, as set in " + file);
       }
     } catch (IOException | NumberFormatException | ArithmeticException unreadable) {
       LOG.warning("expected a number of milliseconds in " + file + ": " + unreadable.getMessage());

@@ -30,7 +30,7 @@ public enum Level {
 
   READ_ATOMIC(
       "read-atomic",
-      "PREREAD, and whoever reads one write of a transaction reads no state from before it for any"
+      "PREREAD, and a reader of one write of a transaction reads no state from before it for any"
           + " other key that it wrote.",
       "Crooks et al. 2017, over all pairs of reads. Biswas and Enea add session order."),
 
@@ -162,7 +162,7 @@ public enum Level {
           case "repeatable-read", "pl-2.99", "rr" ->
               name
                   + " means many things: PostgreSQL's is snapshot, Adya's PL-2.99 is serializable"
-                  + " as long as nobody reads by predicate";
+                  + " as long as no transaction reads by predicate";
           case "prefix", "prefix-consistency", "pc" ->
               name
                   + " is snapshot isolation that lets updates be lost, and is not checked:"

@@ -182,6 +182,6 @@ final class Bank implements Workload {
   @Override
   public Optional<String> complaint() {
     return complaint.or(
-        () -> audits == 0 ? Optional.of("nobody could audit the bank") : Optional.empty());
+        () -> audits == 0 ? Optional.of("no audit of the bank succeeded") : Optional.empty());
   }
 }

@@ -107,7 +107,7 @@ public final class Outcomes implements Observer {
     void votes(ShardId shard, long hash) {
       List<ShardId> division =
           Invariant.present(
-              divisions.get(hash), "%s votes on a part of %s that nobody sent", shard, id);
+              divisions.get(hash), "%s votes on a part of %s that was never sent", shard, id);
       List<ShardId> before = votedWith.put(shard, division);
       Invariant.check(
           before == null || before.equals(division),

@@ -96,7 +96,7 @@ public final class Simulation {
         // Told below.
       }
       throw new IllegalArgumentException(
-          "--electorate wants REPLICAS,MEMBERS: an odd number of replicas from 3 on, and a majority"
+          "--electorate requires REPLICAS,MEMBERS: an odd number of replicas from 3 on, and a majority"
               + " of them or 0 as members, such as 3,2 or 5,3: "
               + text);
     }
@@ -423,7 +423,7 @@ public final class Simulation {
         !plan.mixesLevels() || oracles.promises().snapshots() > 0, "idle: no snapshot was read");
     require(
         !plan.clocks().isKnown() || isSql() || oracles.promises().presents() > 0,
-        "idle: nobody read the present by the clock");
+        "idle: no clock-based read was served");
     requireFault("crash");
     requireFault("partition");
     requireFault("clock");

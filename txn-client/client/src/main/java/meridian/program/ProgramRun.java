@@ -134,7 +134,7 @@ final class ProgramRun {
     }
     Optional<Value> found = held.get(key);
     if (found == null) {
-      throw new IllegalStateException("nobody said what " + key + " holds");
+      throw new IllegalStateException("no input value for " + key);
     }
     return found;
   }

@@ -200,7 +200,7 @@ final class Lexer {
       case 'x' -> hexByte();
       default ->
           throw ShellError.usage(
-              "unknown escape \\" + c + "; want \\n, \\t, \\r, \\\\, \\\", \\' or \\xHH");
+              "unknown escape \\" + c + "; expected \\n, \\t, \\r, \\\\, \\\", \\' or \\xHH");
     };
   }
 
@@ -213,6 +213,6 @@ final class Lexer {
         return high * HEX + low;
       }
     }
-    throw ShellError.usage("\\x wants two hexadecimal digits");
+    throw ShellError.usage("\\x expects two hexadecimal digits");
   }
 }
