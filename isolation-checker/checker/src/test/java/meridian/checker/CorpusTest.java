@@ -91,15 +91,10 @@ class CorpusTest {
     for (int column : List.of(STATED, BRUTE_FORCE, ELLE, POLYSI)) {
       for (var claim : claims(row[column], column)) {
         var parts = claim.split("=", -1);
-        if (parts.length == 2 && NAMES.containsKey(parts[0])) {
+        if (parts.length == 2 && NAMES.containsKey(parts[0]) && parts[1].matches("ok|fail")) {
           boolean sessions = row[column].contains("session order included");
           var level = level(parts[0], column == POLYSI || sessions);
-          boolean differs =
-              switch (parts[1]) {
-                case "ok" -> !report.holds(level);
-                case "fail" -> !report.violates(level);
-                default -> false;
-              };
+          boolean differs = parts[1].equals("ok") ? !report.holds(level) : !report.violates(level);
           compared++;
           if (differs) {
             differences.add(row[0] + " " + WHO.get(column) + " " + claim);

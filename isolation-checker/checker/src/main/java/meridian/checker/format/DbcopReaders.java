@@ -2,6 +2,7 @@ package meridian.checker.format;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import meridian.checker.BadHistory;
 import meridian.checker.History;
 import meridian.checker.HistoryBuilder;
@@ -88,15 +89,23 @@ final class DbcopReaders {
   }
 
   static History json(byte[] bytes) {
-    return new JsonReader(new Cursor(bytes)).read();
+    return new JsonReader(new Cursor(bytes), /* strict= */ false).read();
+  }
+
+  /// Like `json`, but requires complete events with integer values. In YAML, a truncated file or a
+  /// mistyped number is still well-formed.
+  static History strictJson(byte[] bytes) {
+    return new JsonReader(new Cursor(bytes), /* strict= */ true).read();
   }
 
   private static final class JsonReader {
     private final Cursor cursor;
     private final HistoryBuilder builder = new HistoryBuilder().startingAtUnlessWritten(0);
     private final Elements elements;
+    private final boolean strict;
 
-    JsonReader(Cursor cursor) {
+    JsonReader(Cursor cursor, boolean strict) {
+      this.strict = strict;
       this.cursor = cursor;
       this.elements = new Elements(cursor, builder);
     }
@@ -135,15 +144,18 @@ final class DbcopReaders {
       cursor.skipBlanks();
       builder.begin(builder.sessionNumber(session), History.NEVER_BEFORE);
       var committed = new boolean[] {true};
+      var members = new ArrayList<String>();
       cursor.expect('{');
       forEachMember(
           member -> {
+            members.add(member);
             switch (member) {
               case "events" -> forEachElement(this::event);
               case "success", "committed" -> committed[0] = truth();
               default -> leaveOut(member, "success", "committed");
             }
           });
+      require(members.contains("events"), "the transaction has no \"events\"");
       builder.end(committed[0] ? Outcome.COMMITTED : Outcome.ABORTED, History.NEVER_AFTER);
     }
 
@@ -152,7 +164,7 @@ final class DbcopReaders {
       if (cursor.take('[')) {
         var kind = cursor.string();
         int key = elements.key();
-        add(kind.equals("w"), key, elements.value());
+        add(kind.equals("w"), key, value());
         cursor.skipBlanks();
         cursor.expect(']');
         return;
@@ -163,6 +175,8 @@ final class DbcopReaders {
       if (fields.key < 0) {
         throw cursor.bad("an event with a variable");
       }
+      require(fields.hasKind, "the event has no \"write\"");
+      require(fields.hasValue, "the event has no \"value\" or \"version\"");
       if (fields.success) {
         add(fields.write, fields.key, fields.value);
       }
@@ -172,15 +186,36 @@ final class DbcopReaders {
       switch (member) {
         case "Write", "Read" -> {
           fields.write = member.equals("Write");
+          fields.hasKind = true;
           cursor.skipBlanks();
           cursor.expect('{');
           forEachMember(inner -> field(inner, fields));
         }
-        case "write" -> fields.write = truth();
+        case "write" -> {
+          fields.write = truth();
+          fields.hasKind = true;
+        }
         case "success" -> fields.success = truth();
         case "variable" -> fields.key = elements.key();
-        case "value", "version" -> fields.value = elements.value();
+        case "value", "version" -> {
+          fields.value = value();
+          fields.hasValue = true;
+        }
         default -> leaveOut(member, "success", "value", "version");
+      }
+    }
+
+    private long value() {
+      cursor.skipBlanks();
+      require(
+          cursor.atInteger() || cursor.startsWith("null"),
+          "expected a decimal integer or null as the value");
+      return elements.value();
+    }
+
+    private void require(boolean condition, String message) {
+      if (strict && !condition) {
+        throw cursor.error(message);
       }
     }
 
@@ -195,6 +230,8 @@ final class DbcopReaders {
     }
 
     private static final class Fields {
+      private boolean hasKind;
+      private boolean hasValue;
       private boolean write;
       private boolean success = true;
       private int key = -1;

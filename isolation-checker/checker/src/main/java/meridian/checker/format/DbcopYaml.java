@@ -3,6 +3,7 @@ package meridian.checker.format;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import meridian.checker.BadHistory;
 import meridian.checker.History;
@@ -21,7 +22,8 @@ import org.yaml.snakeyaml.events.SequenceStartEvent;
 final class DbcopYaml {
   private static final Pattern EVENTS =
       Pattern.compile("(?m)^[-\\[{ ]*+(\\w++: *+\\w++, *+)?events *:");
-  private static final Pattern LITERAL = Pattern.compile("true|false|null|-?[0-9]+");
+  private static final Pattern LITERAL = Pattern.compile("(?i)true|false|null");
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
   private static final int HEAD_BYTES = 4000;
 
   private final Iterator<Event> events;
@@ -45,7 +47,7 @@ final class DbcopYaml {
       while (yaml.events.hasNext()) {
         yaml.translate(yaml.events.next());
       }
-      return DbcopReaders.json(yaml.json.toString().getBytes(StandardCharsets.UTF_8));
+      return DbcopReaders.strictJson(yaml.json.toString().getBytes(StandardCharsets.UTF_8));
     } catch (MarkedYAMLException e) {
       throw new BadHistory(
           "line " + (e.getProblemMark().getLine() + 1) + ": invalid YAML: " + e.getProblem());
@@ -81,7 +83,10 @@ final class DbcopYaml {
     if (scalar.isPlain() && (value.isEmpty() || value.equals("~"))) {
       return "null";
     }
-    return scalar.isPlain() && LITERAL.matcher(value).matches() ? value : Json.text(value);
+    if (scalar.isPlain() && LITERAL.matcher(value).matches()) {
+      return value.toLowerCase(Locale.ROOT);
+    }
+    return INTEGER.matcher(value).matches() ? value : Json.text(value);
   }
 
   private void collection(char open, char withinPair, char close) {

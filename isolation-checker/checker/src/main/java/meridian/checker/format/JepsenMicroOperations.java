@@ -11,9 +11,15 @@ import meridian.checker.Outcome;
 final class JepsenMicroOperations {
   private static final String[] KINDS = {"r", "append", "w"};
 
+  /// In place of a key that the client chooses after the invocation.
+  private static final int ANY_KEY = -1;
+
   private final Cursor cursor;
   private final HistoryBuilder builder;
   private final Elements elements;
+
+  /// Whether a write may have nil as its key, or no value, for its completion to fill in.
+  private final boolean placeholders;
 
   private final List<Write> writes = new ArrayList<>();
 
@@ -22,12 +28,13 @@ final class JepsenMicroOperations {
     /// An invocation may have nil for a value that the client chooses later.
     boolean isCompletedBy(Write other) {
       return kind == other.kind
-          && key == other.key
+          && (key == other.key || key == ANY_KEY)
           && (value == other.value || value == History.ABSENT);
     }
   }
 
-  private JepsenMicroOperations(Cursor cursor, HistoryBuilder builder) {
+  private JepsenMicroOperations(Cursor cursor, HistoryBuilder builder, boolean placeholders) {
+    this.placeholders = placeholders;
     this.cursor = cursor;
     this.builder = builder;
     this.elements = new Elements(cursor, builder);
@@ -42,8 +49,8 @@ final class JepsenMicroOperations {
       Outcome outcome,
       HistoryBuilder builder) {
     boolean successful = outcome == Outcome.COMMITTED && completion.isPresent();
-    var completed = parse(completion, successful, builder);
-    var invoked = parse(invocation, false, builder);
+    var completed = parse(completion, successful, false, builder);
+    var invoked = parse(invocation, false, completion.isPresent(), builder);
     var extra = new ArrayList<>(completed.reversed());
     var merged = new ArrayList<Write>();
     boolean dropped = false;
@@ -57,8 +64,10 @@ final class JepsenMicroOperations {
                 + completion.orElseThrow().line()
                 + " omits or changes this write of its invocation");
       }
-      dropped |= match.isEmpty();
-      merged.add(match.orElse(write));
+      if (match.isPresent() || write.key() != ANY_KEY) {
+        dropped |= match.isEmpty();
+        merged.add(match.orElse(write));
+      }
     }
     if (!successful) {
       merged.addAll(extra.reversed());
@@ -82,9 +91,9 @@ final class JepsenMicroOperations {
   ///
   /// @param adds whether to add all its operations to the history too
   private static List<Write> parse(
-      Optional<JepsenValue> value, boolean adds, HistoryBuilder builder) {
+      Optional<JepsenValue> value, boolean adds, boolean placeholders, HistoryBuilder builder) {
     return value
-        .map(each -> new JepsenMicroOperations(each.cursor(), builder).list(adds))
+        .map(each -> new JepsenMicroOperations(each.cursor(), builder, placeholders).list(adds))
         .orElse(List.of());
   }
 
@@ -118,17 +127,31 @@ final class JepsenMicroOperations {
     if (quoted) {
       cursor.expect('"');
     }
-    int key = elements.key();
+    int key = placeholders && takeNil() ? ANY_KEY : elements.key();
     cursor.skipBlanks();
     switch (kind) {
-      case "append" -> write(new Write(History.Kind.APPEND, key, elements.value(), start), adds);
-      case "w" -> write(new Write(History.Kind.WRITE, key, elements.value(), start), adds);
+      case "append" -> write(new Write(History.Kind.APPEND, key, written(), start), adds);
+      case "w" -> write(new Write(History.Kind.WRITE, key, written(), start), adds);
       case "r" -> seen(key, adds);
       default -> {
         cursor.at = start;
         throw cursor.bad("append, r or w");
       }
     }
+  }
+
+  private boolean takeNil() {
+    cursor.skipBlanks();
+    int start = cursor.at;
+    var word = cursor.peek() == 'n' ? cursor.word() : "";
+    boolean nil = word.equals("nil") || word.equals("null");
+    cursor.at = nil ? cursor.at : start;
+    return nil;
+  }
+
+  private long written() {
+    boolean missing = cursor.peek() == ']' || cursor.peek() == ')';
+    return placeholders && missing ? History.ABSENT : elements.value();
   }
 
   private void write(Write write, boolean adds) {

@@ -53,7 +53,8 @@ final class JepsenReader {
 
   private boolean hasMicroOperations;
 
-  private record Invocation(long place, JepsenValue value) {}
+  /// @param overlaps whether its process already had an operation under way
+  private record Invocation(long place, JepsenValue value, boolean overlaps) {}
 
   /// It has an invocation, a completion or both.
   private record Transaction(
@@ -163,10 +164,10 @@ final class JepsenReader {
       time = operation.time();
       switch (operation.type()) {
         case NEMESIS -> {}
-        case INVOKE ->
-            pending
-                .computeIfAbsent(operation.process(), _ -> new ArrayDeque<>(1))
-                .add(new Invocation(place, operation.value()));
+        case INVOKE -> {
+          var begun = pending.computeIfAbsent(operation.process(), _ -> new ArrayDeque<>(1));
+          begun.add(new Invocation(place, operation.value(), !begun.isEmpty()));
+        }
         case OK -> paired.add(completed(operation, Outcome.COMMITTED));
         case FAIL -> paired.add(completed(operation, Outcome.ABORTED));
         case INFO -> paired.add(completed(operation, Outcome.UNKNOWN));
@@ -189,8 +190,23 @@ final class JepsenReader {
 
   private Transaction completed(JepsenScanner.Operation operation, Outcome outcome) {
     var process = operation.process();
-    var begun = Optional.ofNullable(pending.get(process)).map(Queue::poll);
-    return transaction(process, begun, Optional.of(operation.value()), outcome);
+    var result = operation.value();
+    var queue = pending.getOrDefault(process, new ArrayDeque<>(0));
+    var begun = Optional.ofNullable(queue.poll());
+    if (begun.isPresent() && (begun.get().overlaps() || !queue.isEmpty())) {
+      // The completion may belong to another invocation, so the two cannot be compared.
+      if (result.hasMicroOperations()) {
+        begun = Optional.of(new Invocation(begun.get().place(), result, true));
+      } else if (begun.get().value().form() != JepsenValue.Form.MICRO_OPERATIONS
+          && !hasMicroOperations) {
+        throw result
+            .cursor()
+            .error(
+                "the process has several register operations under way, the first since line "
+                    + begun.get().value().line());
+      }
+    }
+    return transaction(process, begun, Optional.of(result), outcome);
   }
 
   private Transaction transaction(
@@ -229,7 +245,9 @@ final class JepsenReader {
     for (int i = begun.size(); i > 0 && !blocks.isWhole(); i--) {
       var invocation = begun.remove();
       if (invocation.value().text() == block) {
-        invocation = new Invocation(invocation.place(), invocation.value().detached());
+        invocation =
+            new Invocation(
+                invocation.place(), invocation.value().detached(), invocation.overlaps());
       }
       begun.add(invocation);
     }

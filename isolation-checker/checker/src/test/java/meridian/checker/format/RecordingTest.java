@@ -69,6 +69,23 @@ class RecordingTest {
   }
 
   @Test
+  void aCompletionFillsInPlaceholders() throws IOException {
+    reads("Jepsen", "C0 write(4, 9)", call("txn", "[[:w nil nil]]", "ok", "[[:w 4 9]]"));
+    reads("Jepsen", "C0 write(4, 9)", call("txn", "[[:w 4]]", "ok", "[[:w 4 9]]"));
+    refuses(call("txn", "[[:w nil nil]]", "ok", "[]"), "omits");
+  }
+
+  @Test
+  void doesNotConfuseOverlappingOperationsOfAProcess() throws IOException {
+    var inner = call("txn", "[[:w 2 2]]", "fail", "[[:w 2 2]]");
+    var outer = call("txn", "[[:w 1 1]]", "ok", "[[:w 1 1]]");
+    reads("Jepsen", "A0 write(2, 2) | C0 write(1, 1)", outer.replaceFirst("\n", inner));
+    refuses(
+        "{:type :invoke :process 0 :f :write :value 1}" + call("write", "2", "fail", "2"),
+        "several register operations");
+  }
+
+  @Test
   void readsPlainRegisters() throws IOException {
     reads(
         "Jepsen register",
@@ -102,6 +119,14 @@ class RecordingTest {
     reads("dbcop YAML", "A0 write(0, 1) | C1 read(0) = 1", yaml);
     refuses(yaml.replace("false", "maybe"), "line 6: expected true or false");
     refuses(yaml.replace("}", ""), "invalid YAML");
+    reads(
+        "dbcop YAML",
+        "A0 write(0, 1) | C1 read(0) = 1",
+        yaml.replace("true", "True").replace("value: 1", "value: '1'"));
+    refuses(yaml.substring(0, yaml.indexOf("value")), "line 4: the event has no \"value\"");
+    refuses(yaml.replace("write", "wirte"), "no \"write\"");
+    refuses(yaml.replaceFirst("events", "event"), "no \"events\"");
+    refuses(yaml.replace("value: 1", "value: 0x1"), "line 5: expected a decimal integer");
   }
 
   @Test
