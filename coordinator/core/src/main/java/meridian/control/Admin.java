@@ -218,7 +218,8 @@ public final class Admin {
           "the directory does not list " + id + ": run this command with --at set to a server");
     }
     if (host.isUp(id)) {
-      throw new Refused(id + " is running, and the directory does not list it: stop it first");
+      throw Refused.temporary(
+          id + " is running, and the directory does not list it: stop it first");
     }
     host.retireInRoster(id);
   }
@@ -226,7 +227,10 @@ public final class Admin {
   private void checkEmpty(NodeId id, ClusterMap map, Reports reports) throws Refused {
     Optional<String> complaint = new Planner(map, host::isUp, reports).complaintAboutRetiring(id);
     if (complaint.isPresent()) {
-      throw new Refused(complaint.get());
+      boolean needsDrain =
+          map.replicasOf(id) > 0
+              && map.node(id).filter(node -> node.state() == State.IN).isPresent();
+      throw needsDrain ? new Refused(complaint.get()) : Refused.temporary(complaint.get());
     }
   }
 

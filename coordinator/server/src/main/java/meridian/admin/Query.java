@@ -65,10 +65,18 @@ final class Query {
     return fields;
   }
 
+  private static boolean bool(String name, String text) {
+    if (!text.matches("(?i)true|false")) {
+      throw new IllegalArgumentException(
+          "'%s' must be true or false, not '%s'".formatted(name, text));
+    }
+    return Boolean.parseBoolean(text);
+  }
+
   private static Object scalar(Type type, String name, String text) {
     try {
       return switch (RecordJson.kind(type)) {
-        case BOOLEAN -> Boolean.valueOf(text);
+        case BOOLEAN -> bool(name, text);
         case INT -> Integer.valueOf(text);
         case LONG -> Long.parseUnsignedLong(text);
         case STRING, OPTIONAL, LIST, MAP, OBJECT, RECORD -> text;

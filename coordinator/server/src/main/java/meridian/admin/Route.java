@@ -72,7 +72,15 @@ public record Route<Q extends Request, A>(
             template.get(i).substring(1), URLDecoder.decode(actual.get(i), StandardCharsets.UTF_8));
       }
     }
-    return RecordJson.read(request, fields);
+    Q parsed = RecordJson.read(request, fields);
+    // Other unknown parameters are ignored, because a later release may send them.
+    if (isChange(parsed) && query.names().stream().anyMatch(name -> name.matches("(?i)dry.*"))) {
+      throw new IllegalArgumentException(
+          parameters().contains("dry")
+              ? "the parameter for a dry run is 'dry'"
+              : path + " has no dry run");
+    }
+    return parsed;
   }
 
   /// The fields of a body; none if the route ignores its body.

@@ -6,11 +6,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.ext.web.Router;
 import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
 import meridian.admin.Access;
 import meridian.admin.AdminException;
 import meridian.admin.Format;
@@ -22,18 +23,19 @@ import meridian.login.Caller;
 import meridian.model.ErrorReason;
 
 /// Routes a request, authenticates it, reads its body, and sends the answer of the [Dispatcher].
+///
+/// Only the raw path selects the route. Normalizing it would bypass a proxy's path rules, and some
+/// load balancers probe without a valid `Host` header.
 final class ApiRouter {
+  private record Entry(Pattern path, Handlers.Bound<?, ?> bound) {}
+
   private static final int BODY_BYTES_MAX = 256 * 1024;
 
   private final Gate gate;
   private final Dispatcher dispatcher;
+  private final List<Entry> table;
 
-  private ApiRouter(Gate gate, Dispatcher dispatcher) {
-    this.gate = gate;
-    this.dispatcher = dispatcher;
-  }
-
-  static Router create(Vertx vertx, HostedNode node, Gate.Port port) {
+  ApiRouter(Vertx vertx, HostedNode node, Gate.Port port) {
     Handlers handlers = new Handlers(vertx);
     HealthRoutes.register(handlers, vertx, node);
     MetricsRoutes.register(handlers, node);
@@ -43,25 +45,31 @@ final class ApiRouter {
     new ShardRoutes(node).register(handlers);
     new UserRoutes(node.directory()).register(handlers);
 
-    ApiRouter api = new ApiRouter(new Gate(node, port), new Dispatcher(node.directory().audit()));
-    Router router = Router.router(vertx);
-    for (Route<?, ?> route : port.routes()) {
-      Handlers.Bound<?, ?> bound = handlers.of(route);
-      // Normalization would change names such as "..", and bypass a proxy's path rules.
-      router
-          .routeWithRegex(route.pathRegex())
-          .useNormalizedPath(false)
-          .handler(context -> api.serve(bound, context.request()));
+    this.gate = new Gate(node, port);
+    this.dispatcher = new Dispatcher(node.directory().audit());
+    this.table =
+        port.routes().stream()
+            .map(route -> new Entry(Pattern.compile(route.pathRegex()), handlers.of(route)))
+            .toList();
+  }
+
+  /// Answers any request.
+  void handle(HttpServerRequest http) {
+    if (!tryHandle(http)) {
+      notFound(http);
     }
-    router.route().handler(context -> api.notFound(context.request()));
-    // Without these, the router logs every malformed request as an error.
-    router.errorHandler(
-        HttpURLConnection.HTTP_NOT_FOUND, context -> api.notFound(context.request()));
-    router.errorHandler(
-        HttpURLConnection.HTTP_BAD_REQUEST,
-        context ->
-            fail(context.request(), new IllegalArgumentException("malformed URI or Host header")));
-    return router;
+  }
+
+  /// Answers a request if its path has a route, and returns whether it has one.
+  boolean tryHandle(HttpServerRequest http) {
+    String path = String.valueOf(http.path());
+    for (Entry entry : table) {
+      if (entry.path().matcher(path).matches()) {
+        serve(entry.bound(), http);
+        return true;
+      }
+    }
+    return false;
   }
 
   private <Q extends Request, A> void serve(Handlers.Bound<Q, A> bound, HttpServerRequest http) {

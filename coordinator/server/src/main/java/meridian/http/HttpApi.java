@@ -4,20 +4,16 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import meridian.admin.Route;
 import meridian.config.TlsConfig;
 import meridian.host.HostedNode;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.PortGuard;
 import meridian.runtime.grpc.TlsPort;
 
-/// Serves the [Routes] on a node's health address and client port.
+/// Serves the [meridian.admin.Routes] on a node's health address and client port.
 public final class HttpApi {
   private final HttpServer server;
 
@@ -29,7 +25,7 @@ public final class HttpApi {
   ///
   /// @throws IOException if the address is unavailable
   public static HttpApi start(Vertx vertx, HostPort address, HostedNode node) throws IOException {
-    Router router = ApiRouter.create(vertx, node, Gate.Port.HEALTH);
+    ApiRouter router = new ApiRouter(vertx, node, Gate.Port.HEALTH);
     TlsConfig config = node.config().tls();
     String name = "the health address of " + node.server().self();
     Optional<TlsPort> tls =
@@ -40,7 +36,7 @@ public final class HttpApi {
     HttpServerOptions plain = new HttpServerOptions();
     HttpServer server =
         new PortGuard(PortGuard.Bounds.OF_HEALTH, name, () -> {})
-            .server(vertx, tls.map(port -> port.secured(plain)).orElse(plain), router);
+            .server(vertx, tls.map(port -> port.secured(plain)).orElse(plain), router::handle);
     try {
       server
           .listen(address.port(), address.host())
@@ -56,23 +52,9 @@ public final class HttpApi {
 
   /// Serves the admin routes on the client port, except to web pages. gRPC gets all other requests.
   public static void serveOnClientPort(Vertx vertx, HostedNode node) {
-    Router router = ApiRouter.create(vertx, node, Gate.Port.CLIENT);
-    Pattern paths =
-        Pattern.compile(
-            Gate.Port.CLIENT.routes().stream()
-                .map(Route::pathRegex)
-                .collect(Collectors.joining("|")));
+    ApiRouter router = new ApiRouter(vertx, node, Gate.Port.CLIENT);
     node.server()
-        .operators(
-            request -> {
-              boolean isAdmin =
-                  !request.headers().contains("origin")
-                      && paths.matcher(String.valueOf(request.path())).matches();
-              if (isAdmin) {
-                router.handle(request);
-              }
-              return isAdmin;
-            });
+        .operators(request -> !request.headers().contains("origin") && router.tryHandle(request));
   }
 
   public int port() {

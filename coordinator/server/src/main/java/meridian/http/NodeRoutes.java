@@ -21,10 +21,13 @@ final class NodeRoutes {
                 .map(hot -> new HotKey(hot.times(), hot.key().toString()))
                 .toList());
     handlers.async(
-        Routes.PIN_LEADER, (_, request) -> answer(pin(node, request), Handlers.ACCEPTED));
+        Routes.PIN_LEADER,
+        (_, request) -> answer(pin(node, request).map(Refused::new), Handlers.ACCEPTED));
     handlers.async(
         Routes.FINISH_UPGRADE,
-        (_, _) -> node.finishUpgrade().compose(error -> answer(error, "finished")));
+        (_, _) ->
+            node.finishUpgrade()
+                .compose(error -> answer(error.map(Refused::temporary), "finished")));
   }
 
   private static Optional<String> pin(HostedNode node, ClusterRequest.PinLeader request) {
@@ -33,9 +36,7 @@ final class NodeRoutes {
         Optional.of(request.pin()).filter(name -> !name.equals("none")).map(MapFile::node));
   }
 
-  private static Future<String> answer(Optional<String> error, String success) {
-    return error.isPresent()
-        ? Future.failedFuture(new Refused(error.get()))
-        : Future.succeededFuture(success);
+  private static Future<String> answer(Optional<Refused> error, String success) {
+    return error.isPresent() ? Future.failedFuture(error.get()) : Future.succeededFuture(success);
   }
 }

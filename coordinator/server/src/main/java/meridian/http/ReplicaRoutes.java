@@ -79,9 +79,12 @@ final class ReplicaRoutes {
   }
 
   private String state(ClusterRequest.NodeState request) throws Refused {
-    return keeper
-        .admin()
-        .set(MapFile.node(request.node()), ClusterMap.State.valueOf(request.state()));
+    ClusterMap.State state =
+        Stream.of(ClusterMap.State.values())
+            .filter(known -> known.name().equals(request.state()))
+            .findFirst()
+            .orElseThrow(() -> new Refused("'state' must be IN, DRAINING or RETIRED"));
+    return keeper.admin().set(MapFile.node(request.node()), state);
   }
 
   private RebuildPlan rebuild(ClusterRequest.Rebuild request) throws Refused {

@@ -201,7 +201,7 @@ final class UserRoutes {
       String message = String.valueOf(notEnabled.getMessage());
       throw hasRun.get()
           ? AdminException.unconfirmed(true, message)
-          : new AdminException(ErrorReason.INVALID_ARGUMENT, message, notEnabled);
+          : new AdminException(ErrorReason.UNAVAILABLE, message, notEnabled);
     }
   }
 

@@ -30,6 +30,7 @@ public final class Audit implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("meridian.audit");
   private static final int WAITING_MAX = 10_000;
   private static final long LOOK_MILLIS = 100;
+  private static final long CLOSE_MILLIS = 5_000;
 
   private final Optional<Path> file;
   private final long bytesMax;
@@ -124,7 +125,7 @@ public final class Audit implements AutoCloseable {
     isClosed = true;
     try {
       if (file.isPresent()) {
-        writer.join(TimeUnit.SECONDS.toMillis(1));
+        writer.join(CLOSE_MILLIS);
       }
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();

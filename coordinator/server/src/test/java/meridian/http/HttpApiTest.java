@@ -2,16 +2,20 @@ package meridian.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,6 +141,42 @@ class HttpApiTest {
         }
       }
     }
+  }
+
+  @Test
+  void aProbeNeedsNoValidHostHeader() throws Exception {
+    int port = start("");
+    for (String host : List.of("", "Host: ::1:8101\r\n", "Host: a%41\r\n")) {
+      try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port)) {
+        socket.setSoTimeout(20_000);
+        String probe = "GET /healthz HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n";
+        socket.getOutputStream().write(probe.getBytes(StandardCharsets.UTF_8));
+        String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertTrue(answer.contains("\"fit\""), answer);
+      }
+    }
+  }
+
+  @Test
+  void anAmbiguousChangeIsRefused() throws Exception {
+    int port = start("");
+    for (String uri :
+        List.of(
+            "/map/automation?balances=on",
+            "/upgrade/finish?dry",
+            "/map/split?shard=s1&at=6d&dry-run")) {
+      assertEquals(400, send(request(port, "POST", uri, "")).statusCode(), uri);
+    }
+  }
+
+  @Test
+  void retiringIsRefusedTemporarilyDuringADrain() throws Exception {
+    int port = start("");
+    var retire = request(port, "POST", "/map/state?node=n1&state=RETIRED", "");
+    assertEquals(400, send(retire).statusCode());
+    send(request(port, "POST", "/map/state?node=n1&state=DRAINING", ""));
+    assertEquals(
+        Optional.of("UNAVAILABLE"), send(retire).headers().firstValue(AdminException.HEADER));
   }
 
   @Test
