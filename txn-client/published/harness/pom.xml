@@ -96,7 +96,8 @@
         <configuration>
           <sourceFileIncludes>
             <include>meridian/harness/junit/*.java</include>
-            <include>meridian/harness/cluster/*.java</include>
+            <include>meridian/harness/cluster/LocalCluster.java</include>
+            <include>meridian/harness/cluster/package-info.java</include>
           </sourceFileIncludes>
         </configuration>
       </plugin>
