@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,7 +16,9 @@ import meridian.checker.format.Recording;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.history.Event;
 import meridian.history.Recorder;
+import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
 import org.opentest4j.AssertionFailedError;
@@ -82,20 +85,20 @@ final class Recorded {
     connections.forEach(Database::close);
     shared.application().stopRecording();
     TestHistory.Checkable checkable = events.checkable(emptiedMicros, emptied);
-    try (Recorder file = Recorder.to(history)) {
-      checkable.events().forEach(file::record);
-    }
+    write(checkable.events(), history);
     requireThatNodesWentOn();
     var excluded = checkable.excludedKeys();
     if (!excluded.isEmpty()) {
       notChecked.accept(
           "unrecorded writers exist (another process, or a transaction that overlapped the start"
               + " or end of the test); %d key(s) were left out of the check, including %s"
-                  .formatted(excluded.size(), excluded.stream().limit(KEYS_SHOWN).toList()));
+                  .formatted(
+                      excluded.size(),
+                      excluded.stream().limit(KEYS_SHOWN).map(Key::utf8).toList()));
     }
     if (checkable.events().stream()
         .anyMatch(event -> event.invokeMicros() >= startMicros && !event.ops().isEmpty())) {
-      judge(expected, checkable.hasWeakRequests());
+      judge(expected, checkable);
     } else if (excluded.isEmpty()) {
       notChecked.accept("no read or write was recorded");
     }
@@ -113,7 +116,8 @@ final class Recorded {
     }
   }
 
-  private void judge(meridian.checker.Options how, boolean hasWeakRequests) throws IOException {
+  private void judge(meridian.checker.Options how, TestHistory.Checkable checkable)
+      throws IOException {
     Report report = Checker.check(Recording.read(history).history(), how);
     Optional<Level> expected = how.levels().stream().findFirst();
     String wanted = expected.map(Level::label).orElse("what each transaction asked for");
@@ -122,13 +126,14 @@ final class Recorded {
             .map(report::verdict)
             .or(report::asked)
             .orElse(new Verdict.Unknown("no transaction committed"));
+    if (verdict instanceof Verdict.Violated
+        && expected.isPresent()
+        && !checkable.weakRequests().isEmpty()
+        && holdsAsRequested(report)) {
+      verdict = exemptingWeakRequests(checkable, expected.get(), how.budget());
+    }
     switch (verdict) {
       case Verdict.Holds holds -> {}
-      case Verdict.Violated _ when hasWeakRequests && holdsAsRequested(report) ->
-          notChecked.accept(
-              "the application's connections requested weaker levels, so "
-                  + wanted
-                  + " was not enforced; every transaction got the level that it requested");
       case Verdict.Violated violated ->
           throw new AssertionFailedError(
               "the history of this test is not %s: %s%n%s%s%n(%s)"
@@ -142,6 +147,29 @@ final class Recorded {
           throw new TestAbortedException(
               "whether the history of this test is %s is unknown: %s (%s)"
                   .formatted(wanted, unknown.reason(), whereItIs()));
+    }
+  }
+
+  /// Checks the application's weak requests at their own levels, and all else at `expected`. A
+  /// connection pool's health check is such a request, and must not excuse other transactions.
+  private Verdict exemptingWeakRequests(
+      TestHistory.Checkable checkable, Level expected, long budget) throws IOException {
+    Path file = folder.resolve("required-levels.jsonl");
+    write(checkable.requesting(expected), file);
+    var how = new meridian.checker.Options(EnumSet.noneOf(Level.class), true, budget);
+    Verdict verdict = Checker.check(Recording.read(file).history(), how).asked().orElseThrow();
+    if (verdict instanceof Verdict.Holds) {
+      notChecked.accept(
+          "the application's connections requested weaker levels, so "
+              + expected.label()
+              + " was not enforced for those transactions; each got the level that it requested");
+    }
+    return verdict;
+  }
+
+  private static void write(List<Event> events, Path file) {
+    try (Recorder recorder = Recorder.to(file)) {
+      events.forEach(recorder::record);
     }
   }
 

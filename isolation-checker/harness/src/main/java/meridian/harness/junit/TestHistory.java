@@ -24,9 +24,20 @@ final class TestHistory {
   /// The part of a history that can be checked.
   ///
   /// @param excludedKeys keys with unrecorded writers; `events` has no operation on them
-  /// @param hasWeakRequests whether an application's connection requested less than strict
+  /// @param weakRequests the events in which an application's connection requested less than strict
   ///   serializability
-  record Checkable(List<Event> events, SortedSet<String> excludedKeys, boolean hasWeakRequests) {}
+  record Checkable(List<Event> events, SortedSet<String> excludedKeys, Set<Event> weakRequests) {
+    /// The events as if all but the weak requests had requested `level`.
+    List<Event> requesting(Level level) {
+      return events.stream()
+          .map(
+              event ->
+                  weakRequests.contains(event)
+                      ? event
+                      : copy(event, event.session(), level.label(), event.ops()))
+          .toList();
+    }
+  }
 
   private record Attempt(Event event, boolean isFromApplication) {
     boolean isWeakRequest() {
@@ -65,15 +76,20 @@ final class TestHistory {
     }
     excluded.addAll(keysWithUnrecordedWriters(during, emptied));
     List<Event> events = new ArrayList<>();
+    Set<Event> weakRequests = new HashSet<>();
     for (Attempt attempt : during) {
       List<Op> ops =
           attempt.event().ops().stream()
               .filter(op -> !excluded.contains(op.key()))
               .filter(op -> !(attempt.isWeakRequest() && readsEarlierTest(op, emptied)))
               .toList();
-      events.add(copy(attempt.event(), attempt.event().session(), ops));
+      Event event = copy(attempt.event(), attempt.event().session(), ops);
+      events.add(event);
+      if (attempt.isWeakRequest()) {
+        weakRequests.add(event);
+      }
     }
-    return new Checkable(events, excluded, during.stream().anyMatch(Attempt::isWeakRequest));
+    return new Checkable(events, excluded, weakRequests);
   }
 
   /// A wrong value under a recorded version, or an aborted write, is left for the checker to
@@ -118,6 +134,10 @@ final class TestHistory {
   }
 
   static Event copy(Event event, int session, List<Op> ops) {
+    return copy(event, session, event.level(), ops);
+  }
+
+  private static Event copy(Event event, int session, String level, List<Op> ops) {
     return new Event(
         session,
         event.txn(),
@@ -125,7 +145,7 @@ final class TestHistory {
         event.completeMicros(),
         event.outcome(),
         event.ts(),
-        event.level(),
+        level,
         ops);
   }
 }

@@ -111,6 +111,14 @@ class ApplicationIT {
     }
 
     @Test
+    void unrelatedWeakRead(Database db) {
+      application.get(Key.utf8("health"), ReadOptions.NEAREST);
+      var first = db.put(KEY, Value.number(1));
+      db.put(KEY, Value.number(2));
+      db.get(KEY, ReadOptions.at(first));
+    }
+
+    @Test
     void ownRecorder(Database db, LocalCluster cluster) {
       List<Event> events = new ArrayList<>();
       var recorder = Recorder.forwarding(new AtomicInteger()::getAndIncrement, events::add);
@@ -208,12 +216,17 @@ class ApplicationIT {
   @Test
   void applicationConnectionsAreCheckedOrReportedAsNotChecked() throws IOException {
     run(Clients.class, Pool.class);
-    assertEquals(Set.of("staleRead()"), failures.keySet(), failures::toString);
+    assertEquals(
+        Set.of("staleRead()", "unrelatedWeakRead(Database)"),
+        failures.keySet(),
+        failures::toString);
     assertEquals(
         Set.of("historicalRead()", "idle()", "unrecordedWriter(Database)"), notChecked.keySet());
     assertTrue(notChecked.get("unrecordedWriter(Database)").contains("unrecorded writers exist"));
     assertEquals(ENDPOINTS.getFirst(), ENDPOINTS.getLast());
-    Shared.delete(MeridianExtensionIT.history(failures.get("staleRead()")).getParent());
+    for (String failure : failures.values()) {
+      Shared.delete(MeridianExtensionIT.history(failure).getParent());
+    }
   }
 
   @Test
