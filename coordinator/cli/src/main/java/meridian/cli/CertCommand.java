@@ -90,7 +90,7 @@ public final class CertCommand implements Runnable {
           int days) {
     return make(
         () -> {
-          Authority.create(folder, ClusterFile.read(cluster).name(), Validity.ofDays(days));
+          Authority.create(folder, ClusterFile.readForNodes(cluster).name(), Validity.ofDays(days));
           say("ca", "the authority");
         });
   }
@@ -162,7 +162,7 @@ public final class CertCommand implements Runnable {
             return;
           }
           List<Cluster.Member> nodes =
-              ClusterFile.read(cluster.orElseThrow()).nodes().stream()
+              ClusterFile.readForNodes(cluster.orElseThrow()).nodes().stream()
                   .filter(node -> region.isEmpty() || node.region().name().equals(region.get()))
                   .toList();
           if (nodes.isEmpty()) {

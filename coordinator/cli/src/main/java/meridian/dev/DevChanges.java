@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import meridian.client.MeridianException;
 import meridian.config.Contents;
 import meridian.directory.ClusterMap;
+import meridian.directory.MapText;
 import meridian.directory.Planner;
 import meridian.directory.Refused;
 import meridian.directory.Watched;
@@ -115,7 +116,7 @@ final class DevChanges {
         keeper.cut("an operator wants it", change).cuts().migrations().plan();
     await(() -> !keeper.map().cuts().isChanging());
     if (plan.isPresent() && keeper.map().cuts().migrations().last().orElseThrow().isWithdrawal()) {
-      throw new Refused(Contents.migration(plan.get()) + ": withdrawn");
+      throw new Refused(MapText.readable(Contents.migration(plan.get())) + ": withdrawn");
     }
     return plan.map(made -> keeper.map().shardMap().owner(made.keys().start()))
         .map(target -> target.id() + " has its keys: " + target.range().describe())

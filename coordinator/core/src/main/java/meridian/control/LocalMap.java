@@ -310,7 +310,7 @@ public final class LocalMap {
 
   /// Writes a line to the log and, if the directory answers, to the cluster's events.
   public void note(String what) {
-    host.log(Level.INFO, what);
+    host.log(Level.INFO, MapText.readable(what));
     try {
       events.note(host.wallTime(), what);
     } catch (MeridianException unreachable) {

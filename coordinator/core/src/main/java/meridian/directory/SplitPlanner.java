@@ -159,7 +159,7 @@ public final class SplitPlanner {
             .orElseThrow(() -> new Refused("no split or merge is in progress"));
     if (plan.withdrawal() == Migrations.Withdrawal.NEVER) {
       throw new Refused(
-          MapText.migration(plan)
+          MapText.readable(MapText.migration(plan))
               + ": it began before `meridian admin upgrade finish`, and cannot be cancelled. It ends"
               + " once a majority of "
               + plan.target()

@@ -95,7 +95,7 @@ class ConfigurationPageTest {
   @Test
   void listsTheKeysOfTheClusterFile() throws Exception {
     Section top = section(CLUSTER);
-    var _ = ClusterFile.read(top, complaints);
+    var _ = ClusterFile.read(top, SplitSyntax.TUPLES, complaints);
     collect(top);
     check("cluster", CLUSTER_KEYS);
   }

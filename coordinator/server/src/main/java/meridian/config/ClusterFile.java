@@ -24,7 +24,6 @@ import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardMap;
-import meridian.model.TupleParser;
 import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.runtime.Cluster;
@@ -75,17 +74,34 @@ public record ClusterFile(
   /// @throws BadConfig with everything that is wrong with it
   public static ClusterFile read(Path file) throws BadConfig {
     List<String> complaints = new ArrayList<>();
-    Optional<ClusterFile> read = read(file, complaints);
+    Optional<ClusterFile> read =
+        parse(file, complaints).flatMap(fields -> read(fields, SplitSyntax.TUPLES, complaints));
     if (read.isEmpty()) {
       throw new BadConfig(complaints);
     }
     return read.get();
   }
 
-  static Optional<ClusterFile> read(Path file, List<String> complaints) {
+  /// Reads a cluster file for its name and nodes. Its shards may be those of either [SplitSyntax].
+  ///
+  /// @throws BadConfig with everything that is wrong with it
+  public static ClusterFile readForNodes(Path file) throws BadConfig {
+    List<String> complaints = new ArrayList<>();
+    return parse(file, complaints)
+        .flatMap(
+            fields -> withTextSplits(fields).or(() -> read(fields, SplitSyntax.TUPLES, complaints)))
+        .orElseThrow(() -> new BadConfig(complaints));
+  }
+
+  /// The cluster as release 0.1.0 read it; empty if the file is invalid in that syntax.
+  static Optional<ClusterFile> withTextSplits(Yaml.Fields fields) {
+    return read(fields, SplitSyntax.TEXT, new ArrayList<>());
+  }
+
+  static Optional<Yaml.Fields> parse(Path file, List<String> complaints) {
     try {
       Path folder = Optional.ofNullable(file.getParent()).orElse(Path.of(""));
-      return read(Yaml.parse(Yaml.read(file), file.toString(), folder), complaints);
+      return Optional.of(Yaml.parse(Yaml.read(file), file.toString(), folder));
     } catch (IOException unreadable) {
       complaints.add(file + ": the cluster file cannot be read: " + explain(unreadable));
     } catch (BadConfig bad) {
@@ -104,11 +120,12 @@ public record ClusterFile(
   }
 
   /// @return nothing if something was complained about
-  static Optional<ClusterFile> read(Yaml.Fields fields, List<String> complaints) {
-    return read(new Section(fields, complaints), complaints);
+  static Optional<ClusterFile> read(
+      Yaml.Fields fields, SplitSyntax syntax, List<String> complaints) {
+    return read(new Section(fields, complaints), syntax, complaints);
   }
 
-  static Optional<ClusterFile> read(Section top, List<String> complaints) {
+  static Optional<ClusterFile> read(Section top, SplitSyntax syntax, List<String> complaints) {
     int before = complaints.size();
     Optional<String> name = top.required("cluster", "a cluster requires a name");
     name.filter(n -> !NAME.matcher(n).matches())
@@ -119,7 +136,7 @@ public record ClusterFile(
                     "expected up to 63 letters, digits, '.', '_' or '-', starting with a letter or digit"));
     List<Cluster.Member> nodes = nodes(top);
     Section shards = top.below("shards");
-    List<Key> splits = splits(shards);
+    List<Key> splits = splits(shards, syntax);
     int replicas = replicas(shards, nodes.size());
     shards.end();
     Leaders leaders = Leaders.read(top.below("leaders"));
@@ -190,7 +207,7 @@ public record ClusterFile(
   }
 
   /// What a released file says, or leaves out, is cut as it was then: data directories remember it.
-  private static List<Key> splits(Section shards) {
+  private static List<Key> splits(Section shards, SplitSyntax syntax) {
     List<String> texts = shards.texts("split");
     List<String> said = Stream.of("spread", "split", "count").filter(shards::has).toList();
     if (said.size() > 1) {
@@ -207,7 +224,7 @@ public record ClusterFile(
     List<Key> splits = new ArrayList<>();
     for (String text : texts) {
       try {
-        Key key = TupleParser.parse(text).orElseGet(() -> plainSplit(text));
+        Key key = syntax.key(text);
         Limits.complaintAbout(key).ifPresent(why -> shards.complain("split", why));
         if (!splits.isEmpty() && splits.getLast().compareTo(key) >= 0) {
           shards.complain("split", "'" + text + "' must be greater than the previous key");
@@ -218,20 +235,6 @@ public record ClusterFile(
       }
     }
     return splits;
-  }
-
-  /// YAML cuts an unquoted tuple at its commas, and each piece would pass as a text.
-  private static Key plainSplit(String text) {
-    if (text.length() > 1 && text.startsWith("(") && !text.endsWith(")")) {
-      throw new IllegalArgumentException(
-          "'%s' has no closing bracket: quote a tuple, as in ['(\"job\", 100)'], or write \"0x%s\" for this text"
-              .formatted(text, HexFormat.of().formatHex(Key.utf8(text).unsafeBytes())));
-    }
-    try {
-      return key(text);
-    } catch (IllegalArgumentException notHex) {
-      throw new IllegalArgumentException("'" + text + "' is not a valid hexadecimal key", notHex);
-    }
   }
 
   /// A key as text, or as `0x` and hexadecimal digits.
@@ -335,6 +338,12 @@ public record ClusterFile(
         .collect(Collectors.joining("\n", "# initial shards:\n", "\n"));
   }
 
+  /// The `split` entry that gives these shards in every release.
+  String splitYaml() {
+    Stream<Key> starts = layout.map().shards().stream().map(shard -> shard.range().start());
+    return "split: [" + SplitSyntax.hex(starts.skip(1)) + "]";
+  }
+
   /// The file that says all this.
   public String toYaml() {
     StringBuilder text = new StringBuilder("cluster: " + name + "\nnodes:\n");
@@ -343,19 +352,12 @@ public record ClusterFile(
           "  - {id: %d, region: %s, host: \"%s\", port: %d}\n"
               .formatted(node.id().number(), node.region(), node.host(), node.port()));
     }
-    String splits =
-        layout.map().shards().stream()
-            .skip(1)
-            .map(
-                shard ->
-                    "\"0x" + HexFormat.of().formatHex(shard.range().start().unsafeBytes()) + "\"")
-            .collect(Collectors.joining(", "));
     String directory =
         layout.directory().stream()
             .map(node -> String.valueOf(node.number()))
             .collect(Collectors.joining(", "));
     int replicas = layout.map().shards().getFirst().replicas().size();
-    return text.append("shards: {split: [" + splits + "], replicas: " + replicas + "}\n")
+    return text.append("shards: {" + splitYaml() + ", replicas: " + replicas + "}\n")
         .append("directory: [" + directory + "]\n")
         .append(leaders.toYaml())
         .append(Clocks.toYaml(clocks))

@@ -15,6 +15,7 @@ import meridian.runtime.Cluster;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.runtime.RegionMatrix;
 import meridian.shard.Tuning;
+import meridian.storage.lmdb.DataDirectory;
 
 /// All that a server or a coordinator of its own is told.
 ///
@@ -67,6 +68,7 @@ public record NodeConfig(
     CoordinatorLimits patience,
     long headroomBytes,
     String effective) {
+  private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
       List.of(
           "cluster",
@@ -137,9 +139,10 @@ public record NodeConfig(
     List<String> complaints = new ArrayList<>();
     Section top = top(told, true, complaints);
     Reading reading = new Reading(top, complaints);
+    Optional<Path> data = top.path("data", "a server requires a data directory");
     return top.has("cluster")
         && reading
-            .self(reading.cluster())
+            .self(reading.configuredCluster(data.flatMap(DataDirectory::cluster)))
             .filter(self -> reading.replacesItself(self.id()))
             .isPresent();
   }
@@ -156,7 +159,11 @@ public record NodeConfig(
         top.raw("node");
       }
       Optional<ClusterFile> cluster =
-          isJoining ? Optional.empty() : joined.isPresent() ? cluster(joined.get()) : cluster();
+          isJoining
+              ? Optional.empty()
+              : joined.isPresent()
+                  ? cluster(joined.get())
+                  : configuredCluster(data.flatMap(DataDirectory::cluster));
       Optional<Cluster.Member> self =
           joined
               .map(Joined::self)
@@ -212,26 +219,50 @@ public record NodeConfig(
             "node",
             "this data directory has joined as node " + number + ": use that id or omit it");
       }
-      if (top.has("cluster")) {
-        return cluster();
-      }
       try {
-        return ClusterFile.read(
-            Yaml.parse(joined.clusterFile(), "the cluster file", Path.of("")), complaints);
+        Yaml.Fields kept = Yaml.parse(joined.clusterFile(), "the cluster file", Path.of(""));
+        return top.has("cluster")
+            ? configuredCluster(ClusterFile.withTextSplits(kept).map(ClusterFile::identity))
+            : ClusterFile.read(kept, SplitSyntax.TEXT, complaints);
       } catch (BadConfig bad) {
         complaints.addAll(bad.complaints());
         return Optional.empty();
       }
     }
 
-    private Optional<ClusterFile> cluster() {
+    /// Reads the cluster file in the syntax that the data directory was created with.
+    ///
+    /// @param stored the cluster's identity in the data directory
+    private Optional<ClusterFile> configuredCluster(Optional<String> stored) {
+      Optional<Yaml.Fields> fields = clusterFields();
+      Optional<ClusterFile> earlier = fields.flatMap(ClusterFile::withTextSplits);
+      Optional<String> earlierIdentity = earlier.map(ClusterFile::identity);
+      if (stored.isPresent() && stored.equals(earlierIdentity)) {
+        return earlier;
+      }
+      Optional<ClusterFile> current =
+          fields.flatMap(found -> ClusterFile.read(found, SplitSyntax.TUPLES, complaints));
+      if (earlier.isPresent() && !earlierIdentity.equals(current.map(ClusterFile::identity))) {
+        String remedy =
+            "shards.split: release 0.1.0 read tuples as text. If it created this cluster, give this process "
+                + earlier.get().splitYaml();
+        if (current.isEmpty()) {
+          complaints.add(remedy);
+        } else if (stored.isEmpty()) {
+          LOG.log(System.Logger.Level.WARNING, remedy);
+        }
+      }
+      return current;
+    }
+
+    private Optional<Yaml.Fields> clusterFields() {
       Optional<Yaml> found = top.raw("cluster");
       return found.isPresent() && found.get() instanceof Yaml.Fields inline
-          ? ClusterFile.read(inline, complaints)
+          ? Optional.of(inline)
           : top.path(
                   "cluster",
                   "expected the cluster file's path or contents; a new server can use --join instead")
-              .flatMap(file -> ClusterFile.read(file, complaints));
+              .flatMap(file -> ClusterFile.parse(file, complaints));
     }
 
     private void skipJoiningKeys() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import meridian.model.Key;
+import meridian.model.NodeId;
 import meridian.model.ShardMap;
+import meridian.storage.lmdb.DataDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,5 +138,51 @@ class ShardsTest {
       BadConfig bad = assertThrows(BadConfig.class, () -> read(line.replace('_', '\u00a0')));
       assertTrue(bad.complaints().toString().contains("U+00A0 NO-BREAK SPACE"), bad::getMessage);
     }
+  }
+
+  private ClusterFile ofServer(Path data) throws BadConfig {
+    Map<String, String> flags =
+        Map.of(
+            "cluster",
+            folder.resolve("cluster.yaml").toString(),
+            "node",
+            "1",
+            "data",
+            data.toString());
+    return NodeConfig.server(new Overlay(Optional.empty(), flags, Map.of())).cluster();
+  }
+
+  @Test
+  void aDataDirectoryKeepsTheShardsThatItWasCreatedWith() throws Exception {
+    for (List<String> split :
+        List.of(
+            List.of("'(1,2)'", "'0x28312c3229'"),
+            List.of("(1,2)", "'0x2831', '2)'"),
+            List.of("'(1,2)'", "'(1,2)'"))) {
+      ClusterFile created = read("shards: {split: [" + split.getLast() + "]}");
+      Path file = folder.resolve("cluster.yaml");
+      Files.writeString(file, Files.readString(file).replace(split.getLast(), split.getFirst()));
+
+      Path founder = Files.createTempDirectory(folder, "founder");
+      DataDirectory.open(founder, new DataDirectory.Identity(created.identity(), new NodeId(1)))
+          .close();
+      assertEquals(created.hash(), ofServer(founder).hash());
+
+      Path joined = Files.createTempDirectory(folder, "joined");
+      JsonObject kept =
+          JsonObject.of("node", "n4", "region", "oregon", "host", "127.0.0.1", "port", 7104);
+      kept.put("disk", 7).put("replaces", 1).put("cluster", ofServer(founder).toYaml());
+      DataDirectory.keep(joined, "JOINED", kept.encode());
+      assertEquals(created.hash(), ofServer(joined).hash());
+      assertEquals(created.nodes(), ClusterFile.readForNodes(file).nodes());
+    }
+  }
+
+  @Test
+  void aServerWithoutDataIsToldTheBoundariesOfAnEarlierCluster() {
+    assertThrows(BadConfig.class, () -> read("shards: {split: ['(job, 100)']}"));
+    assertThrows(BadConfig.class, () -> read("shards: {split: [(1,2)]}"));
+    BadConfig bad = assertThrows(BadConfig.class, () -> ofServer(folder.resolve("new")));
+    assertTrue(bad.getMessage().contains("split: [\"0x2831\", \"0x3229\"]"), bad::getMessage);
   }
 }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import meridian.codec.MessageCodec;
 import meridian.control.Chore;
 import meridian.model.Invariant;
+import meridian.model.Key;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -121,6 +122,11 @@ final class Cluster extends Fleet {
   @Override
   Plan plan() {
     return plan;
+  }
+
+  /// See [Workload#cutNear].
+  Key cutNear(Key drawn) {
+    return workloads.getFirst().cutNear(drawn);
   }
 
   @Override

@@ -73,6 +73,9 @@ public final class Outcomes implements Observer {
     /// Somebody was told that it had not happened and never would.
     boolean toldAborted;
 
+    /// Whether it is a program that strayed: it committed, but wrote nothing (rule Q10).
+    boolean hasStrayed;
+
     /// The programs that it runs, beside one that it is itself, with their shards.
     final Map<Txn, List<ShardId>> programs = new LinkedHashMap<>();
 
@@ -85,6 +88,10 @@ public final class Outcomes implements Observer {
 
     boolean isCommitted() {
       return commits() > 0;
+    }
+
+    boolean hasEffect() {
+      return isCommitted() && !hasStrayed;
     }
 
     boolean awaitsVote(ShardId shard) {
@@ -400,6 +407,11 @@ public final class Outcomes implements Observer {
     attempts.forEach(id -> checkClient(id, false));
   }
 
+  /// A client was told that an attempt strayed. Its workload checks that it wrote nothing.
+  void strayed(TxnId id) {
+    txn(id).hasStrayed = true;
+  }
+
   /// A request of which several attempts have committed, if there is one.
   Optional<String> repeated() {
     return requests.stream()
@@ -408,7 +420,7 @@ public final class Outcomes implements Observer {
                 attempts.stream()
                     .filter(this::isChecked)
                     .map(this::txn)
-                    .filter(Txn::isCommitted)
+                    .filter(Txn::hasEffect)
                     .toList())
         .filter(committed -> committed.size() > 1)
         .map(committed -> "one request has taken effect several times: " + committed)
@@ -419,11 +431,11 @@ public final class Outcomes implements Observer {
   void checkClient(TxnId id, boolean committed) {
     Txn txn = txn(id);
     Invariant.check(
-        txn.isCommitted() == committed || !isChecked(id),
+        txn.hasEffect() == committed || !isChecked(id),
         "a client was told committed = %s of %s",
         committed,
         txn);
-    txn.toldAborted |= !committed;
+    txn.toldAborted |= !committed && !txn.hasStrayed;
   }
 
   private Txn txn(TxnId id) {

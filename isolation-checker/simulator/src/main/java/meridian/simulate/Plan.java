@@ -154,6 +154,16 @@ record Plan(
 
   /// The same for clients of SQL, which are all strict, with shards that begin within their tables.
   Plan forTables(List<Key> cuts) {
+    return withCuts(cuts, false);
+  }
+
+  /// The same with shards that begin among a workload's keys.
+  Plan cutFor(Workload workload) {
+    Stream<Key> starts = layout.map().shards().stream().map(shard -> shard.range().start());
+    return withCuts(starts.skip(1).map(workload::cutNear).toList(), mixesLevels);
+  }
+
+  private Plan withCuts(List<Key> cuts, boolean mixes) {
     List<ShardMap.Shard> before = layout.map().shards();
     List<ShardMap.Shard> shards = new ArrayList<>();
     for (int i = 0; i < before.size(); i++) {
@@ -170,7 +180,7 @@ record Plan(
         new Layout(new ShardMap(1, shards), layout.directory()),
         tuning,
         thinkMicrosMax,
-        false,
+        mixes,
         clocks,
         false,
         mix,

@@ -78,7 +78,9 @@ final class ShardChanges {
   }
 
   private void cut(ShardMap map) {
-    Key at = Key.utf8((char) chance.between('a', 'z') + chance.pick(List.of("", "/list/5", "~")));
+    Key drawn =
+        Key.utf8((char) chance.between('a', 'z') + chance.pick(List.of("", "/list/5", "~")));
+    Key at = cluster.cutNear(drawn);
     ShardMap.Shard from = map.owner(at);
     Optional<ShardId> next = from.range().end().map(end -> map.owner(end).id());
     boolean maySplit = cluster.has(Ingredient.SPLITS) && map.all().size() < SHARDS_MAX;

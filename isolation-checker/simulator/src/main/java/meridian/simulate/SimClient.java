@@ -176,6 +176,11 @@ final class SimClient implements Node {
       return; // of a node that only an earlier life of this client has used
     }
     switch (deliver.message()) {
+      case ClientMessage.Ended m
+          when m.executed().filter(how -> how.end() instanceof ProgramEnd.Strayed).isPresent() -> {
+        setting.outcomes().strayed(m.txn());
+        session.onReply(endpoint, m);
+      }
       case ClientMessage.Reply reply -> session.onReply(endpoint, reply);
       case StreamLost lost -> session.onDown(endpoint);
       default -> throw new IllegalStateException("a client was sent " + deliver.message());

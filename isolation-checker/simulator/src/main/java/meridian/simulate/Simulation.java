@@ -156,7 +156,12 @@ public final class Simulation {
     Plan.Scale scale = options.isSwarm() ? Plan.Scale.SWARM : Plan.Scale.FULL;
     Plan full = Plan.draw(chance, scale, servers, options.electors(), mix(options, chance));
     Plan drawn = options.isSwarm() ? Swarm.of(full, chance.split("swarm")) : full;
-    this.plan = isSql() ? drawn.forTables(Tables.cuts()) : drawn;
+    this.plan =
+        switch (options.workload()) {
+          case Tables.NAME -> drawn.forTables(Tables.cuts());
+          case Queues.NAME -> drawn.cutFor(new Queues());
+          default -> drawn;
+        };
     List<Workload> all = workloads(options.workload(), plan);
     this.workloads = plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
     this.stage = new Stage(workloads);
@@ -197,7 +202,8 @@ public final class Simulation {
 
   /// The names of all workloads.
   public static List<String> workloadNames() {
-    return Stream.concat(all().stream().map(Workload::name), Stream.of(Tables.NAME)).toList();
+    return Stream.concat(all().stream().map(Workload::name), Stream.of(Queues.NAME, Tables.NAME))
+        .toList();
   }
 
   static List<Workload> all() {
@@ -208,6 +214,9 @@ public final class Simulation {
   private static List<Workload> workloads(String name, Plan plan) {
     if (name.equals(Tables.NAME)) {
       return List.of(new Tables());
+    }
+    if (name.equals(Queues.NAME)) {
+      return List.of(new Queues());
     }
     Registers few = Registers.onePerShard(plan.layout().map());
     if (plan.oneKeyShards() && (name.equals(Options.ALL) || name.equals(few.name()))) {

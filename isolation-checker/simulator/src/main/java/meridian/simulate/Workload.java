@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Isolation;
+import meridian.model.Key;
 import meridian.program.Program;
 import meridian.program.ProgramEnd.Returning;
 import meridian.sim.Chance;
@@ -75,6 +76,11 @@ interface Workload {
   /// Transactions that come after all others, in a store that is left in peace.
   default List<Script> finish() {
     return List.of();
+  }
+
+  /// Where to cut shards, given a text that begins with a lowercase letter.
+  default Key cutNear(Key drawn) {
+    return drawn;
   }
 
   /// What is wrong, beyond what the history shows.

@@ -205,6 +205,13 @@ public final class DataDirectory implements AutoCloseable {
     keep(where, name, text);
   }
 
+  /// The [Identity#cluster] that a directory was created for, if it was created.
+  public static Optional<String> cluster(Path where) {
+    return kept(where, IDENTITY_FILE)
+        .flatMap(text -> text.lines().findFirst())
+        .map(line -> line.substring(line.indexOf(' ') + 1));
+  }
+
   /// What was kept under a name, if anything was.
   public static Optional<String> kept(Path where, String name) {
     Path file = where.resolve(name);

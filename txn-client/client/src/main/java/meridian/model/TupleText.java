@@ -21,7 +21,12 @@ public final class TupleText {
   }
 
   private static String text(List<Object> parts) {
-    return parts.stream().map(TupleText::part).collect(Collectors.joining(",", "(", ")"));
+    // The shell reads other types only in a tuple that contains a space.
+    boolean isBasic =
+        parts.stream().allMatch(part -> part instanceof String || part instanceof Long);
+    return parts.stream()
+        .map(TupleText::part)
+        .collect(Collectors.joining(isBasic ? "," : ", ", "(", ")"));
   }
 
   private static String part(Object part) {

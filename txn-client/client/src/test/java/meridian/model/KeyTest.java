@@ -91,7 +91,7 @@ class KeyTest {
   @Test
   void everyTypeOfPartIsPrintedAndParsed() {
     Key key = Key.tuple("a\0", -1, new byte[] {0, -1}, true, false, new UUID(1, 2));
-    String text = "(\"a\\x00\",-1,0x00ff,true,false,uuid(\"" + new UUID(1, 2) + "\"))";
+    String text = "(\"a\\x00\", -1, 0x00ff, true, false, uuid(\"" + new UUID(1, 2) + "\"))";
     assertEquals(text, key.toString());
     assertEquals(Optional.of(key), TupleParser.parse(text));
     assertThrows(IllegalArgumentException.class, () -> TupleParser.parse("(uuid('1-1-1-1-1'))"));

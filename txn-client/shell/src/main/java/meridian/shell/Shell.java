@@ -65,6 +65,10 @@ final class Shell implements AutoCloseable {
       if (isOver || (code != ExitCode.OK && !keepsGoing)) {
         break;
       }
+      for (Word word : command) {
+        TupleWord.warning(word)
+            .ifPresent(what -> err.printf("warning: %s%s%n", where, what).flush());
+      }
       int next = runOne(command, where);
       code = code == ExitCode.OK ? next : code;
       if (out.checkError()) {

@@ -88,4 +88,12 @@ class LexerTest {
     Key key = Key.tuple("a\0", new byte[] {0}, true, new UUID(1, 2));
     assertEquals(key, word(key.toString()).key());
   }
+
+  @Test
+  void aWordThatWasTextStaysTextWithAWarning() {
+    for (String text : List.of("(true)", "(1,)", "(0xff)", "(0x1)", "(\"a\",false)")) {
+      assertEquals(Key.utf8(text), word(text).key());
+      assertTrue(TupleWord.warning(word(text)).isPresent(), text);
+    }
+  }
 }

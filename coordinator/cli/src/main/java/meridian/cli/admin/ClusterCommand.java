@@ -10,6 +10,7 @@ import meridian.admin.MapView;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
+import meridian.directory.MapText;
 import meridian.model.ErrorReason;
 import meridian.table.TableLayout;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,6 +80,11 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   boolean isCsv() {
     return format.equals("csv");
+  }
+
+  /// A server's text that may end in a key range. JSON and CSV keep the server's form.
+  String withRange(String text) {
+    return isJson() || isCsv() ? text : MapText.readable(text);
   }
 
   /// Prints a result in the selected format.

@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.admin.AdminException;
@@ -17,6 +18,7 @@ import meridian.admin.Routes;
 import meridian.config.Contents;
 import meridian.config.Section;
 import meridian.directory.Automation;
+import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.storage.cells.StoredBytes;
 import picocli.CommandLine.Command;
@@ -84,22 +86,27 @@ final class MapCommands {
     @Override
     void run() throws AdminException, InterruptedException {
       MapView map = map();
-      show(RecordJson.pretty(map.shards()), table(map));
+      show(RecordJson.pretty(map.shards()), table(map, this::withRange));
     }
 
     static List<List<String>> table(MapView map) {
+      return table(map, MapText::readable);
+    }
+
+    private static List<List<String>> table(MapView map, UnaryOperator<String> ranges) {
       List<List<String>> table = new ArrayList<>();
       table.add(List.of("shard", "keys", "replicas", "leader", "bytes", "requests/s", "now"));
       for (MapView.Shard shard : map.shards()) {
         Stream<String> copying = shard.copying().keySet().stream().map(copy -> copy + " copies it");
         String now =
             Stream.concat(
-                    copying, Stream.concat(shard.migration().stream(), shard.unmet().stream()))
+                    copying,
+                    Stream.concat(shard.migration().map(ranges).stream(), shard.unmet().stream()))
                 .collect(Collectors.joining("; "));
         table.add(
             List.of(
                 shard.shard(),
-                shard.keys(),
+                ranges.apply(shard.keys()),
                 String.join(" ", shard.members()),
                 shard.leader().orElse(""),
                 shard.bytes().map(MapCommands::bytes).orElse(""),
@@ -121,7 +128,9 @@ final class MapCommands {
     void run() throws AdminException, InterruptedException {
       List<ClusterEvent> events = send(Routes.EVENTS, new Request.None());
       List<List<String>> table = new ArrayList<>(List.of(List.of("at", "what")));
-      events.forEach(event -> table.add(List.of(event.at(), event.what())));
+      for (ClusterEvent event : events) {
+        table.add(List.of(event.at(), withRange(event.what())));
+      }
       show(RecordJson.pretty(events), isCsv() ? table : table.subList(1, table.size()));
     }
   }

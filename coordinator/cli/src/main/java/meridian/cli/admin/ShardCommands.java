@@ -16,6 +16,7 @@ import meridian.admin.Routes;
 import meridian.config.LiveClocks;
 import meridian.config.MapFile;
 import meridian.directory.MapJson;
+import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -71,7 +72,7 @@ final class ShardCommands {
     }
 
     void migrate(MigrationPlan answer) throws AdminException, InterruptedException {
-      String planned = answer.planned();
+      String planned = withRange(answer.planned());
       boolean isDone = awaitMigration(answer);
       if (isDone && isWithdrawn(answer) && !planned.equals(MigrationPlan.NOTHING)) {
         throw new AdminException(
@@ -86,7 +87,8 @@ final class ShardCommands {
     /// Waits for the end of the migration that a server has announced.
     boolean awaitMigration(MigrationPlan answer) throws AdminException, InterruptedException {
       return await(
-          answer.planned(), map -> map.migrations() >= answer.number() && !map.isMerging());
+          withRange(answer.planned()),
+          map -> map.migrations() >= answer.number() && !map.isMerging());
     }
 
     boolean isWithdrawn(MigrationPlan answer) throws AdminException, InterruptedException {
@@ -134,7 +136,7 @@ final class ShardCommands {
     @Override
     void run() throws AdminException, InterruptedException {
       MigrationPlan answer = send(Routes.CANCEL_SPLIT, new ClusterRequest.CancelSplit(isDry));
-      String planned = answer.planned();
+      String planned = withRange(answer.planned());
       boolean hasEnded = awaitMigration(answer);
       if (hasEnded && !isWithdrawn(answer)) {
         throw new AdminException(
@@ -345,7 +347,7 @@ final class ShardCommands {
     }
 
     private static String loss(String name, RebuildPlan plan) {
-      String shard = "%s (%s)".formatted(name, plan.keys());
+      String shard = "%s (%s)".formatted(name, MapText.readable(plan.keys()));
       String others =
           "Only the replicas on %s are kept, and any others are erased".formatted(plan.left());
       return plan.lost().isEmpty()

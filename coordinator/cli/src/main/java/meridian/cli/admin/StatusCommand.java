@@ -9,6 +9,7 @@ import meridian.admin.NodeShards;
 import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
 import meridian.config.Contents;
+import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.storage.cells.StoredBytes;
 import meridian.table.TableLayout;
@@ -51,7 +52,7 @@ final class StatusCommand implements Callable<Integer> {
 
     /// Prefers the leader's size, which is the most recent.
     void add(String node, ReplicaStatus replica) {
-      keys = replica.keys().orElse("");
+      keys = MapText.readable(replica.keys().orElse(""));
       if (stored.isEmpty() || replica.leads()) {
         stored =
             replica

@@ -1,0 +1,48 @@
+package meridian.config;
+
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.TupleParser;
+
+/// How the boundaries in `shards.split` are read.
+enum SplitSyntax {
+  /// Tuples, hexadecimal bytes or text.
+  TUPLES,
+
+  /// Without tuples, for a cluster that release 0.1.0 created.
+  TEXT;
+
+  /// Reads one boundary.
+  ///
+  /// @throws IllegalArgumentException if it is invalid
+  Key key(String text) {
+    Optional<Key> tuple = this == TUPLES ? tuple(text) : Optional.empty();
+    try {
+      return tuple.orElseGet(() -> ClusterFile.key(text));
+    } catch (IllegalArgumentException notHex) {
+      throw new IllegalArgumentException("'" + text + "' is not a valid hexadecimal key", notHex);
+    }
+  }
+
+  /// YAML cuts an unquoted tuple at its commas, and each piece would pass as a text.
+  private static Optional<Key> tuple(String text) {
+    Optional<Key> tuple = TupleParser.parse(text);
+    boolean resemblesTuple =
+        text.length() > 1 && text.startsWith("(") && (text.contains(",") || !text.endsWith(")"));
+    if (tuple.isEmpty() && resemblesTuple) {
+      throw new IllegalArgumentException(
+          "'%s' is not a tuple: quote a tuple and its texts, as in ['(\"job\", 100)'], or write %s for this text"
+              .formatted(text, hex(Stream.of(Key.utf8(text)))));
+    }
+    return tuple;
+  }
+
+  /// Boundaries in the form that every release reads alike.
+  static String hex(Stream<Key> keys) {
+    return keys.map(key -> "\"0x" + HexFormat.of().formatHex(key.unsafeBytes()) + "\"")
+        .collect(Collectors.joining(", "));
+  }
+}
