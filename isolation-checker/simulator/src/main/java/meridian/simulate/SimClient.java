@@ -438,7 +438,8 @@ final class SimClient implements Node {
 
   /// Asks for an outcome by its token, while the commit may still be under way.
   private void resolve(Outcome.Token token) {
-    session.resolve(
+    session.outcome(
+        session.memory(),
         token,
         TIMEOUT_MICROS_MIN,
         outcome -> {
