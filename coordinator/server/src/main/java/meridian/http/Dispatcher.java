@@ -1,6 +1,7 @@
 package meridian.http;
 
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.lang.System.Logger.Level;
@@ -30,7 +31,7 @@ final class Dispatcher {
   <Q extends Request, A> Future<A> dispatch(
       Handlers.Bound<Q, A> bound, Caller caller, HttpServerRequest http, String body) {
     Route<Q, A> route = bound.route();
-    Supplier<Q> decoded = () -> route.parse(http.path(), http.params(), body);
+    Supplier<Q> decoded = () -> route.parse(http.path(), query(route, http), body);
     if (!Permissions.allows(route.access(), caller.user(), decoded)) {
       String why = caller.user().name() + " is not an administrator";
       note("refused", caller, http, JsonObject.of("why", why));
@@ -58,6 +59,11 @@ final class Dispatcher {
               }
               return Future.failedFuture(failure);
             });
+  }
+
+  /// Monitoring ignores the query, which a probe may not have escaped.
+  private static MultiMap query(Route<?, ?> route, HttpServerRequest http) {
+    return route.access().isMonitoring() ? MultiMap.caseInsensitiveMultiMap() : http.params();
   }
 
   /// Gives a failure its reason. An unexpected one may have followed the commit (rule C12).

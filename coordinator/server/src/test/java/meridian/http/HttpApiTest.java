@@ -144,12 +144,12 @@ class HttpApiTest {
   }
 
   @Test
-  void aProbeNeedsNoValidHostHeader() throws Exception {
+  void aProbeNeedsNoValidHostHeaderOrQuery() throws Exception {
     int port = start("");
     for (String host : List.of("", "Host: ::1:8101\r\n", "Host: a%41\r\n")) {
       try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port)) {
         socket.setSoTimeout(20_000);
-        String probe = "GET /healthz HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n";
+        String probe = "GET /healthz?dry&load=5% HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n";
         socket.getOutputStream().write(probe.getBytes(StandardCharsets.UTF_8));
         String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertTrue(answer.contains("\"fit\""), answer);
