@@ -3,6 +3,9 @@ package meridian.checker.format;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import meridian.checker.BadHistory;
 import meridian.checker.History;
 import meridian.checker.HistoryBuilder;
@@ -88,29 +91,30 @@ final class DbcopReaders {
     return (head.startsWith("{") || head.startsWith("[")) && head.contains("\"events\"");
   }
 
-  static History json(byte[] bytes) {
-    return new JsonReader(new Cursor(bytes), /* strict= */ false).read();
+  static Recording json(byte[] bytes) {
+    return new JsonReader(new Cursor(bytes), /* yaml= */ false).read();
   }
 
-  /// Like `json`, but requires complete events with integer values. In YAML, a truncated file or a
+  /// Like `json`, but requires every outcome and integer values. In YAML, a truncated file or a
   /// mistyped number is still well-formed.
-  static History strictJson(byte[] bytes) {
-    return new JsonReader(new Cursor(bytes), /* strict= */ true).read();
+  static Recording translatedYaml(byte[] bytes) {
+    return new JsonReader(new Cursor(bytes), /* yaml= */ true).read();
   }
 
   private static final class JsonReader {
     private final Cursor cursor;
     private final HistoryBuilder builder = new HistoryBuilder().startingAtUnlessWritten(0);
     private final Elements elements;
-    private final boolean strict;
+    private final boolean yaml;
+    private final SortedSet<String> unread = new TreeSet<>();
 
-    JsonReader(Cursor cursor, boolean strict) {
-      this.strict = strict;
+    JsonReader(Cursor cursor, boolean yaml) {
+      this.yaml = yaml;
       this.cursor = cursor;
       this.elements = new Elements(cursor, builder);
     }
 
-    History read() {
+    Recording read() {
       cursor.skipBlanks();
       if (cursor.take('{')) {
         forEachMember(
@@ -128,7 +132,7 @@ final class DbcopReaders {
       if (!cursor.atEnd()) {
         throw cursor.bad("nothing after the history");
       }
-      return builder.build();
+      return new Recording(builder.build(), yaml ? "dbcop YAML" : "dbcop JSON", unread);
     }
 
     private void sessions() {
@@ -156,13 +160,20 @@ final class DbcopReaders {
             }
           });
       require(members.contains("events"), "the transaction has no \"events\"");
+      require(
+          !yaml || members.contains("success") || members.contains("committed"),
+          "the transaction has no \"success\" or \"committed\"");
       builder.end(committed[0] ? Outcome.COMMITTED : Outcome.ABORTED, History.NEVER_AFTER);
     }
 
     private void event() {
       cursor.skipBlanks();
       if (cursor.take('[')) {
+        cursor.skipBlanks();
         var kind = cursor.string();
+        require(
+            kind.equals("w") || kind.matches("(?i)r|read"),
+            "expected \"r\" or \"w\" as the kind of event");
         int key = elements.key();
         add(kind.equals("w"), key, value());
         cursor.skipBlanks();
@@ -176,7 +187,11 @@ final class DbcopReaders {
         throw cursor.bad("an event with a variable");
       }
       require(fields.hasKind, "the event has no \"write\"");
-      require(fields.hasValue, "the event has no \"value\" or \"version\"");
+      // In dbcop, the version of a read is optional.
+      boolean readsInitial = !yaml && fields.isTaggedRead && !fields.hasUnknown;
+      require(
+          fields.hasValue || readsInitial || !fields.success,
+          "the event has no \"value\" or \"version\"");
       if (fields.success) {
         add(fields.write, fields.key, fields.value);
       }
@@ -185,7 +200,9 @@ final class DbcopReaders {
     private void field(String member, Fields fields) {
       switch (member) {
         case "Write", "Read" -> {
+          require(!fields.hasKind, "the event has more than one kind");
           fields.write = member.equals("Write");
+          fields.isTaggedRead = !fields.write;
           fields.hasKind = true;
           cursor.skipBlanks();
           cursor.expect('{');
@@ -201,20 +218,23 @@ final class DbcopReaders {
           fields.value = value();
           fields.hasValue = true;
         }
-        default -> leaveOut(member, "success", "value", "version");
+        default -> {
+          fields.hasUnknown = true;
+          leaveOut(member, "success", "value", "version");
+        }
       }
     }
 
     private long value() {
       cursor.skipBlanks();
       require(
-          cursor.atInteger() || cursor.startsWith("null"),
+          !yaml || cursor.atInteger() || cursor.startsWith("null"),
           "expected a decimal integer or null as the value");
       return elements.value();
     }
 
     private void require(boolean condition, String message) {
-      if (strict && !condition) {
+      if (!condition) {
         throw cursor.error(message);
       }
     }
@@ -226,12 +246,15 @@ final class DbcopReaders {
           throw cursor.bad("\"" + meant + "\" before this, instead of \"" + member + "\"");
         }
       }
+      unread.add(member);
       cursor.skipValue();
     }
 
     private static final class Fields {
       private boolean hasKind;
       private boolean hasValue;
+      private boolean hasUnknown;
+      private boolean isTaggedRead;
       private boolean write;
       private boolean success = true;
       private int key = -1;
@@ -262,9 +285,14 @@ final class DbcopReaders {
     }
 
     private void forEachMember(java.util.function.Consumer<String> each) {
+      var seen = new HashSet<String>();
       cursor.skipBlanks();
       while (!cursor.take('}')) {
         var member = cursor.string();
+        // A forgotten dash in YAML merges two events or transactions.
+        if (yaml && !seen.add(member)) {
+          throw cursor.error("duplicate field " + Json.text(member));
+        }
         cursor.skipBlanks();
         cursor.expect(':');
         cursor.skipBlanks();

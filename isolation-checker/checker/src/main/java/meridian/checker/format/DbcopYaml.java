@@ -6,7 +6,6 @@ import java.util.Iterator;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import meridian.checker.BadHistory;
-import meridian.checker.History;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -21,10 +20,11 @@ import org.yaml.snakeyaml.events.SequenceStartEvent;
 /// Reads dbcop's YAML by translating it, line for line, into input for the reader of its JSON.
 final class DbcopYaml {
   private static final Pattern EVENTS =
-      Pattern.compile("(?m)^[-\\[{ ]*+(\\w++: *+\\w++, *+)?events *:");
+      Pattern.compile(
+          "(?m)^[-\\[{ ]*+([\"']?\\w++[\"']?:[ \\[{]*+(\\w++, *+)?)?[\"']?events[\"']? *:");
   private static final Pattern LITERAL = Pattern.compile("(?i)true|false|null");
   private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
-  private static final int HEAD_BYTES = 4000;
+  private static final int HEAD_BYTES = 1 << 16;
 
   private final Iterator<Event> events;
   private final StringBuilder json = new StringBuilder();
@@ -37,17 +37,25 @@ final class DbcopYaml {
   }
 
   static boolean recognises(byte[] bytes) {
-    var head = new String(bytes, 0, Math.min(bytes.length, HEAD_BYTES), StandardCharsets.UTF_8);
-    return EVENTS.matcher(head.replace("\uFEFF", "")).find();
+    return EVENTS.matcher(head(bytes)).find();
   }
 
-  static History read(byte[] bytes) {
+  static boolean startsWithComment(byte[] bytes) {
+    return head(bytes).stripLeading().startsWith("#");
+  }
+
+  private static String head(byte[] bytes) {
+    return new String(bytes, 0, Math.min(bytes.length, HEAD_BYTES), StandardCharsets.UTF_8)
+        .replace("\uFEFF", "");
+  }
+
+  static Recording read(byte[] bytes) {
     try {
       var yaml = new DbcopYaml(new String(bytes, StandardCharsets.UTF_8));
       while (yaml.events.hasNext()) {
         yaml.translate(yaml.events.next());
       }
-      return DbcopReaders.strictJson(yaml.json.toString().getBytes(StandardCharsets.UTF_8));
+      return DbcopReaders.translatedYaml(yaml.json.toString().getBytes(StandardCharsets.UTF_8));
     } catch (MarkedYAMLException e) {
       throw new BadHistory(
           "line " + (e.getProblemMark().getLine() + 1) + ": invalid YAML: " + e.getProblem());

@@ -220,7 +220,8 @@ final class JepsenReader {
             begun.map(Invocation::place).orElse(History.NEVER_BEFORE),
             begun.isPresent() ? place : History.NEVER_AFTER,
             outcome,
-            begun.map(Invocation::value),
+            begun.map(
+                invoked -> JepsenRegisterOperations.request(invoked.value(), completion, outcome)),
             completion);
     var request = transaction.request();
     if (!transaction.isOnRegister()) {

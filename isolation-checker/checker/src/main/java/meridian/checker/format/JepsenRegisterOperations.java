@@ -1,5 +1,6 @@
 package meridian.checker.format;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalInt;
 import meridian.checker.History;
@@ -50,6 +51,48 @@ final class JepsenRegisterOperations {
     } else if (outcome == Outcome.COMMITTED) {
       builder.add(History.Kind.READ, key, call.value());
     }
+  }
+
+  /// The invocation, or the completion if that supplies the value of a write invoked with nil.
+  static JepsenValue request(
+      JepsenValue invocation, Optional<JepsenValue> completion, Outcome outcome) {
+    if (invocation.form() != Form.WRITE || outcome == Outcome.ABORTED) {
+      return invocation;
+    }
+    return completion
+        .filter(result -> result.form() == Form.WRITE && !result.isNil())
+        .filter(result -> suppliesValue(invocation, result, outcome))
+        .orElse(invocation);
+  }
+
+  private static boolean suppliesValue(
+      JepsenValue invocation, JepsenValue result, Outcome outcome) {
+    if (invocation.isNil()) {
+      if (outcome == Outcome.UNKNOWN && !hasKey(result) && !result.cursor().atInteger()) {
+        throw result
+            .cursor()
+            .error(
+                "the write was invoked with nil, so this may be its value or an error: put the value in the invocation, or the error in :error");
+      }
+      return true;
+    }
+    if (!hasKey(invocation) || !hasKey(result)) {
+      return false;
+    }
+    var invoked = invocation.cursor();
+    var key = keyText(invoked);
+    invoked.skipBlanks();
+    var value = invoked.word();
+    return (value.equals("nil") || value.equals("null")) && key.equals(keyText(result.cursor()));
+  }
+
+  /// Consumes the opening bracket and the key of `[key value]`.
+  private static String keyText(Cursor pair) {
+    pair.at++;
+    pair.skipBlanks();
+    int start = pair.at;
+    pair.skipValue();
+    return new String(pair.bytes, start, pair.at - start, StandardCharsets.UTF_8);
   }
 
   /// Whether the value is `[key value]`.

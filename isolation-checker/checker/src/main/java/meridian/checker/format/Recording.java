@@ -132,6 +132,10 @@ public record Recording(History history, String format, SortedSet<String> unread
     if (bytes.length > 2 && bytes[0] == 0x1f && bytes[1] == (byte) 0x8b) {
       return of(unpacked(bytes));
     }
+    // The other formats would parse a YAML comment as an EDN tag.
+    if (DbcopYaml.startsWithComment(bytes) && DbcopYaml.recognises(bytes)) {
+      return DbcopYaml.read(bytes);
+    }
     if (MeridianReader.recognises(new Cursor(bytes))) {
       var blocks = new Blocks(new ByteArrayInputStream(bytes), bytes.length + 1);
       return MeridianReader.read(blocks);
@@ -140,13 +144,13 @@ public record Recording(History history, String format, SortedSet<String> unread
       return new Recording(LineReaders.dbcop(bytes), "dbcop text");
     }
     if (DbcopReaders.isJson(new Cursor(bytes))) {
-      return new Recording(DbcopReaders.json(bytes), "dbcop JSON");
+      return DbcopReaders.json(bytes);
     }
     if (JepsenReader.recognises(new Cursor(bytes))) {
       return JepsenReader.read(bytes);
     }
     if (DbcopYaml.recognises(bytes)) {
-      return new Recording(DbcopYaml.read(bytes), "dbcop YAML");
+      return DbcopYaml.read(bytes);
     }
     if (LineReaders.isPlume(new Cursor(bytes))) {
       return new Recording(LineReaders.plume(bytes), "Plume");

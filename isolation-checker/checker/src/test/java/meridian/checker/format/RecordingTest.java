@@ -115,6 +115,7 @@ class RecordingTest {
             success: false
         - - events:
             - !Read {variable: 0, version: 1}
+            committed: true
         """;
     reads("dbcop YAML", "A0 write(0, 1) | C1 read(0) = 1", yaml);
     refuses(yaml.replace("false", "maybe"), "line 6: expected true or false");
@@ -127,6 +128,38 @@ class RecordingTest {
     refuses(yaml.replace("write", "wirte"), "no \"write\"");
     refuses(yaml.replaceFirst("events", "event"), "no \"events\"");
     refuses(yaml.replace("value: 1", "value: 0x1"), "line 5: expected a decimal integer");
+    refuses(yaml.replace("committed: true", ""), "no \"success\" or \"committed\"");
+    refuses(yaml.replace("value: 1", "value: 1\n      write: false"), "duplicate field");
+    for (var same :
+        List.of("#run {1\n" + yaml, "#_ {\n" + yaml, yaml.replace("events", "\"events\""))) {
+      reads("dbcop YAML", "A0 write(0, 1) | C1 read(0) = 1", same);
+    }
+  }
+
+  private static String dbcop(String event) {
+    return ("[[{'events':[" + event + "]}]]").replace('\'', '"');
+  }
+
+  @Test
+  void refusesIncompleteDbcopJson() throws IOException {
+    refuses(dbcop("{'wirte':true,'variable':0,'value':1}"), "no \"write\"");
+    refuses(dbcop("{'write':true,'variable':0}"), "no \"value\"");
+    refuses(dbcop("{'Read':{'variable':0,'val':1}}"), "no \"value\"");
+    refuses(
+        dbcop("{'Read':{'variable':0},'Write':{'variable':1,'version':1}}"), "more than one kind");
+    refuses(dbcop("['W',0,1]"), "the kind of event");
+    assertEquals(1, read(dbcop("{'Read':{'variable':0}}")).history().transactions());
+    assertEquals(
+        "ok", read(dbcop("{'write':true,'variable':0,'value':'a','ok':false}")).unread().first());
+  }
+
+  @Test
+  void aCompletionSuppliesTheValueOfARegisterWrite() throws IOException {
+    reads("Jepsen register", "U0 write(register, 3)", call("write", "nil", "info", "3"));
+    reads("Jepsen register", "U0 write(1, 3)", call("write", "[1 nil]", "info", "[1 3]"));
+    reads("Jepsen register", "C0 write(1, 3)", call("write", "nil", "ok", "[1 3]"));
+    refuses(call("write", "[1 nil]", "ok", "[2 3]"), "matches its invocation");
+    refuses(call("write", "nil", "info", ":timed-out"), "its value or an error");
   }
 
   @Test
