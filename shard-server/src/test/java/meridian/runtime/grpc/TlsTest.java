@@ -106,7 +106,8 @@ class TlsTest {
 
   @Test
   void aClientsCertificateIsNoNodes() throws Exception {
-    String why = "meridian:shop/client/ana is a client certificate, but a node certificate is required";
+    String why =
+        "meridian:shop/client/ana is a client certificate, but a node certificate is required";
     refused(files("shop/ana"), why, why);
   }
 
@@ -143,7 +144,8 @@ class TlsTest {
 
   @Test
   void plainTextAndTlsDoNotMeet() throws Exception {
-    refused(TlsFiles.NONE, "the peer uses plain text, but this side uses TLS", "it may require TLS");
+    refused(
+        TlsFiles.NONE, "the peer uses plain text, but this side uses TLS", "it may require TLS");
   }
 
   @Test
@@ -189,7 +191,8 @@ class TlsTest {
     clientHears(address + "?ca=" + ca, "the peer requires a certificate from this side");
     clientHears(
         address + "?ca=" + folder.resolve("week/ca.crt"), "O=shop, which is not trusted here");
-    clientHears("localhost" + address.substring(9) + "?ca=" + ca, "the peer requires a certificate");
+    clientHears(
+        "localhost" + address.substring(9) + "?ca=" + ca, "the peer requires a certificate");
   }
 
   private static void clientHears(String uri, String reason) {
