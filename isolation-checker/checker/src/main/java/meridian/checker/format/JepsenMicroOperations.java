@@ -42,7 +42,8 @@ final class JepsenMicroOperations {
 
   /// Adds the operations of a successful completion; otherwise the writes that either side lists.
   ///
-  /// @throws meridian.checker.BadHistory if a successful completion omits an invoked write
+  /// @throws meridian.checker.BadHistory if a successful completion omits an invoked write, or an
+  ///   `:info` changes one
   static void read(
       Optional<JepsenValue> invocation,
       Optional<JepsenValue> completion,
@@ -53,7 +54,7 @@ final class JepsenMicroOperations {
     var invoked = parse(invocation, false, completion.isPresent(), builder);
     var extra = new ArrayList<>(completed.reversed());
     var merged = new ArrayList<Write>();
-    boolean dropped = false;
+    var dropped = new ArrayList<Write>();
     for (var write : invoked) {
       var match = removeMatch(write, extra);
       if (match.isEmpty() && successful) {
@@ -65,14 +66,29 @@ final class JepsenMicroOperations {
                 + " omits or changes this write of its invocation");
       }
       if (match.isPresent() || write.key() != ANY_KEY) {
-        dropped |= match.isEmpty();
+        if (match.isEmpty()) {
+          dropped.add(write);
+        }
         merged.add(match.orElse(write));
       }
     }
+    if (outcome == Outcome.UNKNOWN) {
+      completion.ifPresent(result -> removeRestated(dropped, extra, result));
+    }
     if (!successful) {
       merged.addAll(extra.reversed());
-      for (var write : dropped ? merged : completed) {
+      for (var write : dropped.isEmpty() ? completed : merged) {
         builder.add(write.kind(), write.key(), write.value());
+      }
+    }
+  }
+
+  /// An `:info` may repeat an invoked write without its value. That is not a second write.
+  private static void removeRestated(List<Write> dropped, List<Write> extra, JepsenValue info) {
+    for (var write : dropped) {
+      extra.removeIf(other -> other.isCompletedBy(write));
+      if (extra.stream().anyMatch(other -> other.key() == write.key())) {
+        throw info.cursor().error("this :info completion changes a write of its invocation");
       }
     }
   }

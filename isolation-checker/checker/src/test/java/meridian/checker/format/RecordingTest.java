@@ -64,6 +64,8 @@ class RecordingTest {
     reads("Jepsen", "C0 write(4, 9)", call("txn", "[[:w 4 nil]]", "ok", "[[:w 4 9]]"));
     refuses(call("txn", invoked, "ok", "[[:r 4 nil]]"), "completion on line 2 omits");
     refuses(call("txn", invoked, "ok", "[[:w 4 2]]"), "completion on line 2 omits");
+    reads("Jepsen", "U0 write(4, 1)", call("txn", invoked, "info", "[[:w 4 nil]]"));
+    refuses(call("txn", invoked, "info", "[[:w 4 2]]"), "changes a write");
     refuses(call("write", "1", "ok", "2"), "matches its invocation on line 1");
     refuses(call("read", "[1 nil]", "ok", "[2 0]"), "matches its invocation on line 1");
   }
