@@ -18,7 +18,7 @@ import java.util.StringJoiner;
 /// Converts between query parameters and the fields of a request. A parameter is required unless it
 /// is an `Optional`, a list or a flag.
 final class Query {
-  /// A boolean parameter that is true if present, whatever its value.
+  /// A boolean parameter that is true if present. A value that means false is rejected.
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   @interface Flag {}
@@ -52,7 +52,7 @@ final class Query {
       String name = RecordJson.name(field);
       boolean isOptional = field.getType() == Optional.class;
       if (field.isAnnotationPresent(Flag.class)) {
-        fields.put(name, query.contains(name));
+        fields.put(name, flag(name, query));
       } else if (field.getType() == List.class) {
         fields.put(name, new JsonArray(query.getAll(name)));
       } else if (query.contains(name)) {
@@ -63,6 +63,13 @@ final class Query {
       }
     }
     return fields;
+  }
+
+  private static boolean flag(String name, MultiMap query) {
+    if (query.getAll(name).stream().anyMatch(text -> text.matches("(?i)false|no|off|0"))) {
+      throw new IllegalArgumentException("'%s' is a flag: omit it to turn it off".formatted(name));
+    }
+    return query.contains(name);
   }
 
   private static boolean bool(String name, String text) {

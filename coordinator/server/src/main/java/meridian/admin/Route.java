@@ -74,13 +74,21 @@ public record Route<Q extends Request, A>(
     }
     Q parsed = RecordJson.read(request, fields);
     // Other unknown parameters are ignored, because a later release may send them.
-    if (isChange(parsed) && query.names().stream().anyMatch(name -> name.matches("(?i)dry.*"))) {
+    if (isChange(parsed) && asksForDryRun(query, body)) {
       throw new IllegalArgumentException(
           parameters().contains("dry")
-              ? "the parameter for a dry run is 'dry'"
+              ? "a dry run needs the query parameter 'dry'"
               : path + " has no dry run");
     }
     return parsed;
+  }
+
+  /// A body that the route otherwise ignores may be JSON or a form, as `curl -d dry` sends.
+  private boolean asksForDryRun(MultiMap query, String body) {
+    Stream<String> inBody =
+        hasBody() ? parseBody(body).fieldNames().stream() : Stream.of(body.split("\\W+", -1));
+    return Stream.concat(query.names().stream(), inBody)
+        .anyMatch(name -> name.matches("(?i)dry.*"));
   }
 
   /// The fields of a body; none if the route ignores its body.

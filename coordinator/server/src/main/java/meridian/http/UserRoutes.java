@@ -120,6 +120,7 @@ final class UserRoutes {
   }
 
   private String forbid(UserRequest.Forbid request) throws AdminException {
+    requireRevocation(request);
     String name = request.name();
     List<Key> prefixes = Prefixes.revoked(request);
     Users after =
@@ -137,18 +138,36 @@ final class UserRoutes {
   }
 
   private String addRole(UserRequest.Allow request) throws AdminException {
+    requireNoRoles(request.roles());
     Grants grants = Grants.of(Prefixes.granted(request));
     return apply(request, Feature.ROLES, users -> users.withRole(new Role(request.name(), grants)));
   }
 
   private String allowRole(UserRequest.Allow request) throws AdminException {
+    requireNoRoles(request.roles());
     List<Grant> grants = Prefixes.granted(request);
     return apply(request, Feature.ROLES, users -> users.allowRole(request.name(), grants));
   }
 
   private String forbidRole(UserRequest.Forbid request) throws AdminException {
+    requireNoRoles(request.roles());
+    requireRevocation(request);
     List<Key> prefixes = Prefixes.revoked(request);
     return apply(request, Feature.ROLES, users -> users.forbidRole(request.name(), prefixes));
+  }
+
+  /// Unknown fields are ignored, so a misnamed one would confirm a revocation of nothing.
+  private static void requireRevocation(UserRequest.Forbid request) {
+    if (request.prefixes().isEmpty() && request.roles().isEmpty()) {
+      throw new IllegalArgumentException(
+          "nothing to revoke: the JSON body has no 'prefixes' or 'roles'");
+    }
+  }
+
+  private static void requireNoRoles(List<String> roles) {
+    if (!roles.isEmpty()) {
+      throw new IllegalArgumentException("only users have roles");
+    }
   }
 
   private List<TokenInfo> tokens(User caller) {

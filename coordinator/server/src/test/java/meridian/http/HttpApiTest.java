@@ -167,6 +167,18 @@ class HttpApiTest {
             "/map/split?shard=s1&at=6d&dry-run")) {
       assertEquals(400, send(request(port, "POST", uri, "")).statusCode(), uri);
     }
+    record Refusal(String uri, String body, String message) {}
+    for (Refusal each :
+        List.of(
+            new Refusal("/map/split?shard=s1&at=6d", "dry", "query parameter"),
+            new Refusal("/users/ada/remove", "{\"dry\":true}", "no dry run"),
+            new Refusal("/map/policy?prefix=61&remove=false", "", "is a flag"),
+            new Refusal("/users/ada/forbid", "{\"read\":[\"a\"]}", "nothing to revoke"),
+            new Refusal("/roles/clerk/add", "{\"roles\":[\"a\"]}", "only users"))) {
+      var response = send(request(port, "POST", each.uri(), each.body()));
+      assertEquals(400, response.statusCode(), each.uri());
+      assertTrue(response.body().contains(each.message()), response.body());
+    }
   }
 
   @Test
