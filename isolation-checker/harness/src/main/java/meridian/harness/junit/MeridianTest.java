@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// these endpoints in this JVM are recorded too.
 ///
 /// A test fails if its history violates the expected level or a node stops unexpectedly. It is
-/// aborted if the verdict is unknown. If nothing was recorded, or keys have unrecorded writers, a
+/// aborted if the verdict is unknown. If nothing committed, or keys have unrecorded writers, a
 /// warning and the report entry `meridian.not-checked` say so.
 @Documented
 @Inherited

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import meridian.checker.Checker;
 import meridian.checker.Level;
 import meridian.checker.Report;
@@ -97,10 +98,11 @@ final class Recorded {
                       excluded.stream().limit(KEYS_SHOWN).map(Key::utf8).toList()));
     }
     if (checkable.events().stream()
+        .filter(event -> event.outcome() == Event.Outcome.COMMITTED)
         .anyMatch(event -> event.invokeMicros() >= startMicros && !event.ops().isEmpty())) {
       judge(expected, checkable);
     } else if (excluded.isEmpty()) {
-      notChecked.accept("no read or write was recorded");
+      notChecked.accept("no read or write was recorded in a committed transaction");
     }
     if (!hasFailed) {
       Shared.delete(folder);
@@ -126,11 +128,14 @@ final class Recorded {
             .map(report::verdict)
             .or(report::asked)
             .orElse(new Verdict.Unknown("no transaction committed"));
+    Supplier<String> explanation =
+        () -> expected.map(report::explain).orElseGet(report::explainAsked);
     if (verdict instanceof Verdict.Violated
         && expected.isPresent()
-        && !checkable.weakRequests().isEmpty()
-        && holdsAsRequested(report)) {
-      verdict = exemptingWeakRequests(checkable, expected.get(), how.budget());
+        && !checkable.weakRequests().isEmpty()) {
+      Report required = exemptingWeakRequests(checkable, expected.get(), how.budget());
+      verdict = required.asked().orElseThrow();
+      explanation = required::explainAsked;
     }
     switch (verdict) {
       case Verdict.Holds holds -> {}
@@ -139,7 +144,7 @@ final class Recorded {
               "the history of this test is not %s: %s%n%s%s%n(%s)"
                   .formatted(
                       wanted,
-                      expected.map(report::explain).orElseGet(report::explainAsked),
+                      explanation.get(),
                       expected.isPresent() ? hint(report) : "",
                       "Unrecorded writers, such as other processes, can also cause this.",
                       whereItIs()));
@@ -152,19 +157,19 @@ final class Recorded {
 
   /// Checks the application's weak requests at their own levels, and all else at `expected`. A
   /// connection pool's health check is such a request, and must not excuse other transactions.
-  private Verdict exemptingWeakRequests(
-      TestHistory.Checkable checkable, Level expected, long budget) throws IOException {
+  private Report exemptingWeakRequests(TestHistory.Checkable checkable, Level expected, long budget)
+      throws IOException {
     Path file = folder.resolve("required-levels.jsonl");
     write(checkable.requesting(expected), file);
     var how = new meridian.checker.Options(EnumSet.noneOf(Level.class), true, budget);
-    Verdict verdict = Checker.check(Recording.read(file).history(), how).asked().orElseThrow();
-    if (verdict instanceof Verdict.Holds) {
+    Report report = Checker.check(Recording.read(file).history(), how);
+    if (holdsAsRequested(report)) {
       notChecked.accept(
           "the application's connections requested weaker levels, so "
               + expected.label()
               + " was not enforced for those transactions; each got the level that it requested");
     }
-    return verdict;
+    return report;
   }
 
   private static void write(List<Event> events, Path file) {

@@ -141,6 +141,22 @@ class ApplicationIT {
 
     @Test
     void idle() {}
+
+    @Test
+    void rolledBack(Database db) {
+      try (var tx = db.begin()) {
+        tx.put(KEY, Value.number(1));
+      }
+    }
+
+    @Test
+    void violationAfterWeakRead(Database db) {
+      historicalRead();
+      Key key = Key.utf8("culprit");
+      var first = db.put(key, Value.number(1));
+      db.put(key, Value.number(2));
+      db.get(key, ReadOptions.at(first));
+    }
   }
 
   @MeridianTest(nodes = 1, sharedCluster = true, expectAsked = true)
@@ -217,12 +233,15 @@ class ApplicationIT {
   void applicationConnectionsAreCheckedOrReportedAsNotChecked() throws IOException {
     run(Clients.class, Pool.class);
     assertEquals(
-        Set.of("staleRead()", "unrelatedWeakRead(Database)"),
+        Set.of("staleRead()", "unrelatedWeakRead(Database)", "violationAfterWeakRead(Database)"),
         failures.keySet(),
         failures::toString);
     assertEquals(
-        Set.of("historicalRead()", "idle()", "unrecordedWriter(Database)"), notChecked.keySet());
+        Set.of("historicalRead()", "idle()", "rolledBack(Database)", "unrecordedWriter(Database)"),
+        notChecked.keySet());
     assertTrue(notChecked.get("unrecordedWriter(Database)").contains("unrecorded writers exist"));
+    assertTrue(
+        failures.get("violationAfterWeakRead(Database)").contains("culprit"), failures::toString);
     assertEquals(ENDPOINTS.getFirst(), ENDPOINTS.getLast());
     for (String failure : failures.values()) {
       Shared.delete(MeridianExtensionIT.history(failure).getParent());
