@@ -77,6 +77,7 @@
             <exclude>meridian/model/ShardMap.java</exclude>
             <exclude>meridian/model/SqlSpace.java</exclude>
             <exclude>meridian/model/TupleParser.java</exclude>
+            <exclude>meridian/model/TuplePrefix.java</exclude>
             <exclude>meridian/model/TupleText.java</exclude>
             <exclude>meridian/model/TxnPart.java</exclude>
             <exclude>meridian/model/Write.java</exclude>

@@ -1,14 +1,18 @@
 package meridian.rights;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.TuplePrefix;
+import meridian.rights.Users.BadChange;
 
 /// The grants of one user or role.
 public record Grants(NavigableSet<Grant> all) {
@@ -33,6 +37,25 @@ public record Grants(NavigableSet<Grant> all) {
 
   Grants without(Collection<Key> prefixes) {
     return of(all.stream().filter(grant -> !prefixes.contains(grant.prefix())).toList());
+  }
+
+  /// As [#without], for prefixes that an operator typed.
+  ///
+  /// @throws BadChange if one only spells a granted tuple as listings do, so the right would remain
+  Grants revoke(Collection<Key> prefixes) throws BadChange {
+    Grants left = without(prefixes);
+    for (Key prefix : prefixes) {
+      Optional<TuplePrefix> meant =
+          TuplePrefix.of(new String(prefix.unsafeBytes(), StandardCharsets.UTF_8));
+      if (meant.isPresent() && !has(prefix) && left.has(meant.get().tuple())) {
+        throw new BadChange("nothing was revoked, because " + meant.get().advice());
+      }
+    }
+    return left;
+  }
+
+  private boolean has(Key prefix) {
+    return all.stream().anyMatch(grant -> grant.prefix().equals(prefix));
   }
 
   /// Whether one of them covers a range. It skips those that cannot be prefixes of the range's

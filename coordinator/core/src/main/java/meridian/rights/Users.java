@@ -78,7 +78,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
     if (user.isAdmin()) {
       throw new BadChange(name + " is an administrator, who may do everything");
     }
-    return changed(user.withGrants(user.grants().without(prefixes)));
+    return changed(user.withGrants(user.grants().revoke(prefixes)));
   }
 
   /// Gives a user roles.
@@ -153,7 +153,7 @@ public record Users(SortedMap<String, User> byName, SortedMap<String, Role> role
   }
 
   public Users forbidRole(String name, Collection<Key> prefixes) throws BadChange {
-    return changed(new Role(name, knownRole(name).grants().without(prefixes)));
+    return changed(new Role(name, knownRole(name).grants().revoke(prefixes)));
   }
 
   private Users withRoles(SortedMap<String, Role> now) {

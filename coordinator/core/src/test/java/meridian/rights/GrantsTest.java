@@ -1,6 +1,7 @@
 package meridian.rights;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import java.util.Random;
@@ -25,6 +26,16 @@ class GrantsTest {
   private Right right() {
     List<Right> all = List.of(Right.values());
     return all.get(chance.nextInt(all.size()));
+  }
+
+  @Test
+  void revokingATupleByItsListedTextIsRefused() throws Users.BadChange {
+    Key tuple = Key.tuple("job");
+    Key text = Key.utf8(tuple.toString());
+    Grants grants = Grants.of(List.of(new Grant(Right.WRITE, tuple)));
+    assertThrows(Users.BadChange.class, () -> grants.revoke(List.of(text)));
+    assertEquals(Grants.of(List.of()), grants.revoke(List.of(text, tuple)));
+    assertEquals(grants, grants.with(List.of(new Grant(Right.READ, text))).revoke(List.of(text)));
   }
 
   @Test

@@ -116,7 +116,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (compression < Deflater.NO_COMPRESSION || compression > Deflater.BEST_COMPRESSION) {
       throw new BackupException(ExitCode.USAGE, "--compression must be from 0 to 9");
     }
-    var keys = KeyRange.prefix(Keys.parse(prefix));
+    var keys = KeyRange.prefix(Keys.prefix(prefix, err));
     Optional<Backup> base =
         since.isPresent() ? Optional.of(base(since.get(), keys, err)) : Optional.empty();
     Manifest written;

@@ -66,7 +66,7 @@ public final class ExportCommand extends TextCommand {
     if (guardsFormulas && as != TextFormat.CSV) {
       throw new BackupException(ExitCode.USAGE, "--guard-formulas needs --format csv");
     }
-    Key start = Keys.parse(prefix);
+    Key start = Keys.prefix(prefix, err);
     if (file.isEmpty()) {
       // System.out would not tell of a full disk.
       export(as, start, new FileOutputStream(FileDescriptor.out), err);

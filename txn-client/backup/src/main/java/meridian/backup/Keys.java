@@ -1,9 +1,11 @@
 package meridian.backup;
 
+import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.HexFormat;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
+import meridian.model.TuplePrefix;
 
 /// Keys as people name them, and made of others.
 final class Keys {
@@ -43,6 +45,12 @@ final class Keys {
       number = number << Byte.SIZE | (i < key.size() ? key.unsafeBytes()[i] & 0xff : 0);
     }
     return number;
+  }
+
+  /// Reads a prefix argument, and warns if it looks like a tuple.
+  static Key prefix(String text, PrintWriter err) {
+    TuplePrefix.of(text).ifPresent(prefix -> err.println("warning: " + prefix.advice()));
+    return parse(text);
   }
 
   /// Reads `0x` and hexadecimal digits as bytes, and anything else as text.

@@ -100,7 +100,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void run(PrintWriter out, PrintWriter err) throws IOException {
-    Key under = Keys.parse(prefix);
+    Key under = Keys.prefix(prefix, err);
     if (skipsKeys && kinds.isEmpty()) {
       throw new BackupException(ExitCode.USAGE, "--no-keys leaves nothing to restore: add --with");
     }

@@ -11,6 +11,7 @@ import meridian.admin.RecordJson;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.UserRequest;
+import meridian.model.TuplePrefix;
 import meridian.table.TableLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -148,7 +149,20 @@ abstract class RightsCommand<E> implements Runnable {
   }
 
   <Q extends Request> int change(Route<Q, String> route, Q request) throws InterruptedException {
+    prefixes(request)
+        .flatMap(text -> TuplePrefix.of(text).stream())
+        .forEach(prefix -> spec.commandLine().getErr().println("warning: " + prefix.advice()));
     return print(route, request, answer -> answer);
+  }
+
+  private static Stream<String> prefixes(Request request) {
+    return switch (request) {
+      case UserRequest.AddUser add -> prefixes(add.rights());
+      case UserRequest.Allow allow ->
+          Stream.of(allow.read(), allow.write(), allow.adminOf()).flatMap(List::stream);
+      case UserRequest.Forbid forbid -> forbid.prefixes().stream();
+      default -> Stream.empty();
+    };
   }
 
   <Q extends Request, A> int print(Route<Q, A> route, Q request, Function<A, String> shown)
