@@ -18,7 +18,7 @@ import java.util.StringJoiner;
 /// Converts between query parameters and the fields of a request. A parameter is required unless it
 /// is an `Optional`, a list or a flag.
 final class Query {
-  /// A boolean parameter that is true if present. A value that means false is rejected.
+  /// A boolean parameter that is true if present. A value, if given, must mean true.
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.RECORD_COMPONENT)
   @interface Flag {}
@@ -66,7 +66,7 @@ final class Query {
   }
 
   private static boolean flag(String name, MultiMap query) {
-    if (query.getAll(name).stream().anyMatch(text -> text.matches("(?i)false|no|off|0"))) {
+    if (query.getAll(name).stream().anyMatch(text -> !text.matches("(?i)(true|yes|on|1)?"))) {
       throw new IllegalArgumentException("'%s' is a flag: omit it to turn it off".formatted(name));
     }
     return query.contains(name);
@@ -80,12 +80,20 @@ final class Query {
     return Boolean.parseBoolean(text);
   }
 
+  private static long nonNegative(String text) {
+    long value = Long.parseLong(text);
+    if (value < 0) {
+      throw new NumberFormatException(text);
+    }
+    return value;
+  }
+
   private static Object scalar(Type type, String name, String text) {
     try {
       return switch (RecordJson.kind(type)) {
         case BOOLEAN -> bool(name, text);
         case INT -> Integer.valueOf(text);
-        case LONG -> Long.parseUnsignedLong(text);
+        case LONG -> nonNegative(text);
         case STRING, OPTIONAL, LIST, MAP, OBJECT, RECORD -> text;
       };
     } catch (NumberFormatException malformed) {

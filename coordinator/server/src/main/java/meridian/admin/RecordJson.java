@@ -106,8 +106,7 @@ public final class RecordJson {
   private static Object field(RecordComponent field, JsonObject json) {
     String name = name(field);
     Type type = field.getGenericType();
-    // A null list is an error: ignoring it would confirm a revocation that revoked nothing.
-    if (json.getValue(name) != null || (json.containsKey(name) && kind(type) == Kind.LIST)) {
+    if (json.getValue(name) != null) {
       return decode(type, json.getValue(name), name);
     }
     return switch (kind(type)) {
@@ -125,7 +124,8 @@ public final class RecordJson {
       case STRING -> expect(String.class, value, name);
       case BOOLEAN -> expect(Boolean.class, value, name);
       case INT -> expect(Integer.class, value, name);
-      case LONG -> expect(Number.class, value, name).longValue();
+      case LONG ->
+          value instanceof Integer small ? small.longValue() : expect(Long.class, value, name);
       case OPTIONAL -> Optional.of(decode(element(type), value, name));
       case LIST ->
           expect(JsonArray.class, value, name).stream()

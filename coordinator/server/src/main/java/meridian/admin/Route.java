@@ -59,10 +59,13 @@ public record Route<Q extends Request, A>(
     return hasBody() ? outsidePath(sent).encode() : "";
   }
 
-  /// Decodes a request. The path takes precedence over query and body.
+  /// Decodes a request. Only a route that cannot change the cluster ignores unknown fields.
   ///
   /// @throws IllegalArgumentException if the request is malformed
   public Q parse(String rawPath, MultiMap query, String body) {
+    if (isAudited) {
+      StrictFields.check(this, query, body);
+    }
     JsonObject fields = hasBody() ? parseBody(body) : Query.read(request, parameters(), query);
     List<String> template = segments(path);
     List<String> actual = segments(rawPath);
@@ -72,26 +75,10 @@ public record Route<Q extends Request, A>(
             template.get(i).substring(1), URLDecoder.decode(actual.get(i), StandardCharsets.UTF_8));
       }
     }
-    Q parsed = RecordJson.read(request, fields);
-    // Other unknown parameters are ignored, because a later release may send them.
-    if (isChange(parsed) && asksForDryRun(query, body)) {
-      throw new IllegalArgumentException(
-          parameters().contains("dry")
-              ? "a dry run needs the query parameter 'dry'"
-              : path + " has no dry run");
-    }
-    return parsed;
+    return RecordJson.read(request, fields);
   }
 
-  /// A body that the route otherwise ignores may be JSON or a form, as `curl -d dry` sends.
-  private boolean asksForDryRun(MultiMap query, String body) {
-    Stream<String> inBody =
-        hasBody() ? parseBody(body).fieldNames().stream() : Stream.of(body.split("\\W+", -1));
-    return Stream.concat(query.names().stream(), inBody)
-        .anyMatch(name -> name.matches("(?i)dry.*"));
-  }
-
-  /// The fields of a body; none if the route ignores its body.
+  /// The fields of a body; none if the route takes no body.
   public JsonObject parseBody(String body) {
     return hasBody() && !body.isEmpty()
         ? RecordJson.parse(JsonObject.class, body)

@@ -48,7 +48,7 @@ final class ShardRoutes {
 
   private MigrationPlan split(ClusterRequest.Split request) throws Refused {
     ShardId shard = MapFile.shard(request.shard());
-    Key at = MapJson.key(request.at());
+    Key at = key("at", request.at());
     return plan(change(request, map -> keeper.splitPlanner(map).split(shard, at)));
   }
 
@@ -56,6 +56,16 @@ final class ShardRoutes {
     ShardId shard = MapFile.shard(request.shard());
     ShardId other = MapFile.shard(request.other());
     return plan(change(request, map -> keeper.splitPlanner(map).merge(shard, other)));
+  }
+
+  private static Key key(String parameter, String hex) {
+    try {
+      return MapJson.key(hex);
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalArgumentException(
+          "'%s' must be hexadecimal, with two digits per byte, not '%s'".formatted(parameter, hex),
+          malformed);
+    }
   }
 
   private static MigrationPlan plan(ClusterMap map) {
@@ -81,7 +91,14 @@ final class ShardRoutes {
   }
 
   private String policy(ClusterRequest.SetPolicy request) throws Refused {
-    Key prefix = MapJson.key(request.prefix());
+    Key prefix = key("prefix", request.prefix());
+    if (request.remove()
+        && (!request.regions().isEmpty()
+            || request.replicas().isPresent()
+            || request.survivesRegion().isPresent())) {
+      throw new Refused(
+          "'remove' removes the whole policy: omit 'region', 'replicas' and 'survivesRegion'");
+    }
     Optional<Policy> wanted =
         request.remove()
             ? Optional.empty()

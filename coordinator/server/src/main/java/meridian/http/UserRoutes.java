@@ -156,7 +156,6 @@ final class UserRoutes {
     return apply(request, Feature.ROLES, users -> users.forbidRole(request.name(), prefixes));
   }
 
-  /// Unknown fields are ignored, so a misnamed one would confirm a revocation of nothing.
   private static void requireRevocation(UserRequest.Forbid request) {
     if (request.prefixes().isEmpty() && request.roles().isEmpty()) {
       throw new IllegalArgumentException(

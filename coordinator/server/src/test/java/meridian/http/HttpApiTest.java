@@ -125,12 +125,7 @@ class HttpApiTest {
     for (int port : List.of(health, client)) {
       for (Route<?, ?> route : Routes.all()) {
         if (!route.access().isMonitoring()) {
-          var request =
-              request(
-                  port,
-                  route.method(),
-                  route.path().replace(":name", "root"),
-                  "{\"name\": \"ada\"}");
+          var request = request(port, route.method(), route.path().replace(":name", "root"), "{}");
           assertEquals(
               Optional.of("UNAUTHENTICATED"),
               send(request).headers().firstValue(AdminException.HEADER),
@@ -171,9 +166,19 @@ class HttpApiTest {
     for (Refusal each :
         List.of(
             new Refusal("/map/split?shard=s1&at=6d", "dry", "query parameter"),
-            new Refusal("/users/ada/remove", "{\"dry\":true}", "no dry run"),
+            new Refusal("/users/ada/remove", "{\"dry\":true}", "field 'dry'"),
+            new Refusal("/users/root/password", "{\"name\":\"ada\"}", "field 'name'"),
+            new Refusal("/users/ada/allow?read=a", "", "parameter 'read'"),
+            new Refusal("/users/ada/allow", "{\"read\":[\"a\"],\"read\":[]}", "repeated"),
+            new Refusal("/users/ada/password", "{\"password\":null}", "null"),
+            new Refusal("/tokens/ada/add", "{\"millis\":1.5}", "wrong type"),
+            new Refusal("/map/settings?sets=a", "", "parameter 'sets'"),
+            new Refusal("/map/split?shard=s1&at=6d&AT=6e", "", "repeated"),
+            new Refusal("/map/split?shard=s1&at=m", "", "hexadecimal"),
+            new Refusal("/map/policy?prefix=61&remove=n", "", "is a flag"),
+            new Refusal("/map/policy?prefix=61&remove&region=oregon", "", "whole policy"),
             new Refusal("/map/policy?prefix=61&remove=false", "", "is a flag"),
-            new Refusal("/users/ada/forbid", "{\"read\":[\"a\"]}", "nothing to revoke"),
+            new Refusal("/users/ada/forbid", "{}", "nothing to revoke"),
             new Refusal("/roles/clerk/add", "{\"roles\":[\"a\"]}", "only users"))) {
       var response = send(request(port, "POST", each.uri(), each.body()));
       assertEquals(400, response.statusCode(), each.uri());

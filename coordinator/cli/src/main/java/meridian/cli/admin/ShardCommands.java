@@ -225,8 +225,8 @@ final class ShardCommands {
           new ClusterRequest.SetPolicy(
               MapJson.hex(key),
               regions,
-              Optional.of(replicas.orElse(3)),
-              Optional.of(survive.equals(Optional.of(REGION))),
+              removes ? Optional.empty() : Optional.of(replicas.orElse(3)),
+              removes ? Optional.empty() : Optional.of(survive.equals(Optional.of(REGION))),
               removes,
               isDry));
       String what = "the policy for " + (key.size() == 0 ? "all keys" : key);
