@@ -172,6 +172,7 @@ class HttpApiTest {
             new Refusal("/users/ada/allow", "{\"read\":[\"a\"],\"read\":[]}", "repeated"),
             new Refusal("/users/ada/password", "{\"password\":null}", "null"),
             new Refusal("/tokens/ada/add", "{\"millis\":1.5}", "wrong type"),
+            new Refusal("/map/members?shard=s1&present=0&members=n1,n1", "", "twice"),
             new Refusal("/map/settings?sets=a", "", "parameter 'sets'"),
             new Refusal("/map/split?shard=s1&at=6d&AT=6e", "", "repeated"),
             new Refusal("/map/split?shard=s1&at=m", "", "hexadecimal"),
