@@ -25,16 +25,13 @@ final class ProgramReader {
   static final int DEPTH_MAX = 50;
 
   private final Tokens tokens;
-  private final List<Parameter> parameters;
+  private final PartTypes types;
   private int depth;
-
-  /// How many tuples were read.
-  private int tuples;
 
   /// @param parameters give their types to the tuple parts that name them
   ProgramReader(String text, List<Parameter> parameters) {
-    this.parameters = parameters;
     this.tokens = new Tokens(text);
+    this.types = new PartTypes(tokens, parameters);
   }
 
   Program program() {
@@ -42,6 +39,7 @@ final class ProgramReader {
     if (steps.isEmpty()) {
       throw tokens.wrong(0, "the program has no steps: write one, such as put \"key\" 1");
     }
+    types.verify();
     return new Program(Program.VERSION, steps);
   }
 
@@ -75,7 +73,9 @@ final class ProgramReader {
       case "let" -> {
         String name = tokens.name();
         tokens.expect("=");
-        yield new Step.Let(name, datum());
+        Datum value = datum();
+        types.bind(name, List.of(value));
+        yield new Step.Let(name, value);
       }
       case "return" -> {
         String name = tokens.name();
@@ -95,7 +95,9 @@ final class ProgramReader {
       case "for" -> {
         String name = tokens.name();
         tokens.expect("in");
-        yield new Step.For(name, list(), block());
+        List<Datum> items = list();
+        types.bind(name, items);
+        yield new Step.For(name, items, block());
       }
       default -> {
         tokens.back();
@@ -218,14 +220,9 @@ final class ProgramReader {
     try {
       Token token = tokens.take();
       return switch (token.kind()) {
-        case TEXT ->
-            Syntax.text(
-                token
-                    .text()
-                    .substring(1, token.text().length() - 1)
-                    .replaceAll("\\\\([\"\\\\])", "$1"));
-        case NUMBER -> Syntax.number(number(token, ""));
-        case HEX -> Syntax.value(Value.wrap(bytes(token)));
+        case TEXT -> types.literal(TuplePart.Type.TEXT, Syntax.text(unquoted(token.text())));
+        case NUMBER -> number(token, "");
+        case HEX -> types.literal(TuplePart.Type.BYTES, Syntax.value(Value.wrap(bytes(token))));
         case NAME -> named(token);
         case SIGN -> signed(token);
         case END, LAST -> throw noDatum();
@@ -257,7 +254,7 @@ final class ProgramReader {
 
   private Datum signed(Token token) {
     if (token.text().equals("-") && tokens.peek().kind() == Kind.NUMBER) {
-      return Syntax.number(number(tokens.take(), "-"));
+      return number(tokens.take(), "-");
     }
     if (!token.text().equals("(")) {
       throw noDatum();
@@ -272,7 +269,6 @@ final class ProgramReader {
     do {
       parts.add(part());
     } while (tokens.take(",") && !tokens.peek().is(")"));
-    tuples++;
     return Syntax.tuple(parts.toArray());
   }
 
@@ -282,24 +278,12 @@ final class ProgramReader {
       tokens.take();
       return new TuplePart(stated.get(), factor());
     }
-    Token first = tokens.peekInsideBrackets();
-    int tuplesBefore = tuples;
+    int at = tokens.peek().at();
     Datum value = datum();
-    if (tuples > tuplesBefore
-        && (value instanceof Datum.Constant || value instanceof Datum.Tuple)) {
-      throw tokens.wrong(first.at(), "tuples do not nest: list the parts in one tuple");
+    if (value instanceof Datum.Name(String name) && (name.equals("true") || name.equals("false"))) {
+      return Syntax.booleanPart(Syntax.text(name));
     }
-    return switch (value) {
-      case Datum.Constant text when first.kind() == Kind.TEXT -> Syntax.textPart(text);
-      case Datum.Constant bytes when first.kind() == Kind.HEX -> Syntax.bytesPart(bytes);
-      case Datum.Name(String name) when name.equals("true") || name.equals("false") ->
-          Syntax.booleanPart(Syntax.text(name));
-      case Datum.Name(String name) when parameters.contains(Parameter.text(name)) ->
-          Syntax.textPart(value);
-      case Datum.Name(String name) when parameters.contains(Parameter.bytes(name)) ->
-          Syntax.bytesPart(value);
-      default -> TuplePart.computed(value);
-    };
+    return types.infer(at, value);
   }
 
   private IllegalArgumentException noDatum() {
@@ -308,9 +292,14 @@ final class ProgramReader {
         "expected a value: a number, a \"text\", 0x and hex digits, a name, get KEY or nothing");
   }
 
-  private long number(Token token, String sign) {
+  private static String unquoted(String text) {
+    return text.substring(1, text.length() - 1).replaceAll("\\\\([\"\\\\])", "$1");
+  }
+
+  private Datum number(Token token, String sign) {
     try {
-      return Long.parseLong(sign + token.text());
+      return types.literal(
+          TuplePart.Type.NUMBER, Syntax.number(Long.parseLong(sign + token.text())));
     } catch (NumberFormatException tooLarge) {
       throw tokens.wrong(token.at(), "the number does not fit in 64 bits");
     }

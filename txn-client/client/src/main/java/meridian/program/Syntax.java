@@ -45,7 +45,8 @@ public final class Syntax {
   /// get(next))`.
   ///
   /// @param parts the parts, each a constant as in [Key#tuple], a [TuplePart], or a computed
-  ///   [Datum]. A `join` is encoded as a string, and any other `Datum` as a number
+  ///   [Datum]. A `join` is encoded as a string, and a `get` or arithmetic as a number. A [#name]
+  ///   or [#choose] needs a type, such as [#textPart] or [#numberPart]
   /// @throws IllegalArgumentException if a part is none of these
   public static Datum tuple(Object... parts) {
     List<TuplePart> typed = Stream.of(parts).map(TuplePart::of).toList();
@@ -58,6 +59,11 @@ public final class Syntax {
       encoded.add(constant.get());
     }
     return value(TuplePart.concatenate(encoded)); // Every release can run a constant.
+  }
+
+  /// Returns a tuple part that encodes the value as a number.
+  public static TuplePart numberPart(Datum value) {
+    return new TuplePart(TuplePart.Type.NUMBER, value);
   }
 
   /// Returns a tuple part that encodes the value as a string.

@@ -181,15 +181,6 @@ final class Tokens {
     return (tokens.get(at).is("(") ? closing(at) : at) + 1;
   }
 
-  /// The next token that is not an opening bracket.
-  Token peekInsideBrackets() {
-    int at = next;
-    while (tokens.get(at).is("(")) {
-      at++;
-    }
-    return tokens.get(at);
-  }
-
   /// Whether an opening bracket follows the next token.
   boolean isCall() {
     return next + 1 < tokens.size() && tokens.get(next + 1).is("(");

@@ -59,7 +59,14 @@ public record TuplePart(Type type, Datum value) {
       case Datum.Constant constant ->
           throw new IllegalArgumentException(
               "a constant Datum has no type: pass the String, number or byte[] itself to tuple()");
-      case Datum computed -> computed(computed);
+      case Datum.Join text -> Syntax.textPart(text);
+      case Datum.Get number -> Syntax.numberPart(number);
+      case Datum.Arithmetic number -> Syntax.numberPart(number);
+      case Datum.Tuple nested ->
+          throw new IllegalArgumentException("tuples do not nest: list the parts in one tuple");
+      case Datum untyped ->
+          throw new IllegalArgumentException(
+              "a name or a choice has no type: wrap it in textPart(), numberPart() or bytesPart()");
       case String text -> new TuplePart(Type.TEXT, Syntax.text(text));
       case Long number -> new TuplePart(Type.NUMBER, Syntax.number(number));
       case Integer number -> of(number.longValue());
@@ -70,11 +77,6 @@ public record TuplePart(Type type, Datum value) {
           throw new IllegalArgumentException(
               "a tuple takes a Datum, a TuplePart or a part of Key.tuple, not " + part);
     };
-  }
-
-  /// A part whose type the program does not state.
-  static TuplePart computed(Datum value) {
-    return new TuplePart(value instanceof Datum.Join ? Type.TEXT : Type.NUMBER, value);
   }
 
   /// Its bytes, if it is a valid constant.

@@ -12,6 +12,9 @@ import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tuples in programs.
 class TupleProgramTest {
@@ -54,6 +57,38 @@ class TupleProgramTest {
     assertEquals(procedure, Procedure.parse(procedure.toString()));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "text | let x = \"007\"; delete (%s,)",
+        "text | for x in [\"7\", t] { delete (%s,) }",
+        "text | let y = t; let x = if 1 = 1 then y else 0 ++ 7; delete (%s,)",
+        "bytes | let x = 0x37; let x = x; delete (%s,)",
+        "number | let x = get t; let x = x + 1; delete (%s,)"
+      })
+  void boundNamesKeepTheirTypes(String type, String body) {
+    String text = "f(t text) { " + body + " }";
+    Procedure procedure = Procedure.parse(text.formatted("x"));
+    assertEquals(Procedure.parse(text.formatted(type + "(x)")), procedure);
+    assertEquals(procedure, Procedure.parse(procedure.toString()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "for x in [7, \"7\"] { delete (x,) }",
+        "let t = 7; delete (t,)",
+        "delete (if 1 = 1 then t else 7,)",
+        "let x = 7; for i in [1, 2] { let y = x; delete (y,); let x = t }"
+      })
+  void aPartWithSeveralTypesIsRefused(String body) {
+    var refused =
+        assertThrows(
+            IllegalArgumentException.class, () -> Procedure.parse("f(t text) { " + body + " }"));
+    assertTrue(refused.toString().contains("wrap it in text(...)"), refused::toString);
+  }
+
   @Test
   void aValueOfAnotherTypeEndsTheProgram() {
     for (String part : List.of("x", "uuid(x)", "boolean(x)", "text(0xff)", "bytes(nothing)")) {
@@ -72,6 +107,11 @@ class TupleProgramTest {
   @Test
   void ambiguousPartsAreRefused() {
     assertThrows(IllegalArgumentException.class, () -> Syntax.tuple(Syntax.text("7")));
+    Datum name = Syntax.name("x");
+    assertThrows(IllegalArgumentException.class, () -> Syntax.tuple(name));
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> Syntax.tuple(Syntax.choose(name.exists(), name, name)));
     for (String text : List.of("((\"a\", \"b\"), 1)", "(,)", "(1,", "(1, text(")) {
       assertThrows(IllegalArgumentException.class, () -> Program.parse("delete " + text));
     }

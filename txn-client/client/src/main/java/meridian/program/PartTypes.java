@@ -1,0 +1,110 @@
+package meridian.program;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import meridian.program.TuplePart.Type;
+
+/// Internal: infers the types of tuple parts in source text. A name outlives its block, and a loop
+/// carries it back to earlier steps, so all of its bindings must agree.
+final class PartTypes {
+  private record Inferred(int at, TuplePart part) {}
+
+  private final Tokens tokens;
+  private final Map<String, Type> parameters = new HashMap<>();
+  private final Map<String, List<Datum>> bindings = new HashMap<>();
+  private final List<Inferred> inferred = new ArrayList<>();
+
+  /// By identity, since `"7"`, `7` and `0x37` are equal constants.
+  private final IdentityHashMap<Datum, Type> literals = new IdentityHashMap<>();
+
+  PartTypes(Tokens tokens, List<Parameter> declared) {
+    this.tokens = tokens;
+    for (Parameter parameter : declared) {
+      parameters.put(
+          parameter.name(),
+          switch (parameter.type()) {
+            case NUMBER -> Type.NUMBER;
+            case TEXT -> Type.TEXT;
+            case BYTES -> Type.BYTES;
+          });
+    }
+  }
+
+  /// Records the type of a literal, and returns the literal.
+  Datum literal(Type type, Datum constant) {
+    literals.put(constant, type);
+    return constant;
+  }
+
+  void bind(String name, List<Datum> values) {
+    bindings.computeIfAbsent(name, unbound -> new ArrayList<>()).addAll(values);
+  }
+
+  /// Types the part at a position in the text by the bindings read so far.
+  TuplePart infer(int at, Datum value) {
+    TuplePart part = new TuplePart(typeOf(at, value), value);
+    inferred.add(new Inferred(at, part));
+    return part;
+  }
+
+  /// Refuses a part whose type a later binding contradicts.
+  void verify() {
+    for (Inferred one : inferred) {
+      if (typeOf(one.at(), one.part().value()) != one.part().type()) {
+        throw ambiguous(one.at());
+      }
+    }
+  }
+
+  private Type typeOf(int at, Datum value) {
+    Set<Type> types = EnumSet.noneOf(Type.class);
+    Set<String> followed = new HashSet<>();
+    Deque<Datum> sources = new ArrayDeque<>(List.of(value));
+    while (!sources.isEmpty()) {
+      switch (sources.remove()) {
+        case Datum.Name(String name) -> {
+          if (parameters.containsKey(name) || !bindings.containsKey(name)) {
+            types.add(parameters.getOrDefault(name, Type.NUMBER));
+          }
+          if (followed.add(name)) {
+            sources.addAll(bindings.getOrDefault(name, List.of()));
+          }
+        }
+        case Datum.Constant constant -> {
+          Type type = literals.get(constant);
+          if (type != null) {
+            types.add(type);
+          } else if (constant.value().isPresent()) {
+            throw nested(at); // Only a tuple of literals is folded into a constant.
+          }
+        }
+        case Datum.Choice choice -> sources.addAll(List.of(choice.then(), choice.otherwise()));
+        case Datum.Join join -> types.add(Type.TEXT);
+        case Datum.Get get -> types.add(Type.NUMBER);
+        case Datum.Arithmetic arithmetic -> types.add(Type.NUMBER);
+        case Datum.Tuple tuple -> throw nested(at);
+      }
+    }
+    if (types.size() > 1) {
+      throw ambiguous(at);
+    }
+    return types.stream().findFirst().orElse(Type.NUMBER);
+  }
+
+  private IllegalArgumentException ambiguous(int at) {
+    return tokens.wrong(
+        at, "this tuple part has several types: wrap it in text(...), number(...) or bytes(...)");
+  }
+
+  private IllegalArgumentException nested(int at) {
+    return tokens.wrong(at, "tuples do not nest: list the parts in one tuple");
+  }
+}
