@@ -59,6 +59,10 @@ final class Tokens {
     int brackets = 0;
     while (at < text.length()) {
       if (!matcher.find(at) || matcher.start() != at) {
+        if (text.charAt(at) == '"') {
+          throw wrong(
+              at, "unexpected character '\"': close the text; its only escapes are \\\" and \\\\");
+        }
         throw wrong(at, "unexpected character '" + text.substring(at, at + 1) + "'");
       }
       for (Kind kind : Kind.values()) {

@@ -98,6 +98,13 @@ class TupleProgramTest {
   }
 
   @Test
+  void anEscapeOfTheShellIsExplained() {
+    var refused =
+        assertThrows(IllegalArgumentException.class, () -> Program.parse("delete (\"a\\n\", 1)"));
+    assertTrue(refused.toString().contains("its only escapes"), refused::toString);
+  }
+
+  @Test
   void escapesCountTowardsTheSizeLimit() {
     Value zeros = Value.wrap(new byte[Limits.KEY_BYTES_MAX / 2]);
     ProgramEnd end = run(Program.parse("let k = (bytes(x),)"), Map.of("x", zeros));
