@@ -59,6 +59,10 @@ final class Tokens {
     int brackets = 0;
     while (at < text.length()) {
       if (!matcher.find(at) || matcher.start() != at) {
+        if (text.charAt(at) == '"') {
+          throw wrong(
+              at, "unexpected character '\"': close the text; its only escapes are \\\" and \\\\");
+        }
         throw wrong(at, "unexpected character '" + text.substring(at, at + 1) + "'");
       }
       for (Kind kind : Kind.values()) {
@@ -179,15 +183,6 @@ final class Tokens {
 
   private int after(int at) {
     return (tokens.get(at).is("(") ? closing(at) : at) + 1;
-  }
-
-  /// The next token that is not an opening bracket.
-  Token peekInsideBrackets() {
-    int at = next;
-    while (tokens.get(at).is("(")) {
-      at++;
-    }
-    return tokens.get(at);
   }
 
   /// Whether an opening bracket follows the next token.
