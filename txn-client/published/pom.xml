@@ -217,7 +217,6 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
             <sourcepath>${module.sources}</sourcepath>
-            <doclint>all,-missing</doclint>
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

@@ -120,6 +120,10 @@ public final class Admin {
   ///
   /// @param isFirst whether this is not a repetition
   public void order(Planner.Order order, boolean isFirst) throws Refused {
+    // Such a group would count a member twice in its size, and might never reach a majority.
+    if (order.members().stream().distinct().count() < order.members().size()) {
+      throw new Refused("'members' names a server twice");
+    }
     local.use(Feature.CONFIGURATIONS);
     record(order);
     local.order(order);

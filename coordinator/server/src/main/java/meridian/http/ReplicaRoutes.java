@@ -73,9 +73,6 @@ final class ReplicaRoutes {
 
   private String members(ClusterRequest.Members request) throws Refused {
     List<NodeId> members = Stream.of(request.members().split(",", -1)).map(MapFile::node).toList();
-    if (members.stream().distinct().count() < members.size()) {
-      throw new Refused("'members' names a server twice");
-    }
     var order = new Planner.Order(MapFile.shard(request.shard()), request.present(), members);
     keeper.admin().order(order, request.first());
     return Handlers.ACCEPTED;

@@ -350,10 +350,10 @@ class AccessTest {
   @Test
   void shardBoundariesAreShownToThoseWhoMayReadThem() throws Exception {
     addUser("jo", "--read price/");
-    assertTrue(admin("root", "status").ok().contains("below"));
+    assertTrue(admin("root", "status").ok().contains("key < "));
     assertTrue(http("/shards", "Bearer " + HEALTH_TOKEN, "").body().contains("below"));
     String status = admin("jo", "status").ok();
-    assertTrue(status.contains("hidden") && !status.contains("below"), status);
+    assertTrue(status.contains("hidden") && !status.contains("key < "), status);
   }
 
   @Test

@@ -105,6 +105,10 @@ class ApplicationIT {
 
     @Test
     void historicalRead() {
+      readOverwrittenValue();
+    }
+
+    private void readOverwrittenValue() {
       var first = application.put(KEY, Value.number(1));
       application.put(KEY, Value.number(2));
       application.get(KEY, ReadOptions.at(first));
@@ -151,7 +155,7 @@ class ApplicationIT {
 
     @Test
     void violationAfterWeakRead(Database db) {
-      historicalRead();
+      readOverwrittenValue();
       Key key = Key.utf8("culprit");
       var first = db.put(key, Value.number(1));
       db.put(key, Value.number(2));
