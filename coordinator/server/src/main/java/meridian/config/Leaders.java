@@ -63,7 +63,10 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
         layout.shards().stream().filter(s -> s.id().equals(shard)).findFirst();
     if (found.isEmpty()) {
       return Optional.of(
-          "there is no " + shard + ": expected s0 to s" + (layout.shards().size() - 1));
+          "there is no "
+              + shard
+              + ": expected one of "
+              + layout.shards().stream().map(ShardMap.Shard::id).sorted().toList());
     }
     List<NodeId> replicas = found.get().replicas();
     return node.filter(other -> !replicas.contains(other))

@@ -59,7 +59,7 @@ class LeadersTest {
       assertEquals(1, bad.complaints().size());
       String told = bad.complaints().getFirst();
       assertTrue(
-          told.contains("s0 to s2")
+          told.contains("[s0, s1, s2]")
               || told.contains("replicas are on")
               || told.contains("as s1=n2"),
           told);

@@ -174,7 +174,7 @@ class HealthTest {
 
   @Test
   void refusesToPinAndToUnpinWhatIsNotThere() throws Exception {
-    String known = "there is no s99: expected s0 to s2\n";
+    String known = "there is no s99: expected one of [s0, s1, s2]\n";
     for (String to : List.of("n1", "none")) {
       assertEquals(200, ask("POST", "/leaders/s1?pin=" + to).statusCode());
       HttpResponse<String> refusal = ask("POST", "/leaders/s99?pin=" + to);

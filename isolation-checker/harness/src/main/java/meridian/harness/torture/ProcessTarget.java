@@ -100,7 +100,7 @@ final class ProcessTarget implements Target {
   private Fault clock(Server server, int millis) throws IOException, InterruptedException {
     cluster.setClockOffset(server.number(), millis);
     try {
-      cluster.processes().awaitSaid(server.name(), "the wall clock is wrong by " + millis + " ms");
+      cluster.processes().awaitSaid(server.name(), "the wall clock is offset by " + millis + " ms");
     } catch (IOException silent) {
       // A server that has ended without a reason is among the casualties.
       if (servers.isSettled(server)) {
