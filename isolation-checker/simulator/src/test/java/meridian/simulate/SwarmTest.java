@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import meridian.sim.Chance;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Short runs with tiny limits. More seeds by `meridian simulate --swarm --minutes 10`.
@@ -20,6 +21,7 @@ class SwarmTest {
 
   /// A run judges itself, and throws if anything was wrong.
   @Test
+  @Tag("slow")
   void aFewSeedsKeepEveryPromiseAndReachMostMarks() {
     var coverage = new Coverage();
     long failovers = 0;

@@ -4,12 +4,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.program.TuplePart.Type;
 
 /// Internal: infers the types of tuple parts in source text. A name outlives its block, and a loop
@@ -17,13 +18,15 @@ import meridian.program.TuplePart.Type;
 final class PartTypes {
   private record Inferred(int at, TuplePart part) {}
 
+  private record Literal(Datum constant, Type type) {}
+
   private final Tokens tokens;
-  private final Map<String, Type> parameters = new HashMap<>();
-  private final Map<String, List<Datum>> bindings = new HashMap<>();
+  private final Map<String, Type> parameters = new TreeMap<>();
+  private final Map<String, List<Datum>> bindings = new TreeMap<>();
   private final List<Inferred> inferred = new ArrayList<>();
 
-  /// By identity, since `"7"`, `7` and `0x37` are equal constants.
-  private final IdentityHashMap<Datum, Type> literals = new IdentityHashMap<>();
+  /// Grouped by value. Within a group only identity tells `"7"`, `7` and `0x37` apart.
+  private final Map<Datum, List<Literal>> literals = new LinkedHashMap<>();
 
   PartTypes(Tokens tokens, List<Parameter> declared) {
     this.tokens = tokens;
@@ -40,7 +43,7 @@ final class PartTypes {
 
   /// Records the type of a literal, and returns the literal.
   Datum literal(Type type, Datum constant) {
-    literals.put(constant, type);
+    literals.computeIfAbsent(constant, first -> new ArrayList<>()).add(new Literal(constant, type));
     return constant;
   }
 
@@ -66,7 +69,7 @@ final class PartTypes {
 
   private Type typeOf(int at, Datum value) {
     Set<Type> types = EnumSet.noneOf(Type.class);
-    Set<String> followed = new HashSet<>();
+    Set<String> followed = new TreeSet<>();
     Deque<Datum> sources = new ArrayDeque<>(List.of(value));
     while (!sources.isEmpty()) {
       switch (sources.remove()) {
@@ -79,9 +82,9 @@ final class PartTypes {
           }
         }
         case Datum.Constant constant -> {
-          Type type = literals.get(constant);
-          if (type != null) {
-            types.add(type);
+          Optional<Type> type = typeOfLiteral(constant);
+          if (type.isPresent()) {
+            types.add(type.get());
           } else if (constant.value().isPresent()) {
             throw nested(at); // Only a tuple of literals is folded into a constant.
           }
@@ -97,6 +100,14 @@ final class PartTypes {
       throw ambiguous(at);
     }
     return types.stream().findFirst().orElse(Type.NUMBER);
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private Optional<Type> typeOfLiteral(Datum constant) {
+    return literals.getOrDefault(constant, List.of()).stream()
+        .filter(literal -> literal.constant() == constant)
+        .map(Literal::type)
+        .findFirst();
   }
 
   private IllegalArgumentException ambiguous(int at) {
