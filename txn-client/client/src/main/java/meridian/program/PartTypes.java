@@ -11,17 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import meridian.program.TuplePart.Type;
 
 /// Internal: infers the types of tuple parts in source text. A name outlives its block, and a loop
 /// carries it back to earlier steps, so all of its bindings must agree.
 final class PartTypes {
   private record Inferred(int at, TuplePart part) {}
 
-  private record Literal(Datum constant, Type type) {}
+  private record Literal(Datum constant, TuplePart.Type type) {}
 
   private final Tokens tokens;
-  private final Map<String, Type> parameters = new TreeMap<>();
+  private final Map<String, TuplePart.Type> parameters = new TreeMap<>();
   private final Map<String, List<Datum>> bindings = new TreeMap<>();
   private final List<Inferred> inferred = new ArrayList<>();
 
@@ -34,15 +33,15 @@ final class PartTypes {
       parameters.put(
           parameter.name(),
           switch (parameter.type()) {
-            case NUMBER -> Type.NUMBER;
-            case TEXT -> Type.TEXT;
-            case BYTES -> Type.BYTES;
+            case NUMBER -> TuplePart.Type.NUMBER;
+            case TEXT -> TuplePart.Type.TEXT;
+            case BYTES -> TuplePart.Type.BYTES;
           });
     }
   }
 
   /// Records the type of a literal, and returns the literal.
-  Datum literal(Type type, Datum constant) {
+  Datum literal(TuplePart.Type type, Datum constant) {
     literals.computeIfAbsent(constant, first -> new ArrayList<>()).add(new Literal(constant, type));
     return constant;
   }
@@ -67,22 +66,22 @@ final class PartTypes {
     }
   }
 
-  private Type typeOf(int at, Datum value) {
-    Set<Type> types = EnumSet.noneOf(Type.class);
+  private TuplePart.Type typeOf(int at, Datum value) {
+    Set<TuplePart.Type> types = EnumSet.noneOf(TuplePart.Type.class);
     Set<String> followed = new TreeSet<>();
     Deque<Datum> sources = new ArrayDeque<>(List.of(value));
     while (!sources.isEmpty()) {
       switch (sources.remove()) {
         case Datum.Name(String name) -> {
           if (parameters.containsKey(name) || !bindings.containsKey(name)) {
-            types.add(parameters.getOrDefault(name, Type.NUMBER));
+            types.add(parameters.getOrDefault(name, TuplePart.Type.NUMBER));
           }
           if (followed.add(name)) {
             sources.addAll(bindings.getOrDefault(name, List.of()));
           }
         }
         case Datum.Constant constant -> {
-          Optional<Type> type = typeOfLiteral(constant);
+          Optional<TuplePart.Type> type = typeOfLiteral(constant);
           if (type.isPresent()) {
             types.add(type.get());
           } else if (constant.value().isPresent()) {
@@ -90,20 +89,20 @@ final class PartTypes {
           }
         }
         case Datum.Choice choice -> sources.addAll(List.of(choice.then(), choice.otherwise()));
-        case Datum.Join join -> types.add(Type.TEXT);
-        case Datum.Get get -> types.add(Type.NUMBER);
-        case Datum.Arithmetic arithmetic -> types.add(Type.NUMBER);
+        case Datum.Join join -> types.add(TuplePart.Type.TEXT);
+        case Datum.Get get -> types.add(TuplePart.Type.NUMBER);
+        case Datum.Arithmetic arithmetic -> types.add(TuplePart.Type.NUMBER);
         case Datum.Tuple tuple -> throw nested(at);
       }
     }
     if (types.size() > 1) {
       throw ambiguous(at);
     }
-    return types.stream().findFirst().orElse(Type.NUMBER);
+    return types.stream().findFirst().orElse(TuplePart.Type.NUMBER);
   }
 
   @SuppressWarnings("ReferenceEquality")
-  private Optional<Type> typeOfLiteral(Datum constant) {
+  private Optional<TuplePart.Type> typeOfLiteral(Datum constant) {
     return literals.getOrDefault(constant, List.of()).stream()
         .filter(literal -> literal.constant() == constant)
         .map(Literal::type)
