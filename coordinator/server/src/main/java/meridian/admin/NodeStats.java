@@ -1,0 +1,91 @@
+package meridian.admin;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/// The statistics of one node. Counts are cumulative: subtract two snapshots with the same
+/// `startedMillis` to get rates.
+///
+/// @param commits transactions and programs that committed for the clients of this node
+/// @param reads read requests that it answered
+/// @param aborts aborted attempts by reason, such as `read_conflict`
+/// @param elections how often one of its replicas became leader
+/// @param hotKeys those that the caller may read, hottest first
+/// @param slowTransactions newest first
+public record NodeStats(
+    String node,
+    String region,
+    long startedMillis,
+    long uptimeMillis,
+    long commits,
+    long fastCommits,
+    long reads,
+    SortedMap<String, Long> aborts,
+    long unknownOutcomes,
+    long elections,
+    Histogram commitLatency,
+    Histogram readLatency,
+    Histogram syncLatency,
+    Histogram flushLatency,
+    List<Peer> peers,
+    List<Shard> shards,
+    List<KeyLoad> hotKeys,
+    List<SlowTransaction> slowTransactions) {
+
+  /// A distribution of durations.
+  ///
+  /// @param boundsMicros the inclusive upper bound of each bucket, the same in all histograms
+  /// @param counts the observations in each bucket alone, followed by those above the last bound
+  public record Histogram(List<Long> boundsMicros, List<Long> counts, long sumMicros) {}
+
+  /// The link to another server.
+  ///
+  /// @param clockOffsetMicros how far the peer's clock is ahead of this node's
+  public record Peer(
+      String node,
+      String region,
+      boolean connected,
+      Optional<Long> roundTripMicros,
+      Optional<Long> clockOffsetMicros) {}
+
+  /// A local replica. Shard 0 is the directory.
+  ///
+  /// @param role `leader` or `follower`
+  /// @param lag chosen log entries that it has not applied
+  /// @param closedLagMillis the age of its closed timestamp, if it has one
+  /// @param bytes its approximate size
+  /// @param reads read requests that it received
+  /// @param writes vote requests that it received as leader
+  public record Shard(
+      int shard,
+      String role,
+      long lag,
+      Optional<Long> closedLagMillis,
+      long bytes,
+      long reads,
+      long writes) {}
+
+  /// The estimated recent use of a key by this node's clients. Counts halve every 30 seconds.
+  public record KeyLoad(String key, long accesses, long conflicts) {}
+
+  /// A request that took longer than the threshold.
+  ///
+  /// @param id the transaction id, or the request number of a read
+  /// @param keys the first few, as far as the caller may read them
+  public record SlowTransaction(
+      String id,
+      String kind,
+      String outcome,
+      long startedMillis,
+      long durationMicros,
+      List<String> keys,
+      List<Step> timeline) {}
+
+  /// An interval of a request's timeline.
+  ///
+  /// @param node the server that was asked
+  /// @param startMicros the time since the request arrived
+  public record Step(
+      String name, String node, String region, long startMicros, long durationMicros) {}
+}
