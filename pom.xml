@@ -41,6 +41,7 @@
     <jline.version>4.5.0</jline.version>
     <!-- SQL is built on its inner classes: take a new version only when all tests of txn-client/sql pass. -->
     <h2.version>2.5.252</h2.version>
+    <pgjdbc.version>42.7.13</pgjdbc.version>
     <jackson.version>2.22.3</jackson.version>
     <!-- What this Jackson was built against. -->
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -125,6 +126,11 @@
       </dependency>
       <dependency>
         <groupId>dev.meridian</groupId>
+        <artifactId>meridian-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.meridian</groupId>
         <artifactId>meridian-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -202,6 +208,17 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${pgjdbc.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -18,6 +18,7 @@
   <modules>
     <module>core</module>
     <module>server</module>
+    <module>gateway</module>
     <module>cli</module>
     <module>dist</module>
   </modules>

@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>
-      <artifactId>meridian-server</artifactId>
+      <artifactId>meridian-gateway</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.meridian</groupId>

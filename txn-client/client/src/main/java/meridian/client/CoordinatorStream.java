@@ -16,6 +16,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +65,7 @@ final class CoordinatorStream {
   private final Endpoint endpoint;
   private final NodeId self;
   private final RegionId region;
-  private final Optional<Login> login;
+  private final Map<String, String> headers;
   private final Transport.Events events;
 
   private final ConcurrentLinkedQueue<Request> waiting = new ConcurrentLinkedQueue<>();
@@ -82,7 +83,7 @@ final class CoordinatorStream {
       Endpoint endpoint,
       NodeId self,
       RegionId region,
-      Optional<Login> login,
+      Map<String, String> headers,
       Transport.Events events) {
     this.dials = dials;
     this.loop = loop;
@@ -90,7 +91,7 @@ final class CoordinatorStream {
     this.endpoint = endpoint;
     this.self = self;
     this.region = region;
-    this.login = login;
+    this.headers = headers;
     this.events = events;
   }
 
@@ -146,7 +147,7 @@ final class CoordinatorStream {
   }
 
   private void reached(Dial dial, GrpcClientRequest<Buffer, Buffer> request) {
-    login.ifPresent(who -> request.headers().set("authorization", who.authorization()));
+    request.headers().addAll(headers);
     var open = new Open(dial, request);
     current.ifPresent(Open::hangUp);
     current = Optional.of(open);

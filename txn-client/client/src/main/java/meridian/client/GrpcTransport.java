@@ -9,7 +9,9 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -45,7 +47,7 @@ final class GrpcTransport implements Transport {
   private final List<Endpoint> endpoints;
   private final RegionId region;
   private final Optional<Certificates> certificates;
-  private final Optional<Login> login;
+  private final Map<String, String> headers;
   private final Vertx vertx;
   private final List<CoordinatorStream> streams = new ArrayList<>();
 
@@ -62,10 +64,21 @@ final class GrpcTransport implements Transport {
   /// @param login for clusters that have users
   /// @throws IllegalArgumentException if the certificates cannot be used
   GrpcTransport(List<Endpoint> endpoints, RegionId region, TlsFiles tls, Optional<Login> login) {
+    this(endpoints, region, tls, login, Map.of());
+  }
+
+  /// The same, with further headers for each stream.
+  GrpcTransport(
+      List<Endpoint> endpoints,
+      RegionId region,
+      TlsFiles tls,
+      Optional<Login> login,
+      Map<String, String> more) {
     this.endpoints = List.copyOf(endpoints);
     this.region = region;
     this.certificates = tls.isNone() ? Optional.empty() : Optional.of(Certificates.open(tls));
-    this.login = login;
+    this.headers = new HashMap<>(more);
+    login.ifPresent(who -> headers.put("authorization", who.authorization()));
     this.vertx = Vertx.vertx(vertxOptions());
   }
 
@@ -86,7 +99,7 @@ final class GrpcTransport implements Transport {
     for (int i = 0; i < endpoints.size(); i++) {
       streams.add(
           new CoordinatorStream(
-              dials, loop, i, endpoints.get(i), new NodeId(incarnation), region, login, events));
+              dials, loop, i, endpoints.get(i), new NodeId(incarnation), region, headers, events));
     }
   }
 

@@ -10,6 +10,7 @@ import meridian.history.Recorder;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
+import meridian.tls.ForwardedCaller;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
 
@@ -44,6 +45,18 @@ public final class Meridian {
     Database database = database(start(transport, options), options, recorder);
     observer.ifPresent(one -> one.connected(database));
     return database;
+  }
+
+  /// Internal: connects on behalf of a gateway's caller. The environment's login is not used.
+  public static Database connectFor(ForwardedCaller caller, Address address, Options options) {
+    return connect(
+        new GrpcTransport(
+            address.endpoints(),
+            options.region(),
+            address.tls(),
+            address.login(),
+            caller.headers()),
+        options);
   }
 
   /// Connects using a custom transport.

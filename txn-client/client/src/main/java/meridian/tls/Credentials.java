@@ -159,6 +159,11 @@ public final class Credentials {
     return own.flatMap(shown -> trust.complaintAbout(shown.chain(), false));
   }
 
+  /// Why a client's certificate chain is not trusted, if it is not.
+  public Optional<String> complaintAboutClient(List<X509Certificate> chain) {
+    return trust.complaintAbout(chain, false);
+  }
+
   /// Why they would refuse it from a server, if they would. Host names are not compared.
   public Optional<String> complaintAboutOwnAsServer() {
     return own.flatMap(shown -> trust.complaintAbout(shown.chain(), true));

@@ -1,0 +1,37 @@
+package meridian.gateway.access;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+
+/// Tells whether live objects fill more than a share of the heap.
+final class HeapGauge {
+  /// Forced collections may take about a fifth of the time.
+  private static final int PAUSE_FACTOR = 4;
+
+  private final long limitBytes;
+  private long nextCollectionNanos = System.nanoTime();
+
+  HeapGauge(double share) {
+    limitBytes = (long) (share * Runtime.getRuntime().maxMemory());
+  }
+
+  boolean isExceeded() {
+    long start = System.nanoTime();
+    if (survivingBytes() < limitBytes || start - nextCollectionNanos < 0) {
+      return false;
+    }
+    System.gc(); // the old generation may be full of an earlier statement's garbage
+    long end = System.nanoTime();
+    // Without slack, a statement just below the limit could fill the heap during the pause.
+    boolean isExceeded = survivingBytes() >= limitBytes * 0.75;
+    nextCollectionNanos = isExceeded ? end : end + PAUSE_FACTOR * (end - start);
+    return isExceeded;
+  }
+
+  private static long survivingBytes() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
+        .mapToLong(pool -> pool.getUsage().getUsed())
+        .sum();
+  }
+}

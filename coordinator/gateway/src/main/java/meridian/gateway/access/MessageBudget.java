@@ -1,0 +1,66 @@
+package meridian.gateway.access;
+
+/// Limits the memory that unfinished messages of all connections may hold. Thread-safe.
+public final class MessageBudget {
+  /// The size limit of one message or request.
+  public static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+  /// Not charged, so that stalled uploads cannot block small requests. The limits on connections
+  /// and calls bound the sum.
+  static final int FREE_BYTES = 8 << 10;
+
+  private final long limitBytes;
+  private long usedBytes;
+
+  public MessageBudget(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /// An eighth of the heap, and at least one message.
+  public static MessageBudget ofHeap() {
+    return new MessageBudget(Math.max(MESSAGE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 8));
+  }
+
+  public long limitBytes() {
+    return limitBytes;
+  }
+
+  /// Returns an empty reservation for one message.
+  public Reservation reserve() {
+    return new Reservation();
+  }
+
+  /// The bytes of one message. It can be used again after it is closed.
+  public final class Reservation implements AutoCloseable {
+    private long bytes;
+
+    private Reservation() {}
+
+    /// Accounts for bytes that have arrived. Never pass the value of a length field.
+    ///
+    /// @return false, without any change, if the budget is exhausted
+    public boolean grow(long more) {
+      synchronized (MessageBudget.this) {
+        long charge = charged(bytes + more) - charged(bytes);
+        if (usedBytes + charge > limitBytes) {
+          return false;
+        }
+        usedBytes += charge;
+        bytes += more;
+        return true;
+      }
+    }
+
+    private static long charged(long bytes) {
+      return Math.max(0, bytes - FREE_BYTES);
+    }
+
+    @Override
+    public void close() {
+      synchronized (MessageBudget.this) {
+        usedBytes -= charged(bytes);
+        bytes = 0;
+      }
+    }
+  }
+}

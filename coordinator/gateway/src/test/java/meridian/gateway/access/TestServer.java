@@ -1,0 +1,69 @@
+package meridian.gateway.access;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.client.Endpoint;
+import meridian.client.Options;
+import meridian.config.BadConfig;
+import meridian.config.NodeConfig;
+import meridian.config.Overlay;
+import meridian.host.HostedNode;
+import meridian.runtime.NodeDriver;
+import meridian.runtime.Wan;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.Nodes;
+
+/// A cluster of one real server in this process.
+public final class TestServer implements AutoCloseable {
+  private final Vertx vertx = NodeServer.vertx(1);
+  private final HostedNode node;
+
+  public TestServer(Path folder) throws IOException, BadConfig {
+    this(folder, Map.of());
+  }
+
+  /// @param settings further keys of the server's configuration
+  public TestServer(Path folder, Map<String, String> settings) throws IOException, BadConfig {
+    Path cluster =
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            """
+    cluster: shop
+    nodes:
+      - {id: 1, region: oregon, host: 127.0.0.1, port: 1}
+    shards: {count: 2}
+    """);
+    var flags = new HashMap<>(settings);
+    flags.put("cluster", cluster.toString());
+    flags.put("node", "1");
+    flags.put("data", folder.resolve("data").toString());
+    flags.put("listen", "127.0.0.1:0");
+    NodeConfig config = NodeConfig.server(new Overlay(Optional.empty(), flags, Map.of()));
+    node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+  }
+
+  public HostedNode node() {
+    return node;
+  }
+
+  public String uri() {
+    return "meridian://127.0.0.1:" + node.server().port();
+  }
+
+  /// New callers for this server without TLS, which the test must close.
+  public Callers callers() {
+    return new Callers(Upstream.plain(Endpoint.parseAll(uri()), Options.defaults()));
+  }
+
+  @Override
+  public void close() {
+    node.crash();
+    vertx.close().await();
+  }
+}
