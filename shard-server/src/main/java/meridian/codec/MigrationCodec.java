@@ -13,6 +13,7 @@ import meridian.log.Command;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.wire.BadMessage;
+import meridian.wire.LifetimeCodec;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
@@ -34,7 +35,9 @@ final class MigrationCodec {
     out.bytes(1, row.key().unsafeBytes());
     ts(out, 2, row.ts());
     row.value()
-        .ifPresentOrElse(value -> out.bytesAlways(3, value.unsafeBytes()), () -> out.flag(4, true));
+        .ifPresentOrElse(
+            value -> LifetimeCodec.value(out, 3, 5, value, row.lifetime()),
+            () -> out.flag(4, true));
   }
 
   private static Command.Import.Row row(WireReader in) throws BadMessage {
@@ -43,6 +46,12 @@ final class MigrationCodec {
     return switch (in.field()) {
       case 3 -> new Command.Import.Row(key, ts, Optional.of(ModelCodec.value(in, 3)));
       case 4 -> ModelCodec.present(in, 4, new Command.Import.Row(key, ts, Optional.empty()));
+      case 5 ->
+          in.message(
+              5,
+              LifetimeCodec.expiring(
+                  (value, lifetime) ->
+                      new Command.Import.Row(key, ts, Optional.of(value), lifetime)));
       default -> throw unknownCase(in);
     };
   }

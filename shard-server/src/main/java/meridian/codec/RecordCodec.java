@@ -25,6 +25,7 @@ import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.wire.BadMessage;
+import meridian.wire.LifetimeCodec;
 import meridian.wire.ModelCodec;
 import meridian.wire.ProgramCodec;
 import meridian.wire.WireReader;
@@ -324,7 +325,7 @@ public final class RecordCodec {
     ts(out, 1, version.ts());
     out.number(2, version.slot());
     if (version.value().isPresent()) {
-      out.bytesAlways(3, version.value().get().unsafeBytes());
+      LifetimeCodec.value(out, 3, 5, version.value().get(), version.lifetime());
     } else {
       out.flag(4, true);
     }
@@ -336,6 +337,11 @@ public final class RecordCodec {
     return switch (in.field()) {
       case 3 -> new Version(ts, slot, Optional.of(ModelCodec.value(in, 3)));
       case 4 -> ModelCodec.present(in, 4, new Version(ts, slot, Optional.empty()));
+      case 5 ->
+          in.message(
+              5,
+              LifetimeCodec.expiring(
+                  (value, lifetime) -> new Version(ts, slot, Optional.of(value), lifetime)));
       default -> throw unknownCase(in);
     };
   }
@@ -363,7 +369,7 @@ public final class RecordCodec {
     out.number(11, tables.wholeFromSlot());
     out.optional(12, tables.map(), ModelCodec::shardMap);
     ts(out, 13, tables.horizon());
-    out.message(14, tables.origin(), RecordCodec::ballot);
+    out.message(tables.hasLifetimes() ? 15 : 14, tables.origin(), RecordCodec::ballot);
   }
 
   static Tables tables(WireReader in) throws BadMessage {
@@ -380,7 +386,8 @@ public final class RecordCodec {
     long wholeFromSlot = in.natural(11);
     var map = in.optional(12, ModelCodec::shardMap);
     Timestamp horizon = ts(in, 13);
-    Ballot origin = in.message(14, RecordCodec::ballot);
+    boolean hasLifetimes = !in.has(14);
+    Ballot origin = in.message(hasLifetimes ? 15 : 14, RecordCodec::ballot);
     return new Tables(
         slot,
         origin,
@@ -395,7 +402,8 @@ public final class RecordCodec {
         horizonSlot,
         horizon,
         wholeFromSlot,
-        map);
+        map,
+        hasLifetimes);
   }
 
   private static void prepared(WireWriter out, Tables.Prepared prepared) {

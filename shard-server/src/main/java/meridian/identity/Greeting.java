@@ -20,6 +20,10 @@ public record Greeting(
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
 
+  /// Features that a coordinator need not know. It would refuse a server that names one of them.
+  private static final Set<Feature> OPTIONAL_FOR_COORDINATORS =
+      EnumSet.of(Feature.COMPUTED_TUPLES, Feature.REBUILD_MARKS, Feature.EXPIRY);
+
   public Greeting {
     known = Collections.unmodifiableSortedSet(new TreeSet<>(known));
     inUse = Collections.unmodifiableSortedSet(new TreeSet<>(inUse));
@@ -36,8 +40,7 @@ public record Greeting(
   public Greeting forEarlierRelease() {
     SortedSet<String> rest = new TreeSet<>(inUse);
     rest.remove(Feature.IDENTITIES.label());
-    rest.remove(Feature.COMPUTED_TUPLES.label());
-    rest.remove(Feature.REBUILD_MARKS.label());
+    rest.removeAll(labels(OPTIONAL_FOR_COORDINATORS));
     if (!uses(Feature.MIGRATIONS)) {
       rest.remove(Feature.WITHDRAWALS.label());
       rest.remove(Feature.MERGE_WITHDRAWALS.label());
@@ -45,8 +48,7 @@ public record Greeting(
     return new Greeting(known, rest, isNew, NodeIdentity.RELEASED);
   }
 
-  /// The same as a peer is to get it. Withdrawn merges concern a coordinator only with migrations,
-  /// and rebuild marks and computed tuples never do.
+  /// The same as a peer is to get it. Withdrawn merges concern a coordinator only with migrations.
   public Greeting forPeer(Greeting theirs) {
     if (theirs.identity().isReleased()) {
       return forEarlierRelease();
@@ -56,12 +58,9 @@ public record Greeting(
     if (!uses(Feature.MIGRATIONS) && !theirs.known().contains(label)) {
       rest.remove(label);
     }
-    if (!theirs.known().contains(Feature.COMPUTED_TUPLES.label())) {
-      rest.remove(Feature.COMPUTED_TUPLES.label());
-    }
-    if (!theirs.known().contains(Feature.REBUILD_MARKS.label())) {
-      rest.remove(Feature.REBUILD_MARKS.label());
-    }
+    labels(OPTIONAL_FOR_COORDINATORS).stream()
+        .filter(optional -> !theirs.known().contains(optional))
+        .forEach(rest::remove);
     return new Greeting(known, rest, isNew, identity);
   }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -83,11 +84,22 @@ public sealed interface Command {
   /// @param horizon the shard that they come from has lost what was overwritten before
   record Import(List<Row> rows, Timestamp horizon) implements OfGroup {
     /// @param value nothing where the key was deleted
-    public record Row(Key key, Timestamp ts, Optional<Value> value) {
+    public record Row(Key key, Timestamp ts, Optional<Value> value, Lifetime lifetime) {
       private static final int OVERHEAD_BYTES = 32;
 
+      public Row {
+        lifetime = value.isPresent() ? lifetime : Lifetime.none();
+      }
+
+      public Row(Key key, Timestamp ts, Optional<Value> value) {
+        this(key, ts, value, Lifetime.none());
+      }
+
       public long sizeBytes() {
-        return (long) OVERHEAD_BYTES + key.size() + value.map(Value::size).orElse(0);
+        return (long) OVERHEAD_BYTES
+            + key.size()
+            + value.map(Value::size).orElse(0)
+            + lifetime.sizeBytes();
       }
     }
 

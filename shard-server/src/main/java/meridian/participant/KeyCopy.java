@@ -127,7 +127,7 @@ final class KeyCopy {
     while (version.isPresent() && bytes < PIECE_BYTES) {
       Version here = version.get();
       version = shardState.versions().oldestSince(key, here.ts().next());
-      Import.Row row = new Import.Row(key, here.ts(), here.value());
+      Import.Row row = new Import.Row(key, here.ts(), here.value(), here.lifetime());
       boolean isCollectable =
           version.filter(this::isBehindHorizon).isPresent()
               || (isBehindHorizon(here) && (here.value().isEmpty() || isGone(key, here)));

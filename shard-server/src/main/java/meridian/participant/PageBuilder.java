@@ -63,13 +63,13 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
     if (version.value().isEmpty()) {
       newestDeletion = Timestamp.max(newestDeletion, version.ts());
     } else {
-      rows.add(new Reading.Row(key, version.value().get(), version.ts()));
+      rows.add(new Reading.Row(key, version.value().get(), version.ts(), version.lifetime()));
       bytes += key.size() + valueBytes(version);
     }
   }
 
   private static int valueBytes(Version version) {
-    return version.value().map(Value::size).orElse(0);
+    return version.value().map(Value::size).orElse(0) + version.lifetime().sizeBytes();
   }
 
   /// Bytes of keys and values so far.

@@ -15,7 +15,6 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
-import meridian.model.Value;
 import meridian.model.Write;
 import meridian.state.Floors;
 import meridian.state.Ownership;
@@ -83,6 +82,8 @@ final class Tail {
   /// Once the whole log is applied.
   private Ownership ownership;
 
+  private boolean hasLifetimes;
+
   Tail(ShardState shardState) {
     this(shardState, false);
   }
@@ -91,6 +92,7 @@ final class Tail {
   Tail(ShardState shardState, boolean fast) {
     this.shardState = shardState;
     this.ownership = shardState.ownership();
+    this.hasLifetimes = shardState.hasLifetimes();
     this.ending = fast ? Optional.of(new LockTable()) : Optional.empty();
     this.horizonSlot = shardState.horizonSlot();
     this.horizon = shardState.horizon();
@@ -141,7 +143,11 @@ final class Tail {
       case Command.Remap r -> ownership = Ownership.of(shardState.shard(), Optional.of(r.map()));
       case Command.Import i -> {
         for (Command.Import.Row row : i.rows()) {
-          copies.merge(row.key(), new Version(row.ts(), entry.slot(), row.value()), Tail::newer);
+          copies.merge(
+              row.key(),
+              new Version(row.ts(), entry.slot(), row.value(), row.lifetime()),
+              Tail::newer);
+          hasLifetimes |= !row.lifetime().isNone();
         }
       }
     }
@@ -179,18 +185,19 @@ final class Tail {
       effects.put(slot, all);
     }
     for (Write write : all.writes()) {
-      Optional<Value> before = Optional.empty();
+      Optional<Version> before = Optional.empty();
       Optional<CorruptRecord> damage = Optional.empty();
       if (write instanceof Write.Add) {
         try {
-          before = latest(write.key()).flatMap(Version::value);
+          before = latest(write.key());
         } catch (CorruptRecord damaged) {
           damage = Optional.of(damaged);
         }
       }
       untold.remove(write.key());
       damage.ifPresent(damaged -> untold.put(write.key(), damaged));
-      writes.put(write.key(), new Version(ts, slot, ShardState.result(write, before)));
+      writes.put(write.key(), ShardState.written(write, before, ts, slot));
+      hasLifetimes |= write.setsLifetime();
     }
   }
 
@@ -205,7 +212,7 @@ final class Tail {
       }
     } else if (entry.command() instanceof Command.Import piece) {
       for (Command.Import.Row row : piece.rows()) {
-        copies.remove(row.key(), new Version(row.ts(), entry.slot(), row.value()));
+        copies.remove(row.key(), new Version(row.ts(), entry.slot(), row.value(), row.lifetime()));
       }
     }
   }
@@ -381,6 +388,11 @@ final class Tail {
             shardState.versions().youngest().stream())
         .flatMap(txns -> txns.map(TxnId::begin))
         .reduce(watermark, Timestamp::max);
+  }
+
+  /// Whether this log has ever stored a value with a lifetime.
+  boolean hasLifetimes() {
+    return hasLifetimes;
   }
 
   Ownership ownership() {

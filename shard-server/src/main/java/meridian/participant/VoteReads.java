@@ -107,7 +107,11 @@ final class VoteReads {
 
     void take(Key key, Version version) {
       rows--;
-      bytes -= OVERHEAD_BYTES + key.size() + version.value().map(Value::size).orElse(0);
+      bytes -=
+          OVERHEAD_BYTES
+              + key.size()
+              + version.value().map(Value::size).orElse(0)
+              + version.lifetime().sizeBytes();
     }
 
     boolean isEnough() {
@@ -157,7 +161,10 @@ final class VoteReads {
     List<Reading.Row> rows = new ArrayList<>();
     found.forEach(
         (key, version) ->
-            version.value().ifPresent(v -> rows.add(new Reading.Row(key, v, version.ts()))));
+            version
+                .value()
+                .ifPresent(
+                    v -> rows.add(new Reading.Row(key, v, version.ts(), version.lifetime()))));
     return rows;
   }
 }

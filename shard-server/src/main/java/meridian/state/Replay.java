@@ -34,8 +34,7 @@ final class Replay {
     }
     // If the source has collected what is added to, the sum is wrong, and before the horizon too.
     Optional<Version> before = versions.inMemoryAsOf(write.key(), ts).or(() -> stored);
-    return Optional.of(
-        new Version(ts, slot, ShardState.result(write, before.flatMap(Version::value))));
+    return Optional.of(ShardState.written(write, before, ts, slot));
   }
 
   /// The version that an imported row adds, if any. Other replicas take the row unless they had a
@@ -58,7 +57,7 @@ final class Replay {
           return !isOlder && asNew.isEmpty();
         });
     return asNew.isEmpty()
-        ? Optional.of(new Version(row.ts(), slot, row.value()))
+        ? Optional.of(new Version(row.ts(), slot, row.value(), row.lifetime()))
         : Optional.empty();
   }
 

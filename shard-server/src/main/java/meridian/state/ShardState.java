@@ -16,6 +16,7 @@ import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -72,6 +73,8 @@ public final class ShardState {
   private long wholeFromSlot;
   private Ownership ownership;
 
+  private boolean hasLifetimes;
+
   public ShardState(ShardId shard, VersionStore versions, Tables tables) {
     this.shard = shard;
     this.versions = versions;
@@ -90,6 +93,7 @@ public final class ShardState {
     this.horizon = tables.horizon();
     this.wholeFromSlot = tables.wholeFromSlot();
     this.ownership = Ownership.of(shard, tables.map());
+    this.hasLifetimes = tables.hasLifetimes();
   }
 
   /// Everything but versions and outcomes, for a flush or a snapshot.
@@ -108,7 +112,8 @@ public final class ShardState {
         horizonSlot,
         horizon,
         wholeFromSlot,
-        map());
+        map(),
+        hasLifetimes);
   }
 
   /// Applies the next entry.
@@ -158,6 +163,7 @@ public final class ShardState {
       case Command.Import i -> {
         versions.putAll(i.rows(), Command.Import.Row::key, this::versionOf);
         i.rows().forEach(row -> ctsMax = Timestamp.max(ctsMax, row.ts()));
+        hasLifetimes |= i.rows().stream().anyMatch(row -> !row.lifetime().isNone());
         lose(i.horizon());
       }
       case Command.Configure c -> {} // The replica keeps it, with its ballots.
@@ -182,7 +188,7 @@ public final class ShardState {
       return replay.of(row, slot);
     }
     return versions.latestSince(row.key(), row.ts()).isEmpty()
-        ? Optional.of(new Version(row.ts(), slot, row.value()))
+        ? Optional.of(new Version(row.ts(), slot, row.value(), row.lifetime()))
         : Optional.empty();
   }
 
@@ -232,6 +238,7 @@ public final class ShardState {
 
   private void install(TxnPart part, List<Write> writes, Timestamp ts) {
     versions.putAll(writes, Write::key, write -> versionOf(write, ts, part.txn()));
+    hasLifetimes = hasLifetimes || writes.stream().anyMatch(Write::setsLifetime);
     ctsMax = Timestamp.max(ctsMax, ts);
     for (Observed read : part.reads()) {
       floors.raise(read.range(), ts);
@@ -242,14 +249,19 @@ public final class ShardState {
     if (slot <= wholeFromSlot) {
       return replay.of(write, ts, slot);
     }
-    Optional<Value> before = Optional.empty();
+    Optional<Version> before = Optional.empty();
     if (write instanceof Write.Add add) {
-      before = versions.latest(write.key()).flatMap(Version::value);
+      before = versions.latest(write.key());
       Invariant.check(
-          sum(before, add.delta()).isPresent(), "%s: %s adds %s to %s", shard, txn, add, before);
+          sum(before.flatMap(Version::value), add.delta()).isPresent(),
+          "%s: %s adds %s to %s",
+          shard,
+          txn,
+          add,
+          before);
     }
     checkOrder(write.key(), ts, txn);
-    return Optional.of(new Version(ts, slot, result(write, before)));
+    return Optional.of(written(write, before, ts, slot));
   }
 
   /// The order of a key's versions is that of their slots. One that is stored damaged cannot be
@@ -271,6 +283,15 @@ public final class ShardState {
     } catch (CorruptRecord damaged) {
       // A peer has it whole.
     }
+  }
+
+  /// The version that a committed write adds. An addition keeps the lifetime (rule X5).
+  public static Version written(Write write, Optional<Version> before, Timestamp ts, long slot) {
+    Lifetime lifetime =
+        write instanceof Write.Put put
+            ? put.lifetime().committedAt(ts)
+            : before.map(Version::lifetime).orElse(Lifetime.none());
+    return new Version(ts, slot, result(write, before.flatMap(Version::value)), lifetime);
   }
 
   /// What a write leaves behind, given what was there.
@@ -414,6 +435,11 @@ public final class ShardState {
 
   public Optional<ShardMap> map() {
     return ownership.map();
+  }
+
+  /// Whether the shard has ever stored a value with a lifetime.
+  public boolean hasLifetimes() {
+    return hasLifetimes;
   }
 
   public Ownership ownership() {

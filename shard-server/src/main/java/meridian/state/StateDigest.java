@@ -72,7 +72,7 @@ final class StateDigest {
   }
 
   private static void add(Digest digest, Key key, Version version) {
-    digest.add(key).add(version.ts().packed()).add(version.slot());
+    digest.add(key).add(version.ts().packed()).add(version.slot()).add(version.lifetime());
     version.value().ifPresent(value -> digest.add(value.unsafeBytes()));
   }
 }

@@ -50,6 +50,9 @@ public enum Feature {
   /// slot, and find no conflict.
   REBUILD_MARKS("rebuild-marks", true),
 
+  /// Values with a deadline or a lease. An earlier release cannot read them.
+  EXPIRY("expiry", true),
+
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true);
 

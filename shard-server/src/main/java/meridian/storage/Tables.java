@@ -24,6 +24,7 @@ import meridian.model.TxnPart;
 /// @param horizonSlot versions overwritten, and deletions made, at or before it may be gone
 /// @param horizon as of this timestamp, and of any later one, nothing is gone
 /// @param wholeFromSlot a state as of an earlier slot is a snapshot still being pieced together
+/// @param hasLifetimes whether the shard has ever stored a value with a lifetime
 public record Tables(
     long slot,
     Ballot origin,
@@ -38,7 +39,8 @@ public record Tables(
     long horizonSlot,
     Timestamp horizon,
     long wholeFromSlot,
-    Optional<ShardMap> map) {
+    Optional<ShardMap> map,
+    boolean hasLifetimes) {
   /// The field headers of an encoded read, write or participant.
   private static final long ELEMENT_OVERHEAD_BYTES = 16;
 
@@ -50,6 +52,40 @@ public record Tables(
 
   /// A committed reader has seen this range as of a timestamp.
   public record Floor(KeyRange range, Timestamp ts) {}
+
+  /// Of a shard that has never stored a lifetime.
+  public Tables(
+      long slot,
+      Ballot origin,
+      Ballot barrier,
+      Electorate electorate,
+      List<Prepared> prepared,
+      List<Floor> floors,
+      Timestamp closedTimestamp,
+      Timestamp ctsMax,
+      Timestamp watermark,
+      SortedMap<ShardId, Timestamp> resolved,
+      long horizonSlot,
+      Timestamp horizon,
+      long wholeFromSlot,
+      Optional<ShardMap> map) {
+    this(
+        slot,
+        origin,
+        barrier,
+        electorate,
+        prepared,
+        floors,
+        closedTimestamp,
+        ctsMax,
+        watermark,
+        resolved,
+        horizonSlot,
+        horizon,
+        wholeFromSlot,
+        map,
+        false);
+  }
 
   public Tables {
     prepared = List.copyOf(prepared);
@@ -101,7 +137,8 @@ public record Tables(
         horizonSlot,
         horizon,
         Math.max(wholeFromSlot, wholeFrom),
-        map);
+        map,
+        hasLifetimes);
   }
 
   /// The same, of a state that has lost what was overwritten before a timestamp.
@@ -120,7 +157,8 @@ public record Tables(
         horizonSlot,
         Timestamp.max(horizon, lost),
         wholeFromSlot,
-        map);
+        map,
+        hasLifetimes);
   }
 
   /// The state before the first slot.

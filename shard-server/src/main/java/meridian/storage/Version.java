@@ -1,6 +1,7 @@
 package meridian.storage;
 
 import java.util.Optional;
+import meridian.model.Lifetime;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 
@@ -9,4 +10,13 @@ import meridian.model.Value;
 /// @param ts the commit timestamp of the transaction that wrote it
 /// @param slot of the entry that made it visible (rule S1), never of its prepare
 /// @param value nothing where the key was deleted
-public record Version(Timestamp ts, long slot, Optional<Value> value) {}
+/// @param lifetime of the value; a deletion has none
+public record Version(Timestamp ts, long slot, Optional<Value> value, Lifetime lifetime) {
+  public Version {
+    lifetime = value.isPresent() ? lifetime : Lifetime.none();
+  }
+
+  public Version(Timestamp ts, long slot, Optional<Value> value) {
+    this(ts, slot, value, Lifetime.none());
+  }
+}

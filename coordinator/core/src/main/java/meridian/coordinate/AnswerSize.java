@@ -46,7 +46,7 @@ final class AnswerSize {
     long bytes = PAGE_BYTES + 2 * bytesOf(page.covered());
     bytes += page.rest().map(AnswerSize::bytesOf).orElse(0L);
     for (Reading.Row row : page.rows()) {
-      bytes += ROW_BYTES + row.key().size() + row.value().size();
+      bytes += ROW_BYTES + row.key().size() + row.value().size() + row.lifetime().sizeBytes();
     }
     return bytes;
   }

@@ -14,14 +14,24 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StatePiece;
 import meridian.storage.Version;
+import meridian.wire.BadMessage;
+import meridian.wire.LifetimeCodec;
+import meridian.wire.WireReader;
+import meridian.wire.WireWriter;
 
 /// Reads versions out of cells. See [Layer] for where they lie.
 final class VersionCells {
-  /// Slot, and whether there is a value.
+  /// Slot, and the kind of the body.
   static final int HEAD_BYTES = Long.BYTES + 1;
 
   /// About what a version takes beside its key and value.
   private static final int VERSION_BYTES = 16;
+
+  private static final byte DELETION = 0;
+  private static final byte VALUE = 1;
+
+  /// The body is an `ExpiringValue` message.
+  private static final byte EXPIRING_VALUE = 2;
 
   private VersionCells() {}
 
@@ -153,7 +163,10 @@ final class VersionCells {
   }
 
   private static long bytes(Key key, Version version) {
-    return (long) VERSION_BYTES + key.size() + version.value().map(Value::size).orElse(0);
+    return (long) VERSION_BYTES
+        + key.size()
+        + version.value().map(Value::size).orElse(0)
+        + version.lifetime().sizeBytes();
   }
 
   /// The keys of a range with all their versions.
@@ -235,12 +248,15 @@ final class VersionCells {
 
   /// The content of a version's cell.
   static byte[] encode(byte[] name, Version version) {
-    byte[] head =
-        ByteBuffer.allocate(HEAD_BYTES)
-            .putLong(version.slot())
-            .put((byte) (version.value().isPresent() ? 1 : 0))
-            .array();
-    return Seal.seal(name, head, version.value().map(Value::unsafeBytes).orElse(new byte[0]));
+    ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).putLong(version.slot());
+    Value value = version.value().orElse(Value.EMPTY);
+    if (version.lifetime().isNone()) {
+      head.put(version.value().isPresent() ? VALUE : DELETION);
+      return Seal.seal(name, head.array(), value.unsafeBytes());
+    }
+    WireWriter body = new WireWriter();
+    LifetimeCodec.expiring(body, value, version.lifetime());
+    return Seal.seal(name, head.put(EXPIRING_VALUE).array(), body.toByteArray());
   }
 
   /// The content of a link's cell: a seal, which vouches for the name. A release that does not know
@@ -300,8 +316,19 @@ final class VersionCells {
     }
     ByteBuffer head = Seal.headOfWhole(start);
     long slot = head.getLong();
-    boolean present = head.get() != 0;
-    return new Version(
-        Layer.timestampOf(name), slot, present ? Optional.of(Value.wrap(body)) : Optional.empty());
+    byte kind = head.get();
+    Timestamp ts = Layer.timestampOf(name);
+    if (kind != EXPIRING_VALUE) {
+      return new Version(
+          ts, slot, kind == DELETION ? Optional.empty() : Optional.of(Value.wrap(body)));
+    }
+    try {
+      return WireReader.readAll(
+          body,
+          LifetimeCodec.expiring(
+              (value, lifetime) -> new Version(ts, slot, Optional.of(value), lifetime)));
+    } catch (BadMessage unreadable) {
+      throw new CorruptRecord(shard, key, "a version is unreadable: " + unreadable.getMessage());
+    }
   }
 }

@@ -1,11 +1,14 @@
 package meridian.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.program.Datum;
 import meridian.program.Program;
@@ -35,7 +38,7 @@ public final class Batch {
   private sealed interface Write {
     Key key();
 
-    record Put(Key key, Optional<Value> value) implements Write {}
+    record Put(Key key, Optional<Value> value, Lifetime lifetime) implements Write {}
 
     record Add(Key key, long delta) implements Write {}
   }
@@ -56,13 +59,25 @@ public final class Batch {
 
   /// Sets the value of a key.
   public Batch put(Key key, Value value) {
-    writes.add(new Write.Put(key, Optional.of(value)));
+    writes.add(new Write.Put(key, Optional.of(value), Lifetime.none()));
+    return this;
+  }
+
+  /// Sets the value of a key that expires; see [Transaction#put(Key,Value,Duration)].
+  public Batch put(Key key, Value value, Duration ttl) {
+    writes.add(new Write.Put(key, Optional.of(value), Lifetime.of(ttl)));
+    return this;
+  }
+
+  /// Sets the value of a key that expires at a deadline. Such a batch never runs as a program.
+  public Batch putUntil(Key key, Value value, Timestamp deadline) {
+    writes.add(new Write.Put(key, Optional.of(value), new Lifetime.Deadline(deadline)));
     return this;
   }
 
   /// Deletes a key if it exists.
   public Batch delete(Key key) {
-    writes.add(new Write.Put(key, Optional.empty()));
+    writes.add(new Write.Put(key, Optional.empty(), Lifetime.none()));
     return this;
   }
 
@@ -82,8 +97,8 @@ public final class Batch {
     if (holds) {
       for (Write write : writes) {
         switch (write) {
-          case Write.Put(Key key, Optional<Value> value) ->
-              value.ifPresentOrElse(set -> tx.put(key, set), () -> tx.delete(key));
+          case Write.Put(Key key, Optional<Value> value, Lifetime lifetime) ->
+              value.ifPresentOrElse(set -> tx.write(key, set, lifetime), () -> tx.delete(key));
           case Write.Add(Key key, long delta) -> tx.addBlind(key, delta);
         }
       }
@@ -97,7 +112,10 @@ public final class Batch {
   Optional<Program> program() {
     boolean gains =
         !required.isEmpty() || writes.stream().anyMatch(write -> write instanceof Write.Add);
-    if (!gains || !isSmall()) {
+    boolean hasDeadline =
+        writes.stream()
+            .anyMatch(write -> write instanceof Write.Put put && !put.lifetime().isNone());
+    if (!gains || !isSmall() || hasDeadline) {
       return Optional.empty();
     }
     List<Step> steps = new ArrayList<>();
@@ -124,7 +142,8 @@ public final class Batch {
 
   private static Step step(Write write) {
     return switch (write) {
-      case Write.Put(Key key, Optional<Value> value) -> Syntax.put(key, new Datum.Constant(value));
+      case Write.Put(Key key, Optional<Value> value, Lifetime lifetime) ->
+          Syntax.put(key, new Datum.Constant(value));
       case Write.Add(Key key, long delta) -> Syntax.add(key, Syntax.number(delta));
     };
   }

@@ -8,11 +8,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
@@ -345,7 +347,14 @@ public final class Database implements AutoCloseable {
         range,
         (keys, limit, reverse) -> read(how, tx -> tx.rows(keys, limit, reverse)),
         (keys, limit, reverse, onProgress) ->
-            new Pages(this, how, keys, limit, reverse, onProgress));
+            new Pages<>(this, how, keys, limit, reverse, onProgress, (tx, entry) -> entry));
+  }
+
+  /// Internal: like [RangeScan#pages(Runnable)], with lifetimes, for backups. An empty page is the
+  /// end.
+  public Supplier<List<EntryWithLifetime>> pagesWithLifetimes(
+      KeyRange range, ReadOptions how, Runnable onProgress) {
+    return new Pages<>(this, how, range, 0, false, onProgress, ReadTransaction::withLifetime);
   }
 
   /// Opens a snapshot of all shards at a time in the past. The snapshot is retained until it is
@@ -370,6 +379,18 @@ public final class Database implements AutoCloseable {
   /// @return the commit timestamp
   public Timestamp put(Key key, Value value) {
     return execute(new Batch().put(key, value)).commitTimestamp().orElseThrow();
+  }
+
+  /// Sets the value of a key that expires; see [Transaction#put(Key,Value,Duration)].
+  ///
+  /// @return the commit timestamp
+  public Timestamp put(Key key, Value value, Duration ttl) {
+    return execute(new Batch().put(key, value, ttl)).commitTimestamp().orElseThrow();
+  }
+
+  /// Returns the lifetime of a key, or empty if the key is absent.
+  public Optional<Lifetime> lifetime(Key key) {
+    return read(ReadOptions.STRICT, tx -> tx.lifetime(key));
   }
 
   /// Sets the value of a key on a new thread; see [#transactAsync].

@@ -1,6 +1,7 @@
 package meridian.client;
 
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -8,7 +9,10 @@ import meridian.txn.Entry;
 
 /// A range page after page, each a transaction of its own that reads as much as the store gives at
 /// a time: how much there is in all does not matter.
-final class Pages implements Supplier<List<Entry>> {
+final class Pages<T> implements Supplier<List<T>> {
+  private record Page<T>(List<T> rows, KeyRange rest) {}
+
+  private final BiFunction<ReadTransaction, Entry, T> rowOf;
   private final Database database;
   private final ReadOptions how;
   private final boolean reverse;
@@ -23,7 +27,9 @@ final class Pages implements Supplier<List<Entry>> {
       KeyRange range,
       int limit,
       boolean reverse,
-      Runnable onProgress) {
+      Runnable onProgress,
+      BiFunction<ReadTransaction, Entry, T> rowOf) {
+    this.rowOf = rowOf;
     this.database = database;
     this.how = how;
     this.reverse = reverse;
@@ -33,12 +39,12 @@ final class Pages implements Supplier<List<Entry>> {
   }
 
   @Override
-  public List<Entry> get() {
+  public List<T> get() {
     // A run of deleted keys may take longer than one transaction has (rule S15).
     while (wanted > 0) {
       int asked = (int) Math.min(wanted, Limits.PAGE_ROWS_MAX);
       KeyRange range = left;
-      ReadTransaction.Page page = database.read(how, tx -> tx.firstPage(range, asked, reverse));
+      Page<T> page = database.read(how, tx -> read(tx, range, asked));
       wanted = page.rest().isEmpty() ? 0 : wanted - page.rows().size();
       left = page.rest();
       if (!page.rows().isEmpty()) {
@@ -47,5 +53,10 @@ final class Pages implements Supplier<List<Entry>> {
       onProgress.run();
     }
     return List.of();
+  }
+
+  private Page<T> read(ReadTransaction tx, KeyRange range, int limit) {
+    ReadTransaction.Page page = tx.firstPage(range, limit, reverse);
+    return new Page<>(page.rows().stream().map(row -> rowOf.apply(tx, row)).toList(), page.rest());
   }
 }

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import meridian.history.Op;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -56,6 +57,17 @@ public abstract sealed class ReadTransaction permits Transaction {
     Optional<Entry> entry = driver.await(then -> attempt.get(key, then));
     recordRead(key, entry);
     return entry;
+  }
+
+  /// Returns the lifetime of a key, or empty if the key is absent. This sends no request if the
+  /// transaction has read or scanned the key.
+  public Optional<Lifetime> lifetime(Key key) {
+    return getEntry(key).map(entry -> withLifetime(entry).lifetime());
+  }
+
+  EntryWithLifetime withLifetime(Entry read) {
+    return new EntryWithLifetime(
+        read, driver.tell(session -> attempt.buffer().lifetime(read.key())));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are

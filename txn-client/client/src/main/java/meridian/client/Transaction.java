@@ -1,8 +1,11 @@
 package meridian.client;
 
+import java.time.Duration;
 import java.util.Optional;
 import meridian.history.Op;
 import meridian.model.Key;
+import meridian.model.Lifetime;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Attempt;
 
@@ -22,9 +25,26 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     super(driver, attempt, journal);
   }
 
-  /// Sets the value of a key.
+  /// Sets the value of a key, and removes its deadline or lease.
   public void put(Key key, Value value) {
-    driver().enter(session -> attempt().put(key, value));
+    write(key, value, Lifetime.none());
+  }
+
+  /// Sets the value of a key, which expires `ttl` after the commit. Reads show the key until the
+  /// cluster has deleted it, shortly after that deadline.
+  ///
+  /// @param ttl from 1 ms to 10 years
+  public void put(Key key, Value value, Duration ttl) {
+    write(key, value, Lifetime.of(ttl));
+  }
+
+  /// Sets the value of a key, which expires at a deadline. That may be in the past.
+  public void putUntil(Key key, Value value, Timestamp deadline) {
+    write(key, value, new Lifetime.Deadline(deadline));
+  }
+
+  void write(Key key, Value value, Lifetime lifetime) {
+    driver().enter(session -> attempt().put(key, value, lifetime));
     if (isRecorded()) {
       record(new Op.Write(text(key), Optional.of(text(value))));
     }

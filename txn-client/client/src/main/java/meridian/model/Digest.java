@@ -63,10 +63,21 @@ public final class Digest {
 
   public Digest add(Write write) {
     return switch (write) {
-      case Write.Put put -> add(1).add(put.key()).add(put.value().unsafeBytes());
+      case Write.Put put ->
+          add(1).add(put.key()).add(put.value().unsafeBytes()).add(put.lifetime());
       case Write.Delete delete -> add(2).add(delete.key());
       case Write.Add add -> add(3).add(add.key()).add(add.delta());
       case Write.Computed computed -> add(4).add(computed.key());
+    };
+  }
+
+  /// No lifetime adds nothing, so that hashes agree with those of earlier releases.
+  public Digest add(Lifetime lifetime) {
+    return switch (lifetime) {
+      case Lifetime.None none -> this;
+      case Lifetime.Deadline(Timestamp at) -> add(-1).add(at.packed());
+      case Lifetime.Ttl(long millis) -> add(-2).add(millis);
+      case Lifetime.Leased(LeaseId lease) -> add(-3).add(lease.owner()).add(lease.number());
     };
   }
 

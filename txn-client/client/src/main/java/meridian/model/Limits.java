@@ -76,6 +76,14 @@ public final class Limits {
   /// retained for as long as the program's outcome can be queried.
   public static final int PROGRAM_RETURN_BYTES_MAX = 4 * 1024;
 
+  /// The maximum time to live of a key or a lease, in milliseconds: ten years.
+  public static final long TTL_MILLIS_MAX = 3_653L * 24 * 3_600_000;
+
+  /// The minimum time to live of a lease, in milliseconds.
+  public static final long LEASE_MILLIS_MIN = 2_000;
+
+  private static final int LEASE_OWNER_CHARS_MAX = 256;
+
   private Limits() {}
 
   /// Validates a key to be read or written, and returns an error message if it is invalid.
@@ -143,7 +151,9 @@ public final class Limits {
                   + KEY_BYTES_MAX
                   + ": use a shorter key");
     }
-    return key.isEmpty() && write instanceof Write.Put put ? complaintAbout(put.value()) : key;
+    return key.isEmpty() && write instanceof Write.Put put
+        ? complaintAbout(put.value()).or(() -> complaintAboutLifetime(put.lifetime()))
+        : key;
   }
 
   /// Validates the size of a transaction and returns an error message if it is too large.
@@ -160,5 +170,20 @@ public final class Limits {
                 + TXN_BYTES_MAX
                 + ": split it")
         : Optional.empty();
+  }
+
+  /// Validates a lifetime and returns an error message if it is out of range.
+  public static Optional<String> complaintAboutLifetime(Lifetime lifetime) {
+    if (lifetime instanceof Lifetime.Ttl(long millis) && (millis < 1 || millis > TTL_MILLIS_MAX)) {
+      return Optional.of("the time to live is " + millis + " ms: use 1 ms to 10 years");
+    }
+    if (lifetime instanceof Lifetime.Leased(LeaseId lease)
+        && lease.owner().length() > LEASE_OWNER_CHARS_MAX) {
+      return Optional.of(
+          "the lease's owner has more than "
+              + LEASE_OWNER_CHARS_MAX
+              + " characters: use the id of a granted lease");
+    }
+    return Optional.empty();
   }
 }

@@ -6,8 +6,12 @@ import java.util.List;
 public sealed interface Write {
   Key key();
 
-  /// Sets a value.
-  record Put(Key key, Value value) implements Write {}
+  /// Sets a value and its lifetime.
+  record Put(Key key, Value value, Lifetime lifetime) implements Write {
+    public Put(Key key, Value value) {
+      this(key, value, Lifetime.none());
+    }
+  }
 
   /// Takes the key away.
   record Delete(Key key) implements Write {}
@@ -24,10 +28,15 @@ public sealed interface Write {
     return writes.stream().anyMatch(write -> !(write instanceof Delete));
   }
 
+  /// Whether it gives its key a lifetime.
+  default boolean setsLifetime() {
+    return this instanceof Put put && !put.lifetime().isNone();
+  }
+
   /// Bytes of key and value, for limits.
   default int sizeBytes() {
     return switch (this) {
-      case Put put -> put.key().size() + put.value().size();
+      case Put put -> put.key().size() + put.value().size() + put.lifetime().sizeBytes();
       case Delete delete -> delete.key().size();
       case Add add -> add.key().size() + Long.BYTES;
       case Computed computed -> computed.key().size();

@@ -12,6 +12,7 @@ import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -144,6 +145,14 @@ public final class Attempt {
   public void put(Key key, Value value) {
     requireRunning();
     buffer.put(key, value);
+  }
+
+  /// Sets a value with a lifetime.
+  ///
+  /// @throws InvalidRequest if something is beyond its limit
+  public void put(Key key, Value value, Lifetime lifetime) {
+    requireRunning();
+    buffer.put(key, value, lifetime);
   }
 
   /// Takes a key away.

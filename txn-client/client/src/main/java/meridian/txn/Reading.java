@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -37,7 +38,11 @@ public final class Reading {
   }
 
   /// A key that has a value, and when it got it.
-  public record Row(Key key, Value value, Timestamp version) {}
+  public record Row(Key key, Value value, Timestamp version, Lifetime lifetime) {
+    public Row(Key key, Value value, Timestamp version) {
+      this(key, value, version, Lifetime.none());
+    }
+  }
 
   /// What a range held within one shard.
   ///

@@ -12,6 +12,7 @@ import meridian.model.Digest;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -115,6 +116,26 @@ public final class TxnBuffer {
     write(new Write.Put(key, value));
   }
 
+  /// Sets a value with a lifetime.
+  ///
+  /// @throws InvalidRequest if something is beyond its limit
+  public void put(Key key, Value value, Lifetime lifetime) {
+    write(new Write.Put(key, value, lifetime));
+  }
+
+  /// The lifetime of a key as this transaction sees it; none if it is absent. Nothing may be
+  /// missing.
+  public Lifetime lifetime(Key key) {
+    if (writes.get(key) instanceof Write.Put put) {
+      return put.lifetime();
+    }
+    return get(key)
+        .flatMap(present -> coverage.at(key))
+        .map(known -> known.rows().get(key))
+        .map(Row::lifetime)
+        .orElse(Lifetime.none());
+  }
+
   /// Takes a key away, whether or not it is there.
   ///
   /// @throws InvalidRequest if there can be no such key, or the transaction becomes too large
@@ -135,7 +156,13 @@ public final class TxnBuffer {
       write(new Write.Add(key, delta));
     } else {
       Optional<Value> base = get(key).map(Entry::value);
-      put(key, Value.number(sum(key, number(key, base), delta)));
+      Value total = Value.number(sum(key, number(key, base), delta));
+      Lifetime kept = lifetime(key);
+      // The shard keeps a stored lifetime: at a weak level, a put could revive an ended lease.
+      write(
+          own == null && !kept.isNone()
+              ? new Write.Add(key, delta)
+              : new Write.Put(key, total, kept));
     }
   }
 

@@ -142,7 +142,7 @@ public final class ModelCodec {
   public static void write(WireWriter out, Write write) {
     out.bytes(1, write.key().unsafeBytes());
     switch (write) {
-      case Write.Put put -> out.bytesAlways(2, put.value().unsafeBytes());
+      case Write.Put put -> LifetimeCodec.value(out, 2, 6, put.value(), put.lifetime());
       case Write.Add add -> out.signedAlways(3, add.delta());
       case Write.Delete delete -> out.flag(4, true);
       case Write.Computed computed -> out.flag(5, true);
@@ -156,6 +156,9 @@ public final class ModelCodec {
       case 3 -> new Write.Add(key, in.signed(3));
       case 4 -> present(in, 4, new Write.Delete(key));
       case 5 -> present(in, 5, new Write.Computed(key));
+      case 6 ->
+          in.message(
+              6, LifetimeCodec.expiring((value, lifetime) -> new Write.Put(key, value, lifetime)));
       default -> throw unknownCase(in);
     };
   }
@@ -400,10 +403,11 @@ public final class ModelCodec {
     out.bytes(1, row.key().unsafeBytes());
     out.bytes(2, row.value().unsafeBytes());
     ts(out, 3, row.version());
+    LifetimeCodec.lifetime(out, 4, row.lifetime());
   }
 
   private static Reading.Row row(WireReader in) throws BadMessage {
-    return new Reading.Row(key(in, 1), value(in, 2), ts(in, 3));
+    return new Reading.Row(key(in, 1), value(in, 2), ts(in, 3), LifetimeCodec.lifetime(in, 4));
   }
 
   /// Reads a field that only says by being there that something is so.

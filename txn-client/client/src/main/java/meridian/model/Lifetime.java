@@ -1,0 +1,61 @@
+package meridian.model;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// How long a value stays before the cluster deletes its key. A put replaces a key's lifetime, and
+/// an addition keeps it.
+public sealed interface Lifetime {
+
+  /// The value stays until it is overwritten or deleted.
+  record None() implements Lifetime {
+    private static final None INSTANCE = new None();
+  }
+
+  /// The key is deleted by a commit at or soon after a timestamp.
+  record Deadline(Timestamp at) implements Lifetime {}
+
+  /// A time to live, which the commit turns into a [Deadline]. No committed value has one.
+  record Ttl(long millis) implements Lifetime {}
+
+  /// The key is deleted when a lease ends.
+  record Leased(LeaseId lease) implements Lifetime {}
+
+  /// Returns the lifetime of an ordinary value.
+  static Lifetime none() {
+    return None.INSTANCE;
+  }
+
+  /// Returns a time to live. A positive duration is rounded up to whole milliseconds.
+  static Lifetime of(Duration ttl) {
+    long millis = TimeUnit.MILLISECONDS.convert(ttl);
+    boolean hasFraction = millis < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(millis)) > 0;
+    return new Ttl(hasFraction ? millis + 1 : millis);
+  }
+
+  /// Returns whether the value stays until it is overwritten or deleted.
+  default boolean isNone() {
+    return this instanceof None;
+  }
+
+  /// Returns the deadline, if this is one.
+  default Optional<Timestamp> deadline() {
+    return this instanceof Deadline(Timestamp at) ? Optional.of(at) : Optional.empty();
+  }
+
+  /// Internal: the lifetime that a commit at a timestamp stores (rule X1).
+  default Lifetime committedAt(Timestamp ts) {
+    return this instanceof Ttl(long millis) ? new Deadline(ts.plusMillis(millis)) : this;
+  }
+
+  /// Internal: about how many bytes it adds to a message.
+  default int sizeBytes() {
+    return switch (this) {
+      case None none -> 0;
+      case Deadline deadline -> 2 * Long.BYTES;
+      case Ttl ttl -> 2 * Long.BYTES;
+      case Leased(LeaseId lease) -> 3 * Long.BYTES + lease.owner().length();
+    };
+  }
+}
