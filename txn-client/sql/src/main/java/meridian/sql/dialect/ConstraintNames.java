@@ -57,6 +57,27 @@ public final class ConstraintNames {
     return Node.written(nodes);
   }
 
+  /// PostgreSQL's name for an unnamed constraint, if [#resolved] accepts it; otherwise the stored
+  /// name.
+  public static String shown(TableDefinition table, String stored) {
+    return table
+        .constraint(stored)
+        .map(constraint -> givenOrDefaultName(table, constraint))
+        .filter(
+            name ->
+                table.constraints().stream()
+                        .filter(other -> givenOrDefaultName(table, other).equalsIgnoreCase(name))
+                        .count()
+                    == 1)
+        .orElse(stored);
+  }
+
+  private static String givenOrDefaultName(TableDefinition table, ConstraintDefinition constraint) {
+    return GENERATED.matcher(constraint.name()).matches()
+        ? defaultName(table, constraint, "")
+        : constraint.name();
+  }
+
   /// With IF EXISTS, the statement would succeed and leave the index as it is.
   private static void refuseDefaultIndexName(String name, Catalog catalog) throws SQLException {
     String label = "idx" + name.replaceFirst("(?s).*\\D", "");

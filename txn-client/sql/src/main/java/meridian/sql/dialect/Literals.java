@@ -70,7 +70,7 @@ public final class Literals {
   }
 
   /// The value of `E'...'`.
-  static String escaped(String token) throws SQLException {
+  public static String escaped(String token) throws SQLException {
     if (token.length() < 3 || !token.endsWith("'")) {
       throw Node.syntax("the closing quote of E'...' is missing");
     }

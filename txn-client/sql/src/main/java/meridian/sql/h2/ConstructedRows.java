@@ -40,7 +40,7 @@ final class ConstructedRows {
     }
   }
 
-  private static List<?> parsedParts(TableFilter filter) {
+  static List<?> parsedParts(TableFilter filter) {
     return switch (filter.getTable()) {
       case QueryExpressionTable table when table.getQuery() != null -> List.of(table.getQuery());
       case DataChangeDeltaTable table -> List.of(Corrections.change(table));

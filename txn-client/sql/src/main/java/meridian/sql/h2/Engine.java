@@ -15,12 +15,14 @@ import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
+import org.h2.mode.DefaultNullOrdering;
 import org.h2.table.Table;
 import org.h2.table.TableView;
 import org.h2.util.StringUtils;
@@ -72,6 +74,7 @@ public final class Engine implements AutoCloseable {
   private boolean dropsWithViews;
   private boolean keepsForeignKeys;
   private boolean isBulkLoad;
+  private boolean sharesJoinMemory;
   private boolean hasReadCatalog;
 
   /// While something is renamed.
@@ -128,10 +131,22 @@ public final class Engine implements AutoCloseable {
     return copy;
   }
 
+  /// Sorts NULL after all values, as PostgreSQL does, and shares one memory budget for joins with
+  /// all such engines. Call it before the first statement.
+  public void usePostgresDefaults() throws SQLException {
+    sharesJoinMemory = true;
+    database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
+    if (!catalog.all(ViewDefinition.class).isEmpty()) {
+      install(catalog); // the plan of a view may rely on the order of an index
+    }
+  }
+
   /// Begins anew, without definitions, after H2 has closed its database.
   public void restart() throws SQLException {
     TimeZoneProvider zone = session().currentTimeZone();
+    DefaultNullOrdering nulls = database().getDefaultNullOrdering();
     h2 = H2.start();
+    database().setDefaultNullOrdering(nulls);
     session().setTimeZone(zone);
     h2.database().setEventListener(corrections);
     schema = Optional.empty();
@@ -412,6 +427,10 @@ public final class Engine implements AutoCloseable {
     run = next;
     writes = Writes.DIRECT;
     beforeImages.begin(false);
+  }
+
+  JoinMemory joinMemory() {
+    return sharesJoinMemory ? JoinMemory.SHARED : new JoinMemory();
   }
 
   Corrections corrections() {

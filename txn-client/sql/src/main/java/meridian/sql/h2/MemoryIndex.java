@@ -34,24 +34,25 @@ final class MemoryIndex extends TransientIndex {
 
   private static final int ROWS_A_LOOK_UP = 100;
 
-  private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
-
   private final KvTable kv;
   private final Column column;
+  private final JoinMemory memory;
   private Optional<Loaded> loaded = Optional.empty();
 
-  MemoryIndex(KvTable table, Column column) {
+  MemoryIndex(KvTable table, Column column, JoinMemory memory) {
     super(table, "IN_MEMORY_BY_", column);
     this.kv = table;
     this.column = column;
+    this.memory = memory;
   }
 
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
     if (loaded.isEmpty() || loaded.get().isOutdated()) {
+      unload();
       loaded = Optional.of(new Loaded());
-      kv.afterRun(() -> loaded = Optional.empty()); // H2 keeps plans, and this with them
+      kv.afterRun(this::unload); // H2 keeps plans, and this with them
     }
     Loaded table = loaded.get();
     if (!table.readOn()) {
@@ -77,11 +78,16 @@ final class MemoryIndex extends TransientIndex {
         order == 0 ? table.with(from) : order > 0 ? List.of() : table.between(from, to));
   }
 
+  private void unload() {
+    loaded.ifPresent(table -> memory.release(table.bytes));
+    loaded = Optional.empty();
+  }
+
   private DbException tooLarge() {
     return DbException.fromUser(
         "53200",
         "table %s does not fit into the %d MiB that a join may use: create an index on %s, or increase the heap (-Xmx)"
-            .formatted(kv.getName(), BYTES_MAX >> 20, column.getName()));
+            .formatted(kv.getName(), JoinMemory.BYTES_MAX >> 20, column.getName()));
   }
 
   /// What one run has read of the table.
@@ -109,11 +115,13 @@ final class MemoryIndex extends TransientIndex {
     /// @return whether all rows are here
     boolean readOn() {
       rowsMax += ROWS_A_LOOK_UP;
-      while (!isWhole && bytes < BYTES_MAX && (stored.isEmpty() || rows.size() < rowsMax)) {
+      while (!isWhole && memory.hasRoom() && (stored.isEmpty() || rows.size() < rowsMax)) {
         isWhole = !all.next();
         if (!isWhole) {
           rows.add(all.get());
-          bytes += all.get().getMemory();
+          int size = all.get().getMemory();
+          memory.reserve(size);
+          bytes += size;
         }
       }
       return isWhole;

@@ -11,6 +11,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
 import org.h2.mode.ModeFunction;
@@ -58,6 +60,22 @@ final class PlanTree {
             || ModeFunction.class.isAssignableFrom(type)
             || name.startsWith("org.h2.expression.")
             || name.startsWith("org.h2.command."));
+  }
+
+  /// The expressions directly within one, including constants and parameters.
+  static List<Expression> operands(Expression expression) {
+    return FIELDS.get(expression.getClass()).stream()
+        .flatMap(field -> H2Release.read(field, expression).stream())
+        .<Object>flatMap(
+            value ->
+                switch (value) {
+                  case Collection<?> several -> several.stream();
+                  case Object[] several -> Arrays.stream(several);
+                  default -> Stream.of(value);
+                })
+        .filter(Expression.class::isInstance)
+        .map(Expression.class::cast)
+        .toList();
   }
 
   /// Every part once, each before the parts within it.

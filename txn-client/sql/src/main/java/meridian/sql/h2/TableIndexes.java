@@ -209,7 +209,7 @@ final class TableIndexes {
     if (masks != null) {
       for (Column column : table.getColumns()) {
         if ((masks[column.getColumnId()] & IndexCondition.EQUALITY) != 0) {
-          offered.add(new MemoryIndex(table, column));
+          offered.add(new MemoryIndex(table, column, engine.joinMemory()));
         }
       }
     }

@@ -94,6 +94,11 @@ final class Upsert extends Writes {
         "table %s has no unique constraint %s".formatted(table.getName(), constraint), "42704");
   }
 
+  /// The UPDATE that runs for a row in conflict.
+  Optional<H2Text> updateText() {
+    return update;
+  }
+
   @Override
   void begin(IntFunction<Value> values) {
     parameters = values;

@@ -1,0 +1,25 @@
+package meridian.sql.h2;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The bytes that the rows of [MemoryIndex]es may occupy. Thread-safe.
+final class JoinMemory {
+  static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
+  /// For all sessions of a gateway, whose joins could otherwise fill its heap together.
+  static final JoinMemory SHARED = new JoinMemory();
+
+  private final AtomicLong used = new AtomicLong();
+
+  boolean hasRoom() {
+    return used.get() < BYTES_MAX;
+  }
+
+  void reserve(long bytes) {
+    used.addAndGet(bytes);
+  }
+
+  void release(long bytes) {
+    used.addAndGet(-bytes);
+  }
+}

@@ -1,0 +1,136 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.sql.dialect.H2Text;
+import org.h2.command.query.Query;
+import org.h2.expression.BinaryOperation;
+import org.h2.expression.Expression;
+import org.h2.expression.ExpressionList;
+import org.h2.expression.Parameter;
+import org.h2.expression.SearchedCase;
+import org.h2.expression.function.CastSpecification;
+import org.h2.message.DbException;
+import org.h2.util.HasSQL;
+import org.h2.value.DataType;
+import org.h2.value.TypeInfo;
+import org.h2.value.Value;
+
+/// Infers the types of parameters before they have values. H2 knows the type of one that is
+/// assigned to a column or compared with one; the others take the type of a neighboring operand.
+public final class ParameterTypes {
+  /// H2's expressions whose operands have a common type.
+  private static final Pattern UNIFORM =
+      Pattern.compile(
+          "Comparison|BetweenPredicate|ConditionIn(List)?|CoalesceFunction|NullIfFunction");
+
+  private static final Pattern QUANTIFIED = Pattern.compile("ConditionIn(Array|Parameter)");
+
+  private final H2Text text;
+  private final Map<Integer, String> types;
+
+  private ParameterTypes(H2Text text, Map<Integer, String> types) {
+    this.text = text;
+    this.types = types;
+  }
+
+  /// H2's names of the types that can be inferred, by the user's numbers.
+  public static Map<Integer, String> of(Engine engine, Plan plan) throws SQLException {
+    var texts = new ArrayList<H2Text>();
+    plan.spoken().returning().ifPresent(texts::add);
+    texts.add(plan.spoken().text());
+    if (plan.writes() instanceof Upsert upsert) {
+      upsert.updateText().ifPresent(texts::add);
+    }
+    var types = new TreeMap<Integer, String>();
+    for (H2Text text : texts) {
+      if (!text.parameters().isEmpty()) {
+        new ParameterTypes(text, types).infer(engine);
+      }
+    }
+    return types.tailMap(1); // an upsert has negative numbers for the proposed row
+  }
+
+  private void infer(Engine engine) throws SQLException {
+    try {
+      var statement = engine.session().prepare(text.sql());
+      statement.getParameters().forEach(parameter -> assign(parameter, typeOf(parameter)));
+      PlanTree.parts(statement, ConstructedRows::parsedParts).forEach(this::visit);
+    } catch (DbException untyped) {
+      throw DbException.toSQLException(untyped);
+    }
+  }
+
+  private void visit(Object part) {
+    if (part instanceof Query query) {
+      Stream.of(query.getFetch(), query.getOffset())
+          .filter(Objects::nonNull)
+          .forEach(count -> assign(count, TypeInfo.TYPE_BIGINT));
+    }
+    if (!(part instanceof Expression expression)) {
+      return;
+    }
+    List<Expression> operands = PlanTree.operands(expression);
+    String kind = part.getClass().getSimpleName();
+    if (part instanceof SearchedCase) {
+      for (int i = 0; i < operands.size(); i++) {
+        boolean isCondition = i % 2 == 0 && i + 1 < operands.size();
+        assign(operands.get(i), isCondition ? TypeInfo.TYPE_BOOLEAN : typeOf(expression));
+      }
+    } else if (part instanceof CastSpecification) {
+      operands.forEach(operand -> assign(operand, typeOf(expression)));
+    } else if (QUANTIFIED.matcher(kind).matches()) {
+      TypeInfo element = commonType(operands);
+      if (isKnown(element) && element.getValueType() != Value.ARRAY) {
+        operands.forEach(
+            operand -> assign(operand, TypeInfo.getTypeInfo(Value.ARRAY, -1, 0, element)));
+      }
+    } else if (UNIFORM.matcher(kind).matches()
+        || (part instanceof BinaryOperation
+            && DataType.isNumericType(commonType(operands).getValueType()))) {
+      unify(operands);
+    }
+  }
+
+  private void unify(List<Expression> operands) {
+    if (operands.stream().allMatch(ExpressionList.class::isInstance)) {
+      int fields = operands.stream().mapToInt(Expression::getSubexpressionCount).min().orElse(0);
+      IntStream.range(0, fields)
+          .forEach(i -> unify(operands.stream().map(row -> row.getSubexpression(i)).toList()));
+    } else {
+      TypeInfo common = commonType(operands);
+      operands.forEach(operand -> assign(operand, common));
+    }
+  }
+
+  private static TypeInfo commonType(List<Expression> operands) {
+    return operands.stream()
+        .filter(operand -> !(operand instanceof Parameter))
+        .map(ParameterTypes::typeOf)
+        .filter(ParameterTypes::isKnown)
+        .findFirst()
+        .orElse(TypeInfo.TYPE_UNKNOWN);
+  }
+
+  private void assign(Expression operand, TypeInfo type) {
+    if (operand instanceof Parameter parameter && isKnown(type)) {
+      types.putIfAbsent(
+          text.parameters().get(parameter.getIndex()), type.getSQL(HasSQL.DEFAULT_SQL_FLAGS));
+    }
+  }
+
+  private static TypeInfo typeOf(Expression expression) {
+    return Objects.requireNonNullElse(expression.getType(), TypeInfo.TYPE_UNKNOWN);
+  }
+
+  private static boolean isKnown(TypeInfo type) {
+    return type.getValueType() > Value.NULL;
+  }
+}
