@@ -42,6 +42,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the adapters. Applications bring their own copies, so these are neither bundled nor relocated. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Without those either, so that the tests run with no more than an application has. -->
     <dependency>
       <groupId>io.vertx</groupId>

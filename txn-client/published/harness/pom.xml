@@ -64,6 +64,36 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocate</id>
+            <configuration>
+              <!-- Only here: the client's adapters must refer to the application's copies. -->
+              <relocations combine.children="append">
+                <relocation>
+                  <pattern>io.micrometer</pattern>
+                  <shadedPattern>meridian.shaded.io.micrometer</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.opentelemetry</pattern>
+                  <shadedPattern>meridian.shaded.io.opentelemetry</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.prometheus</pattern>
+                  <shadedPattern>meridian.shaded.io.prometheus</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.HdrHistogram</pattern>
+                  <shadedPattern>meridian.shaded.org.HdrHistogram</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.LatencyUtils</pattern>
+                  <shadedPattern>meridian.shaded.org.LatencyUtils</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
         <configuration>
           <artifactSet>
             <excludes>

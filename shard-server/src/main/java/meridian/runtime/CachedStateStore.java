@@ -48,7 +48,18 @@ public final class CachedStateStore implements StateStore {
             .maximumWeight(bytesMax)
             .weigher(CachedStateStore::weigh)
             .executor(Runnable::run)
+            .recordStats()
             .build();
+  }
+
+  /// The lookups since the start, and the current size.
+  public record Usage(long hits, long misses, long bytes) {}
+
+  public Usage usage() {
+    return new Usage(
+        newest.stats().hitCount(),
+        newest.stats().missCount(),
+        newest.policy().eviction().orElseThrow().weightedSize().orElse(0));
   }
 
   private static int weigh(Place place, Optional<Version> version) {

@@ -106,6 +106,10 @@ final class LogThread {
     notifyAll();
   }
 
+  synchronized int queued() {
+    return waiting;
+  }
+
   void join() throws InterruptedException {
     thread.join();
   }
@@ -156,6 +160,7 @@ final class LogThread {
       try {
         writingSinceNanos = System.nanoTime() | 1;
         store.commit(batch);
+        meters.syncs().record((System.nanoTime() - writingSinceNanos) / 1_000);
         writingSinceNanos = 0;
         if (full) {
           listener.outOfSpace(false);

@@ -21,16 +21,7 @@ public final class Meters {
       return new Snapshot(more);
     }
 
-    /// A line for each count, as Prometheus reads them.
-    public String toText() {
-      StringBuilder text = new StringBuilder();
-      for (Meter meter : Meter.values()) {
-        text.append(name(meter)).append(' ').append(get(meter)).append('\n');
-      }
-      return text.toString();
-    }
-
-    /// What `toText` wrote. Counts that this release does not know are left out.
+    /// Parses the answer to `GET /metrics`. Counts that this release does not know are left out.
     ///
     /// @throws NumberFormatException if it is no such text
     public static Snapshot ofText(String text) {
@@ -67,6 +58,9 @@ public final class Meters {
 
   private final Map<Meter, LongAdder> counters = new EnumMap<>(Meter.class);
 
+  private final Histogram syncs = new Histogram();
+  private final Histogram flushes = new Histogram();
+
   public Meters() {
     for (Meter meter : Meter.values()) {
       counters.put(meter, new LongAdder());
@@ -84,5 +78,15 @@ public final class Meters {
     Map<Meter, Long> counts = new EnumMap<>(Meter.class);
     counters.forEach((meter, counter) -> counts.put(meter, counter.sum()));
     return new Snapshot(counts);
+  }
+
+  /// The durations of durable log commits.
+  public Histogram syncs() {
+    return syncs;
+  }
+
+  /// The durations of state flushes.
+  public Histogram flushes() {
+    return flushes;
   }
 }

@@ -12,7 +12,6 @@ import meridian.identity.Dismissal;
 import meridian.model.Invariant;
 import meridian.model.Message;
 import meridian.model.NodeId;
-import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Gate;
 import meridian.node.Input;
@@ -22,6 +21,7 @@ import meridian.node.Room;
 import meridian.node.Stamp;
 import meridian.storage.StateFlush;
 import meridian.storage.StoreUnusable;
+import meridian.wire.Traced;
 
 /// Owns one node: steps it with all that has arrived, makes its writes durable, and then lets its
 /// sends out (see `package-info`). Everything but construction, `start` and `close` happens on the
@@ -104,6 +104,7 @@ public final class NodeDriver {
   private Consumer<Boolean> crowdListener = crowdedNow -> {};
 
   private final Gate gate = new Gate();
+  private Probe probe = Probe.NONE;
   private long tickTimer;
   private long diskTimer;
 
@@ -180,14 +181,39 @@ public final class NodeDriver {
     if (isCrowded()) {
       meters.add(Meter.DROPPED_INBOX_FULL, 1);
     } else {
-      arrive(new Input.Deliver(from, sent, message), sizeBytes);
+      deliver(from, sent, message, sizeBytes);
     }
   }
 
   /// Takes a message from a client. Whoever calls stops reading from clients while it is crowded
   /// here.
   public void deliverFromClient(NodeId from, Message message, int sizeBytes) {
-    arrive(new Input.Deliver(from, Timestamp.ZERO, message), sizeBytes);
+    deliver(from, Stamp.NONE, message, sizeBytes);
+  }
+
+  private void deliver(NodeId from, Stamp sent, Message message, int sizeBytes) {
+    var delivery = new Input.Deliver(from, sent, Traced.unwrap(message));
+    probe.arrived(delivery, Traced.notesOf(message));
+    arrive(delivery, sizeBytes);
+  }
+
+  /// Replaces the probe. Any thread.
+  public void observe(Probe observer) {
+    loop.runOnContext(go -> probe = observer);
+  }
+
+  public Meters meters() {
+    return meters;
+  }
+
+  /// The log writes that are not durable yet. Any thread.
+  public int queuedWrites() {
+    return log.map(LogThread::queued).orElse(0);
+  }
+
+  /// The flushes that have not started yet. Any thread.
+  public int queuedFlushes() {
+    return state.map(StateThread::queued).orElse(0);
   }
 
   /// Tells the node how long an answer from another took.
@@ -271,9 +297,12 @@ public final class NodeDriver {
       Now now = clock.now();
       Effects out = new Effects();
       meters.add(Meter.TURNS, 1);
-      meters.add(Meter.INPUTS, inbox.size());
+      int inputs = inbox.size();
+      meters.add(Meter.INPUTS, inputs);
       for (Input input = inbox.poll(); input != null; input = inbox.poll()) {
+        int first = out.sendsAhead().size();
         node.step(input, now, out);
+        probe.stepped(input, out.sendsAhead(), first);
       }
       inboxBytes = 0;
       if (tickDue) {
@@ -281,6 +310,7 @@ public final class NodeDriver {
         node.step(new Input.Tick(), now, out);
       }
       node.finish(now, out);
+      probe.turnEnded(inputs, now, out);
       carryOut(out, now);
       reportCrowd();
     } catch (Throwable broken) {
@@ -351,11 +381,12 @@ public final class NodeDriver {
     }
     Stamp stamp = Stamp.of(node, now);
     for (Effects.Send send : sends) {
+      Message message = Traced.of(send.message(), probe.sending(send));
       if (send.to().equals(self)) {
         meters.add(Meter.MESSAGES_TO_SELF, 1);
-        arrive(new Input.Deliver(self, stamp, send.message()), 0);
+        deliver(self, stamp, message, 0);
       } else {
-        outbox.send(send.to(), stamp, send.message());
+        outbox.send(send.to(), stamp, message);
       }
     }
   }

@@ -47,6 +47,10 @@ final class StateThread {
     stopped = true;
   }
 
+  int queued() {
+    return queue.size();
+  }
+
   void join() throws InterruptedException {
     thread.join();
   }
@@ -61,7 +65,9 @@ final class StateThread {
           continue;
         }
         try {
+          long startNanos = System.nanoTime();
           store.flush(flush);
+          meters.flushes().record((System.nanoTime() - startNanos) / 1_000);
           meters.add(Meter.FLUSHES, 1);
           listener.flushed(flush);
           flush = null;

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import meridian.config.ClusterFile;
 import meridian.config.NodeConfig;
 import meridian.config.RightsConfig;
+import meridian.config.TelemetryConfig;
 import meridian.config.TlsConfig;
 import meridian.coordinate.CoordinatorLimits;
 import meridian.directory.ClusterMap;
@@ -157,6 +158,7 @@ public final class DevCluster implements AutoCloseable {
             Tuning.DEFAULT.withFastPath(plan.fastPath()),
             CoordinatorLimits.DEFAULT,
             HEADROOM_BYTES,
+            TelemetryConfig.DEFAULT,
             "");
     List<Service> services = List.of(RemoteCommands.of(this));
     HostedNode node = Nodes.start(vertx, config, wan, services, why -> stopped(member.id(), why));

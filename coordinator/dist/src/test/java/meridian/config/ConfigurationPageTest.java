@@ -53,6 +53,11 @@ class ConfigurationPageTest {
       health-token-file | file with the health address's [token](../operate/security.md#protect-the-health-address)
       rights.stale-after | maximum age of [cached rights](../operate/security.md#audit-log-and-stale-rights): `1m` | unlimited
       rights.audit | [audit log](../operate/security.md#audit-log-and-stale-rights) file
+      log-format | `text` or `json`
+      log-level | `debug`, `info`, `warning` or `error`
+      slow-transaction | commits and reads that take this long are logged
+      otlp-endpoint | OTLP/HTTP collector for traces: `http://localhost:4318`
+      trace-every | also trace one in this many requests; 0 leaves sampling to clients
       insecure | allow remote connections without TLS
       delays | emulate latency between regions; loopback only
       rtt | override emulated round trips: `[oregon-taiwan=80ms]`

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.admin.Routes;
+import meridian.telemetry.MetricCatalog;
 import meridian.tidy.GeneratedPage;
 import org.junit.jupiter.api.Test;
 
@@ -31,14 +32,14 @@ class ReferencePagesTest {
   void metrics() throws IOException {
     check(
         "metrics",
-        "|Metric|Type|Label|Description|\n|---|---|---|---|\n",
+        "|Metric|Type|Labels|Description|\n|---|---|---|---|\n",
         MetricCatalog.all().stream()
             .map(
                 metric ->
                     List.of(
                         "`" + metric.name() + "`",
                         label(metric.type()),
-                        metric.label(),
+                        String.join(", ", metric.labels()),
                         metric.description())));
   }
 

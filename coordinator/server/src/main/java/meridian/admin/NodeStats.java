@@ -8,6 +8,7 @@ import java.util.SortedMap;
 /// `startedMillis` to get rates.
 ///
 /// @param commits transactions and programs that committed for the clients of this node
+/// @param fastCommits commits on the fast path, where a batch of programs counts once
 /// @param reads read requests that it answered
 /// @param aborts aborted attempts by reason, such as `read_conflict`
 /// @param elections how often one of its replicas became leader
@@ -71,7 +72,7 @@ public record NodeStats(
 
   /// A request that took longer than the threshold.
   ///
-  /// @param id the transaction id, or the request number of a read
+  /// @param id its number in this node's log
   /// @param keys the first few, as far as the caller may read them
   public record SlowTransaction(
       String id,

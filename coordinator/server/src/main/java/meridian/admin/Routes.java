@@ -37,6 +37,15 @@ public final class Routes {
           Request.None.class,
           Format.json(NodeShards.class),
           "Local replicas");
+  public static final Route<Request.None, NodeStats> STATS =
+      add(
+          "GET",
+          "/stats",
+          Access.STATUS,
+          READ_ONLY,
+          Request.None.class,
+          Format.compact(NodeStats.class),
+          "Node statistics");
   public static final Route<Request.None, List<HotKey>> HOT_KEYS =
       add(
           "GET",

@@ -67,6 +67,7 @@ public record NodeConfig(
     Tuning tuning,
     CoordinatorLimits patience,
     long headroomBytes,
+    TelemetryConfig telemetry,
     String effective) {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
@@ -114,6 +115,7 @@ public record NodeConfig(
   private static Section top(Overlay told, boolean isServer, List<String> complaints)
       throws BadConfig {
     List<String> keys = new ArrayList<>(SHARED);
+    keys.addAll(TelemetryConfig.KEYS);
     keys.addAll(
         isServer
             ? List.of(
@@ -179,6 +181,7 @@ public record NodeConfig(
       Optional<RegionMatrix> delays = delays(cluster, region, listen);
       Optional<Path> clockFault = isServer ? clockFault(listen) : Optional.empty();
       RightsConfig rights = RightsConfig.read(top);
+      TelemetryConfig telemetry = TelemetryConfig.read(top);
       Section pace = top.below("tuning");
       Tuning tuning = tuning(pace);
       CoordinatorLimits patience = patience(pace, tuning);
@@ -205,6 +208,7 @@ public record NodeConfig(
               tuning,
               patience,
               headroom,
+              telemetry,
               effective.toString()));
     }
 

@@ -54,13 +54,13 @@ import meridian.shard.Layout;
 import meridian.shard.PlacementPolicy;
 import meridian.shard.ShardNode;
 import meridian.storage.Feature;
-import meridian.storage.StateStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.CellLogStore;
 import meridian.storage.cells.StoredBytes;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.MapLimits;
+import meridian.telemetry.Telemetry;
 
 /// A node with everything that it stands on: a server with its data directory, or a coordinator of
 /// its own, which has none. Any thread may call.
@@ -72,6 +72,7 @@ public final class HostedNode {
   private final Overseer overseer;
   private final DirectoryServices directory;
   private final MapKeeper map;
+  private final Telemetry telemetry;
   private final Optional<ChoreThreads> choreThreads;
   private final List<AutoCloseable> stores;
   private final List<String> logDamages;
@@ -86,7 +87,8 @@ public final class HostedNode {
       MapKeeper map,
       List<AutoCloseable> stores,
       List<String> logDamages,
-      Optional<StoredBytes> stored) {
+      Optional<StoredBytes> stored,
+      Telemetry.Sources sources) {
     this.config = config;
     this.server = server;
     this.overseer = overseer;
@@ -100,6 +102,7 @@ public final class HostedNode {
     this.stores = stores;
     this.logDamages = logDamages;
     this.stored = stored;
+    this.telemetry = new Telemetry(config, server, sources, this::shardBytes);
     this.choreThreads =
         stored.map(disk -> new ChoreThreads(map.controller(disk, overseer.traffic())));
     choreThreads.ifPresent(ChoreThreads::start);
@@ -142,7 +145,8 @@ public final class HostedNode {
     LmdbStores.Opened opened = stores(data, config, self);
     CellLogStore log = opened.log();
     stores.add(log);
-    StateStore state = new CachedStateStore(opened.state(), Runtime.getRuntime().maxMemory() / 8);
+    CachedStateStore state =
+        new CachedStateStore(opened.state(), Runtime.getRuntime().maxMemory() / 8);
     stores.add(state);
     Timestamp bound = log.recoveredClockBound();
     Hlc hlc = new Hlc(bound, config.tuning().clockOffsetMillisMax());
@@ -205,7 +209,8 @@ public final class HostedNode {
         map,
         stores,
         log.damage(),
-        Optional.of(opened.state().storedBytes()));
+        Optional.of(opened.state().storedBytes()),
+        new Telemetry.Sources(shards::replicas, Optional.of(state)));
   }
 
   /// Once members have changed, an empty disk cannot take a node's old number (rule N8): damaged
@@ -271,7 +276,16 @@ public final class HostedNode {
             wan,
             fatal);
     return new HostedNode(
-        vertx, config, server, overseer, directory, map, List.of(), List.of(), Optional.empty());
+        vertx,
+        config,
+        server,
+        overseer,
+        directory,
+        map,
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        Telemetry.Sources.DISKLESS);
   }
 
   private static Coordinator coordinator(
@@ -420,6 +434,14 @@ public final class HostedNode {
                     }));
   }
 
+  private long shardBytes(ShardId shard, BooleanSupplier hasTime) {
+    return amount(shard, hasTime).map(StoredBytes.Amount::bytes).orElse(0L);
+  }
+
+  public Telemetry telemetry() {
+    return telemetry;
+  }
+
   /// How old that view is: more than a moment only if the node stands still.
   public long viewAgeMicros() {
     return server.clock().now().monotonicMicros() - overseer.lookedMicros();
@@ -520,6 +542,7 @@ public final class HostedNode {
     } catch (IOException whatever) {
       // It stops one way or another.
     }
+    telemetry.close();
     close(stores);
   }
 

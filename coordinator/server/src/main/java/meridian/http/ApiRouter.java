@@ -3,6 +3,7 @@ package meridian.http;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -38,7 +39,10 @@ final class ApiRouter {
   ApiRouter(Vertx vertx, HostedNode node, Gate.Port port) {
     Handlers handlers = new Handlers(vertx);
     HealthRoutes.register(handlers, vertx, node);
-    MetricsRoutes.register(handlers, node);
+    // Monitoring has its own thread, so it works while all workers wait for the directory.
+    WorkerExecutor monitoring = vertx.createSharedWorkerExecutor("meridian-monitoring", 1);
+    MetricsRoutes.register(handlers, monitoring, node);
+    StatsRoutes.register(handlers, monitoring, node);
     NodeRoutes.register(handlers, node);
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);

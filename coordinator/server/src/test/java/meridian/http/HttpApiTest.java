@@ -40,6 +40,8 @@ import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.Nodes;
+import meridian.telemetry.Metric;
+import meridian.telemetry.MetricCatalog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,13 +100,25 @@ class HttpApiTest {
     Validity day = Validity.ofDays(1);
     Authority.create(folder, "shop", day)
         .signNode("node1", "oregon", Optional.of(1L), List.of(), day);
-    String served = send(request(start("tls: node1"), "GET", "/metrics", "")).body();
+    int port = start("tls: node1");
     var expected = new TreeSet<>(MetricCatalog.all().stream().map(Metric::name).toList());
     if (Files.notExists(Path.of("/proc/self/status"))) {
       expected.remove(MetricCatalog.RESIDENT_MEMORY.name());
     }
+    expected.removeIf(name -> name.startsWith("meridian_peer_")); // see TelemetryTest
+    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+    String served;
+    do {
+      served = send(request(port, "GET", "/metrics", "")).body();
+    } while (!served.contains(MetricCatalog.CLOSED_LAG.name()) && System.nanoTime() < deadline);
     assertEquals(
-        expected, new TreeSet<>(served.lines().map(line -> line.split("[ {]", 2)[0]).toList()));
+        expected,
+        new TreeSet<>(
+            served
+                .lines()
+                .filter(line -> line.startsWith("# TYPE "))
+                .map(line -> line.split(" ", -1)[2])
+                .toList()));
   }
 
   @Test

@@ -23,6 +23,8 @@ import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
+import meridian.wire.TraceNote;
+import meridian.wire.Traced;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
@@ -93,7 +95,7 @@ record PeerFrame(
         bytes,
         in -> {
           Optional<Hello> hello = in.optional(HELLO, PeerFrame::hello);
-          List<Message> messages = in.list(MESSAGES, MessageCodec::read);
+          List<Message> messages = in.list(MESSAGES, PeerFrame::message);
           Timestamp clock = ModelCodec.ts(in, CLOCK);
           long ping = in.fixed(PING);
           long pong = in.fixed(PONG);
@@ -193,7 +195,16 @@ record PeerFrame(
   }
 
   static void add(WireWriter frame, Message message) {
-    frame.message(MESSAGES, message, MessageCodec::write);
+    frame.message(MESSAGES, message, PeerFrame::message);
+  }
+
+  private static void message(WireWriter out, Message message) {
+    MessageCodec.write(out, Traced.unwrap(message));
+    TraceNote.write(out, Traced.notesOf(message));
+  }
+
+  private static Message message(WireReader in) throws BadMessage {
+    return Traced.of(MessageCodec.read(in), TraceNote.read(in));
   }
 
   /// What comes last in a frame with messages.

@@ -1,4 +1,4 @@
-package meridian.http;
+package meridian.telemetry;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
@@ -20,28 +20,38 @@ final class ProcessMetrics {
   private ProcessMetrics() {}
 
   /// Omits metrics that the operating system does not provide.
-  static String toText() {
-    StringBuilder text = new StringBuilder();
-    resident().ifPresent(bytes -> text.append(MetricCatalog.RESIDENT_MEMORY.sample(bytes)));
+  static void addTo(Scrape scrape) {
+    resident().ifPresent(bytes -> scrape.add(MetricCatalog.RESIDENT_MEMORY, bytes));
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      text.append(MetricCatalog.OPEN_FILES.sample(unix.getOpenFileDescriptorCount()));
-      text.append(MetricCatalog.MAX_FILES.sample(unix.getMaxFileDescriptorCount()));
+      scrape.add(MetricCatalog.OPEN_FILES, unix.getOpenFileDescriptorCount());
+      scrape.add(MetricCatalog.MAX_FILES, unix.getMaxFileDescriptorCount());
     }
-    text.append(MetricCatalog.THREADS.sample(ManagementFactory.getThreadMXBean().getThreadCount()));
+    scrape.add(MetricCatalog.THREADS, ManagementFactory.getThreadMXBean().getThreadCount());
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    text.append(MetricCatalog.HEAP_USED.sample("heap", heap.getUsed()));
-    text.append(MetricCatalog.HEAP_MAX.sample("heap", heap.getMax()));
+    scrape.add(MetricCatalog.HEAP_USED, heap.getUsed(), "heap");
+    scrape.add(MetricCatalog.HEAP_MAX, heap.getMax(), "heap");
     for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
       // Usage after the last collection approximates the live data.
       MemoryUsage left = pool.getCollectionUsage();
       if (pool.getType() == MemoryType.HEAP && left != null) {
-        text.append(MetricCatalog.HEAP_LIVE.sample(pool.getName(), left.getUsed()));
+        scrape.add(MetricCatalog.HEAP_LIVE, left.getUsed(), pool.getName());
       }
     }
     for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-      text.append(MetricCatalog.BUFFERS.sample(pool.getName(), pool.getMemoryUsed()));
+      scrape.add(MetricCatalog.BUFFERS, pool.getMemoryUsed(), pool.getName());
     }
-    return text.toString();
+    addPauses(scrape);
+  }
+
+  private static void addPauses(Scrape scrape) {
+    for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+      // ZGC and Shenandoah report their concurrent work as "Cycles".
+      if (!collector.getName().endsWith("Cycles")) {
+        scrape.add(MetricCatalog.GC_PAUSES, collector.getCollectionCount(), collector.getName());
+        scrape.add(
+            MetricCatalog.GC_PAUSE_TIME, collector.getCollectionTime() / 1e3, collector.getName());
+      }
+    }
   }
 
   private static Optional<Long> resident() {

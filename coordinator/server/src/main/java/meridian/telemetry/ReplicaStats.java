@@ -1,0 +1,97 @@
+package meridian.telemetry;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import meridian.admin.NodeStats;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.shard.ShardReplica;
+
+/// Counts the requests of local replicas, and samples their state on the event loop.
+final class ReplicaStats {
+  private static final class Counts {
+    boolean leads;
+    long reads;
+    long writes;
+  }
+
+  private record Sample(
+      ShardId shard, boolean leads, long lag, Timestamp closed, long reads, long writes) {}
+
+  private final Supplier<Collection<ShardReplica>> replicas;
+  private final AtomicLong elections = new AtomicLong();
+  private Map<ShardId, Counts> counts = Map.of();
+  private volatile List<Sample> samples = List.of();
+
+  ReplicaStats(Supplier<Collection<ShardReplica>> replicas) {
+    this.replicas = replicas;
+  }
+
+  void requested(ShardId shard, Subject subject) {
+    Counts of = counts.get(shard);
+    if (of == null) {
+      return;
+    }
+    if (subject instanceof Subject.Read) {
+      of.reads++;
+    } else if (of.leads) {
+      of.writes++;
+    }
+  }
+
+  void sample() {
+    Map<ShardId, Counts> remaining = new HashMap<>();
+    List<Sample> taken = new ArrayList<>();
+    for (ShardReplica replica : replicas.get()) {
+      ShardId shard = replica.shard().id();
+      Counts of = counts.getOrDefault(shard, new Counts());
+      boolean leads = replica.replica().leader().isPresent();
+      if (leads && !of.leads) {
+        elections.incrementAndGet();
+      }
+      of.leads = leads;
+      remaining.put(shard, of);
+      taken.add(
+          new Sample(
+              shard,
+              leads,
+              replica.lag(),
+              replica.shardState().closedTimestamp(),
+              of.reads,
+              of.writes));
+    }
+    counts = remaining;
+    samples = taken;
+  }
+
+  /// Any thread.
+  long elections() {
+    return elections.get();
+  }
+
+  /// Any thread but the event loop.
+  List<NodeStats.Shard> shards(ShardSizes sizes, long nowMillis) {
+    List<Sample> latest = samples;
+    Map<ShardId, Long> bytes = sizes.of(latest.stream().map(Sample::shard).toList());
+    return latest.stream()
+        .map(
+            sample ->
+                new NodeStats.Shard(
+                    sample.shard.number(),
+                    sample.leads ? "leader" : "follower",
+                    sample.lag,
+                    Optional.of(sample.closed)
+                        .filter(closed -> closed.isAfter(Timestamp.ZERO))
+                        .map(closed -> Math.max(0, nowMillis - closed.millis())),
+                    bytes.getOrDefault(sample.shard, 0L),
+                    sample.reads,
+                    sample.writes))
+        .toList();
+  }
+}

@@ -1,0 +1,58 @@
+package meridian.telemetry;
+
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.model.Message;
+import meridian.model.TxnId;
+
+/// What a message between a coordinator and a replica is about.
+sealed interface Subject {
+  record Txn(TxnId txn) implements Subject {}
+
+  record Read(long id) implements Subject {}
+
+  /// Identifies the subject in a trace note.
+  default String context() {
+    return switch (this) {
+      case Txn(TxnId txn) -> txn.toString();
+      case Read(long id) -> Long.toString(id);
+    };
+  }
+
+  /// The subject of a request for a vote or for rows.
+  static Optional<Subject> askedBy(Message message) {
+    if (message instanceof ParticipantMessage.PrepareTxn prepare) {
+      return Optional.of(new Txn(prepare.part().txn()));
+    }
+    return message instanceof ParticipantMessage.ReadRequest read
+        ? Optional.of(new Read(read.id()))
+        : Optional.empty();
+  }
+
+  /// Reports each subject that a message answers, with a short description of the answer.
+  static void answeredBy(CoordinatorMessage message, BiConsumer<Subject, String> answer) {
+    switch (message) {
+      case CoordinatorMessage.Voted m ->
+          m.votes().forEach(vote -> answer.accept(new Txn(vote.txn()), describe(vote.choice())));
+      case CoordinatorMessage.ReadReply m -> answer.accept(new Read(m.id()), "ok");
+      case CoordinatorMessage.PromisedTo m -> answer.accept(new Read(m.id()), "leader check");
+      case CoordinatorMessage.ReadRefused m -> answer.accept(new Read(m.id()), "refused");
+      case CoordinatorMessage.ReadTooOld m -> answer.accept(new Read(m.id()), "too old");
+      case CoordinatorMessage.Busy m -> answer.accept(new Txn(m.txn()), "busy");
+      case CoordinatorMessage.Status m -> answer.accept(new Txn(m.txn()), "status");
+      case CoordinatorMessage.NotLeader m ->
+          answer.accept(m.txn().<Subject>map(Txn::new).orElse(new Read(m.readId())), "not leader");
+      default -> {}
+    }
+  }
+
+  private static String describe(CoordinatorMessage.Choice choice) {
+    return switch (choice) {
+      case CoordinatorMessage.Choice.Yes _, CoordinatorMessage.Choice.Done _ -> "yes";
+      case CoordinatorMessage.Choice.Tentative _ -> "yes (fast path)";
+      case CoordinatorMessage.Choice.No no -> Metric.labelValue(no.reason().kind());
+    };
+  }
+}
