@@ -38,7 +38,22 @@ public final class MeridianDriver implements Driver {
   /// Opens a JDBC connection on an existing [Database]. Closing the connection leaves the database
   /// open.
   public static Connection connect(Database database) throws SQLException {
-    return new ConnectionHandler(new SqlSession(database), PREFIX, () -> {}).proxy();
+    return open(database, PREFIX, () -> {});
+  }
+
+  private static Connection open(Database database, String url, Runnable whenClosed)
+      throws SQLException {
+    var session = new SqlSession(database);
+    var expiry = new RowExpiry(database);
+    session.reportCatalogTo(expiry::startIfNeeded);
+    return new ConnectionHandler(
+            session,
+            url,
+            () -> {
+              expiry.close();
+              whenClosed.run();
+            })
+        .proxy();
   }
 
   @Override
@@ -66,7 +81,7 @@ public final class MeridianDriver implements Driver {
     }
     SharedDatabase.Lease lease = SharedDatabase.lease(address);
     try {
-      return new ConnectionHandler(new SqlSession(lease.database()), shown, lease::close).proxy();
+      return open(lease.database(), shown, lease::close);
     } catch (SQLException | RuntimeException e) {
       lease.close();
       throw e;

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -38,6 +39,7 @@ public final class SqlSession implements AutoCloseable {
   private final OpenQuery openQuery;
   private final Upkeep upkeep;
   private Cost cost = new Cost();
+  private Consumer<Catalog> catalogListener = any -> {};
 
   /// Work with H2, which can be done again.
   @FunctionalInterface
@@ -91,6 +93,12 @@ public final class SqlSession implements AutoCloseable {
   public Catalog catalog() throws SQLException {
     refresh();
     return engine.catalog();
+  }
+
+  /// Reports the definitions that this session knows: now, and after each statement.
+  public void reportCatalogTo(Consumer<Catalog> listener) {
+    catalogListener = listener;
+    listener.accept(engine.catalog());
   }
 
   /// Learns what others have defined.
@@ -228,6 +236,8 @@ public final class SqlSession implements AutoCloseable {
           : single(timeout).run(plan, work, cost);
     } catch (MeridianException failed) {
       throw transaction.translated(failed);
+    } finally {
+      catalogListener.accept(engine.catalog());
     }
   }
 

@@ -36,7 +36,7 @@ public record Restart(String name, Optional<String> column, BigInteger next) {
     return Optional.empty();
   }
 
-  private static String unquoted(String name) {
+  static String unquoted(String name) {
     return name.startsWith("\"")
         ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
         : name;

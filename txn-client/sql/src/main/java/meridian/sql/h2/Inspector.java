@@ -11,6 +11,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.dialect.ExpiryClause;
 import meridian.sql.dialect.Restart;
 import meridian.sql.h2.Plan.Kind;
 import org.h2.command.Command;
@@ -81,9 +82,10 @@ final class Inspector {
     if (Restart.of(bare).isPresent()) {
       return Plan.own(bare, Kind.RESTART_SEQUENCE);
     }
+    String standard = ExpiryClause.translate(bare, engine.catalog()).orElse(written);
     Dialect.Spoken spoken =
         new Dialect(Engine.SCHEMA, table -> columns(engine, table))
-            .translate(ConstraintNames.resolved(written, engine.catalog()));
+            .translate(ConstraintNames.resolved(standard, engine.catalog()));
     String sql = TypedParameters.sql(spoken.text(), parameters);
     if (sql.equals(Dialect.BEGIN_READ_ONLY)) {
       return Plan.own(written, Kind.BEGIN_READ_ONLY);

@@ -1,0 +1,79 @@
+package meridian.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.sql.Errors;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.ExpiryPolicy;
+
+/// Polls all tables that have an expiry policy, until its thread is interrupted.
+final class ExpiryWorker implements Runnable {
+  private static final System.Logger LOG = System.getLogger(RowExpiry.class.getName());
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  /// So that a user without privileges does not flood the audit log.
+  private static final Duration FAILURE_PAUSE = Duration.ofMinutes(1);
+
+  private final Database database;
+  private final Map<ExpiryPolicy, ExpiredRows> tables = new HashMap<>();
+
+  ExpiryWorker(Database database) {
+    this.database = database.newSession();
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (true) {
+        try {
+          poll();
+        } catch (SQLException | RuntimeException failed) {
+          Thread.sleep(report("all tables", failed));
+        }
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void poll() throws SQLException, InterruptedException {
+    tables.clear();
+    var session = new SqlSession(database);
+    try (Connection connection = new ConnectionHandler(session, "row expiry", () -> {}).proxy()) {
+      while (true) {
+        List<ExpiryPolicy> policies = ExpiryPolicy.all(session.catalog());
+        tables.keySet().retainAll(policies);
+        boolean hasBacklog = false;
+        for (ExpiryPolicy policy : policies) {
+          ExpiredRows rows =
+              tables.computeIfAbsent(policy, any -> new ExpiredRows(connection, policy));
+          try {
+            hasBacklog |= rows.deleteBatch();
+          } catch (SQLException | MeridianException failed) {
+            rows.pause(report("table " + policy.table().name(), failed));
+          }
+        }
+        Thread.sleep(hasBacklog ? Duration.ZERO : POLL_INTERVAL);
+      }
+    }
+  }
+
+  /// Logs a failure, and returns how long to wait.
+  private static Duration report(String subject, Exception failure) {
+    Exception error =
+        failure instanceof MeridianException store ? Errors.translated(store) : failure;
+    String state = error instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+    boolean isTransient = state.matches("(08|40|57).*") || Thread.currentThread().isInterrupted();
+    boolean isExpected = isTransient || state.equals("42501");
+    LOG.log(
+        isExpected ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+        "row expiry failed for " + subject + ": " + error);
+    return isTransient ? POLL_INTERVAL : FAILURE_PAUSE;
+  }
+}

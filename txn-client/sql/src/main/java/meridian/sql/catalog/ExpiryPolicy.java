@@ -1,0 +1,64 @@
+package meridian.sql.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Says that the rows of a table expire at the time in one column (rule X11).
+///
+/// It is stored as a CHECK constraint that always holds, marked by its name and form. So clients of
+/// earlier releases preserve it, and it follows renames, TRUNCATE and dumps like any constraint.
+public record ExpiryPolicy(TableDefinition table, String constraint, ColumnDefinition column) {
+  private static final String NAME_PREFIX = "row_expiry_";
+
+  public static List<ExpiryPolicy> all(Catalog catalog) {
+    return catalog.all(TableDefinition.class).stream()
+        .flatMap(table -> of(table).stream())
+        .toList();
+  }
+
+  public static Optional<ExpiryPolicy> of(TableDefinition table) {
+    for (ConstraintDefinition constraint : table.constraints()) {
+      if (constraint instanceof ConstraintDefinition.Check check
+          && check.name().startsWith(NAME_PREFIX)) {
+        for (ColumnDefinition column : table.columns()) {
+          if (check.expression().equals(expression(column))) {
+            return Optional.of(new ExpiryPolicy(table, check.name(), column));
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// The constraint that stores a new policy. Its name is unique in the schema.
+  public static ConstraintDefinition.Check constraintFor(ColumnDefinition column, Catalog catalog) {
+    List<TableDefinition> tables = catalog.all(TableDefinition.class);
+    String name =
+        Stream.iterate(1, number -> number + 1)
+            .map(number -> NAME_PREFIX + number)
+            .filter(free -> tables.stream().allMatch(table -> table.constraint(free).isEmpty()))
+            .findFirst()
+            .orElseThrow();
+    return new ConstraintDefinition.Check(name, expression(column));
+  }
+
+  private static String expression(ColumnDefinition column) {
+    return "%1$s IS NOT DISTINCT FROM %1$s".formatted(Ddl.quoted(column.name()));
+  }
+
+  /// Without a time zone, the deadline would depend on which process deletes the row.
+  public static boolean holdsInstants(ColumnDefinition column) {
+    return column.type().matches("TIMESTAMP(\\(\\d\\))? WITH TIME ZONE");
+  }
+
+  /// The columns by which expired rows are deleted: the primary key, or else the deadline.
+  public List<ColumnDefinition> keyColumns() {
+    for (ConstraintDefinition one : table.constraints()) {
+      if (one instanceof ConstraintDefinition.Unique key && key.isPrimary()) {
+        return key.places().stream().map(table::columnAt).toList();
+      }
+    }
+    return List.of(column);
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.sql.catalog.Catalog;
+
+/// Translates `ALTER TABLE t SET EXPIRY (column)` and `ALTER TABLE t DROP EXPIRY POLICY` to changes
+// of the constraint that stores an [ExpiryPolicy].
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.catalog.TableDefinition;
+
+public final class ExpiryClause {
+  private static final String NAME = "(\"(?:[^\"]|\"\")++\"|[^\\s\";().,]++)";
+  private static final Pattern STATEMENT =
+      Pattern.compile(
+          "(?i)\\s*+ALTER\\s++TABLE\\s++(?:\"?main\"?\\s*+\\.\\s*+)?"
+              + NAME
+              + "\\s++(?:SET\\s++EXPIRY\\s*+\\(\\s*+"
+              + NAME
+              + "\\s*+\\)|DROP\\s++EXPIRY\\s++POLICY)[\\s;]*+");
+
+  private ExpiryClause() {}
+
+  /// The translation, if the statement is one of these.
+  ///
+  /// @param sql without comments
+  public static Optional<String> translate(String sql, Catalog catalog) throws SQLException {
+    Matcher statement = STATEMENT.matcher(sql);
+    if (!statement.matches()) {
+      return Optional.empty();
+    }
+    String name = Restart.unquoted(statement.group(1));
+    if (!(catalog.named(name).orElse(null) instanceof TableDefinition table)) {
+      throw new SQLException("there is no table " + name, "42S02");
+    }
+    return Optional.of(
+        statement.group(2) == null
+            ? drop(table)
+            : set(table, Restart.unquoted(statement.group(2)), catalog));
+  }
+
+  private static String set(TableDefinition table, String name, Catalog catalog)
+      throws SQLException {
+    ColumnDefinition column =
+        table
+            .columnNamed(name)
+            .orElseThrow(() -> new SQLException(table.name() + " has no column " + name, "42S22"));
+    if (!ExpiryPolicy.holdsInstants(column)) {
+      throw new SQLException(
+          "the expiry column %s has type %s: use TIMESTAMP WITH TIME ZONE"
+              .formatted(name, column.type()),
+          "42804");
+    }
+    if (table.indexes().stream()
+        .noneMatch(index -> index.isFilled() && index.places().indexOf(column.place()) == 0)) {
+      throw new SQLException(
+          "row expiry needs an index: run CREATE INDEX ON %s (%s) first"
+              .formatted(table.name(), name),
+          "55000");
+    }
+    if (ExpiryPolicy.of(table).isPresent()) {
+      throw new SQLException(
+          "%1$s already has an expiry policy: run ALTER TABLE %1$s DROP EXPIRY POLICY first"
+              .formatted(table.name()),
+          "42710");
+    }
+    return Ddl.add(table, ExpiryPolicy.constraintFor(column, catalog));
+  }
+
+  private static String drop(TableDefinition table) throws SQLException {
+    ExpiryPolicy policy =
+        ExpiryPolicy.of(table)
+            .orElseThrow(() -> new SQLException(table.name() + " has no expiry policy", "42704"));
+    return "ALTER TABLE %s DROP CONSTRAINT %s"
+        .formatted(Ddl.quoted(table.name()), Ddl.quoted(policy.constraint()));
+  }
+}
