@@ -156,6 +156,7 @@ public final class RecordCodec {
           out.message(8, configure.next(), RecordCodec::configuration);
       case Command.Remap remap -> out.message(9, remap.map(), ModelCodec::shardMap);
       case Command.Import piece -> out.message(10, piece, MigrationCodec::piece);
+      case Command.Sweep sweep -> out.message(20, sweep, TombstoneCodec::sweep);
     }
   }
 
@@ -171,6 +172,7 @@ public final class RecordCodec {
       case 8 -> new Command.Configure(in.message(8, RecordCodec::configuration));
       case 9 -> new Command.Remap(in.message(9, ModelCodec::shardMap));
       case 10 -> in.message(10, MigrationCodec::piece);
+      case 20 -> in.message(20, TombstoneCodec::sweep);
       default -> throw unknownCase(in);
     };
   }
@@ -369,7 +371,7 @@ public final class RecordCodec {
     out.number(11, tables.wholeFromSlot());
     out.optional(12, tables.map(), ModelCodec::shardMap);
     ts(out, 13, tables.horizon());
-    out.message(tables.hasLifetimes() ? 15 : 14, tables.origin(), RecordCodec::ballot);
+    new TablesEnd(tables.origin(), tables.hasLifetimes(), tables.tombstones()).write(out);
   }
 
   static Tables tables(WireReader in) throws BadMessage {
@@ -386,11 +388,10 @@ public final class RecordCodec {
     long wholeFromSlot = in.natural(11);
     var map = in.optional(12, ModelCodec::shardMap);
     Timestamp horizon = ts(in, 13);
-    boolean hasLifetimes = !in.has(14);
-    Ballot origin = in.message(hasLifetimes ? 15 : 14, RecordCodec::ballot);
+    TablesEnd end = TablesEnd.read(in);
     return new Tables(
         slot,
-        origin,
+        end.origin(),
         barrier,
         electorate,
         prepared,
@@ -403,7 +404,8 @@ public final class RecordCodec {
         horizon,
         wholeFromSlot,
         map,
-        hasLifetimes);
+        end.hasLifetimes(),
+        end.tombstones());
   }
 
   private static void prepared(WireWriter out, Tables.Prepared prepared) {

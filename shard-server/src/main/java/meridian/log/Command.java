@@ -3,8 +3,10 @@ package meridian.log;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import meridian.model.AbortReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -109,6 +111,29 @@ public sealed interface Command {
 
     public long sizeBytes() {
       return rows.stream().mapToLong(Row::sizeBytes).sum();
+    }
+  }
+
+  /// Stores the deletions that a range tombstone implies for some keys. No read can tell the
+  /// difference (rule X13).
+  ///
+  /// @param slot of the tombstone
+  /// @param range of the tombstone
+  /// @param unswept what is left for later entries
+  record Sweep(long slot, KeyRange range, List<Key> keys, KeyRange unswept) implements OfGroup {
+    private static final int KEY_OVERHEAD_BYTES = 32;
+
+    public Sweep {
+      keys = List.copyOf(keys);
+    }
+
+    public long sizeBytes() {
+      Stream<Key> bounds =
+          Stream.of(range, unswept)
+              .flatMap(one -> Stream.of(one.start(), one.end().orElse(Key.EMPTY)));
+      return Stream.concat(bounds, keys.stream())
+          .mapToLong(key -> KEY_OVERHEAD_BYTES + key.size())
+          .sum();
     }
   }
 

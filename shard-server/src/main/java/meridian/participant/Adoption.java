@@ -76,11 +76,13 @@ final class Adoption {
       case Command.Configure c -> {}
       case Command.Remap r -> {}
       case Command.Import i -> {}
+      case Command.Sweep s -> {}
     }
   }
 
   private void raise(TxnPart part, Timestamp ts) {
     part.reads().forEach(read -> floors.raise(read.range(), ts));
+    part.deletedRanges().forEach(range -> floors.raise(range, ts));
   }
 
   /// What to prepare, each at the very timestamp that it was voted on with.
@@ -140,6 +142,7 @@ final class Adoption {
     return !isKnown(part.txn())
         && part.programs().stream().noneMatch(program -> tail.isOver(program.txn()))
         && !part.isolation().isSnapshot()
+        && part.deletedRanges().isEmpty()
         && !tail.ownership().lacks(part)
         && part.txn().begin().isAfter(tail.watermark())
         && tail.locks().conflicts(part).isEmpty()

@@ -108,10 +108,11 @@ final class Elector {
           shardState.scan(
               read.range(),
               false,
-              (key, version) -> {
-                budget.visited(key, version);
-                return !budget.isSpent();
-              });
+              budget.metering(
+                  (key, version) -> {
+                    budget.visited(key, version);
+                    return !budget.isSpent();
+                  }));
         }
       }
     } catch (CorruptRecord damaged) {

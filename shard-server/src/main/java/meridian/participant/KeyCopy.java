@@ -1,6 +1,8 @@
 package meridian.participant;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,10 +31,16 @@ final class KeyCopy {
   private static final long UNSENT_BYTES_MAX = 16L * 1024 * 1024;
 
   private static final int KEY_OVERHEAD_BYTES = 100;
+  private static final int UNSEEN_RANGES_MAX = 1_000;
 
   private final ShardState shardState;
   private final KeyRange keys;
-  private KeyRange unseen;
+
+  /// Keys of which the target may lack the versions from a timestamp on.
+  private record Unseen(KeyRange keys, Timestamp from) {}
+
+  /// The ranges to scan, oldest first: all keys, and then each range that was deleted meanwhile.
+  private final Deque<Unseen> unseen = new ArrayDeque<>();
 
   /// Keys of which the target lacks the versions from a timestamp on.
   private final NavigableMap<Key, Timestamp> unsent = new TreeMap<>();
@@ -42,20 +50,27 @@ final class KeyCopy {
   KeyCopy(ShardState shardState, KeyRange keys) {
     this.shardState = shardState;
     this.keys = keys;
-    this.unseen = keys;
+    unseen.add(new Unseen(keys, Timestamp.ZERO));
   }
 
   /// A commit was applied.
   void written(TxnPart part, Timestamp ts) {
     for (Write write : part.writes()) {
-      if (keys.contains(write.key()) && !unseen.contains(write.key())) {
+      KeyRange changed = write.keys().intersect(keys);
+      if (changed.isEmpty() || unseen.stream().anyMatch(range -> range.keys().covers(changed))) {
+        continue;
+      }
+      if (write instanceof Write.DeleteRange) {
+        unseen.add(new Unseen(changed, ts));
+      } else {
         note(write.key(), ts);
       }
     }
-    if (unsentBytes > UNSENT_BYTES_MAX) {
+    if (unsentBytes > UNSENT_BYTES_MAX || unseen.size() > UNSEEN_RANGES_MAX) {
       unsent.clear();
       unsentBytes = 0;
-      unseen = keys;
+      unseen.clear();
+      unseen.add(new Unseen(keys, Timestamp.ZERO));
     }
   }
 
@@ -94,15 +109,25 @@ final class KeyCopy {
 
   private void scan() {
     Found found = new Found();
-    shardState.scan(unseen, false, found);
-    found.keys.forEach(key -> note(key, Timestamp.ZERO));
-    unseen = found.isFull() ? new KeyRange(found.keys.getLast().next(), keys.end()) : KeyRange.NONE;
+    Unseen range = unseen.getFirst();
+    shardState.scan(range.keys(), false, found);
+    found.keys.forEach(key -> note(key, range.from()));
+    unseen.removeFirst();
+    if (found.isFull()) {
+      unseen.addFirst(
+          new Unseen(new KeyRange(found.keys.getLast().next(), range.keys().end()), range.from()));
+    }
   }
 
   /// The next keys of the range. The scan reads their newest values too, so their size counts.
   private static final class Found implements VersionStore.Visitor {
     final List<Key> keys = new ArrayList<>();
     long bytes;
+
+    @Override
+    public void readHidden(int hidden) {
+      bytes += hidden;
+    }
 
     @Override
     public boolean visit(Key key, Version newest) {

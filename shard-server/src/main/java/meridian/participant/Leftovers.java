@@ -70,6 +70,11 @@ final class Leftovers {
     long bytes;
 
     @Override
+    public void readHidden(int hidden) {
+      bytes += hidden;
+    }
+
+    @Override
     public boolean visit(Key key, Version newest) {
       if (keys++ == KEYS_PER_STEP || bytes >= BYTES_PER_STEP) {
         rest = KeyRange.from(key);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
@@ -30,6 +31,9 @@ final class LockTable {
   /// Who writes a key. Among waiters several may want to.
   private final NavigableMap<Key, SortedSet<TxnId>> writers = new TreeMap<>();
 
+  /// The ranges that each transaction deletes (rule X12).
+  private final NavigableMap<TxnId, List<KeyRange>> deleters = new TreeMap<>();
+
   /// Who reads exactly one key, by that key; and who reads more, by transaction.
   private final NavigableMap<Key, SortedSet<TxnId>> pointReaders = new TreeMap<>();
 
@@ -43,7 +47,10 @@ final class LockTable {
     Invariant.check(!parts.containsKey(part.txn()), "%s holds locks already", part.txn());
     parts.put(part.txn(), part);
     bytes += Tables.sizeBytes(part);
-    for (Write write : part.writes()) {
+    if (!part.deletedRanges().isEmpty()) {
+      deleters.put(part.txn(), part.deletedRanges());
+    }
+    for (Write write : Write.ofSingleKeys(part.writes())) {
       writers.computeIfAbsent(write.key(), k -> new TreeSet<>()).add(part.txn());
     }
     for (Observed read : part.reads()) {
@@ -66,7 +73,7 @@ final class LockTable {
       return;
     }
     bytes -= Tables.sizeBytes(part);
-    for (Write write : part.writes()) {
+    for (Write write : Write.ofSingleKeys(part.writes())) {
       drop(writers, write.key(), txn);
     }
     for (Observed read : part.reads()) {
@@ -75,6 +82,7 @@ final class LockTable {
       }
     }
     rangeReaders.remove(txn);
+    deleters.remove(txn);
     for (BatchedProgram program : part.programs()) {
       drop(programs, program.txn(), txn);
     }
@@ -121,7 +129,7 @@ final class LockTable {
   /// Everyone in the table that a part could not hold its locks beside, with a key where they meet.
   NavigableMap<TxnId, Key> conflicts(TxnPart part) {
     NavigableMap<TxnId, Key> found = new TreeMap<>();
-    for (Write write : part.writes()) {
+    for (Write write : Write.ofSingleKeys(part.writes())) {
       Key key = write.key();
       note(writers.get(key), key, found);
       note(pointReaders.get(key), key, found);
@@ -137,15 +145,45 @@ final class LockTable {
     for (BatchedProgram program : part.programs()) {
       note(programs.get(program.txn()), Key.EMPTY, found);
     }
+    part.deletedRanges().forEach(range -> holdersIn(range, found));
+    deletersOf(part, found);
     found.remove(part.txn());
     return found;
+  }
+
+  private void holdersIn(KeyRange range, NavigableMap<TxnId, Key> found) {
+    writersIn(range, found);
+    within(pointReaders, range).forEach((key, holders) -> note(holders, key, found));
+    rangeReaders.forEach(
+        (reader, read) -> {
+          if (read.overlaps(range)) {
+            found.putIfAbsent(reader, range.start());
+          }
+        });
+  }
+
+  private void deletersOf(TxnPart part, NavigableMap<TxnId, Key> found) {
+    if (deleters.isEmpty()) {
+      return;
+    }
+    RangeMaxima<Boolean> touched = new RangeMaxima<>(false);
+    part.keys().forEach(keys -> touched.raise(keys, true));
+    deleters.forEach(
+        (deleter, ranges) ->
+            ranges.stream()
+                .filter(touched::overlaps)
+                .forEach(range -> found.putIfAbsent(deleter, range.start())));
+  }
+
+  Stream<KeyRange> deletedRanges() {
+    return deleters.values().stream().flatMap(List::stream);
   }
 
   /// Whether anyone in the table writes within a range.
   boolean writesIn(KeyRange range) {
     NavigableMap<TxnId, Key> found = new TreeMap<>();
     writersIn(range, found);
-    return !found.isEmpty();
+    return !found.isEmpty() || deletedRanges().anyMatch(range::overlaps);
   }
 
   private void writersIn(KeyRange range, NavigableMap<TxnId, Key> found) {

@@ -7,6 +7,7 @@ import java.util.SequencedMap;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
+import meridian.storage.RangeTombstone;
 
 /// The validations of waiting transactions that took more than one step (rule S12). A finished one
 /// stays up to date while its transaction waits for a lock, so that it need not be repeated.
@@ -42,6 +43,11 @@ final class LongValidations {
         .filter(entry -> !entry.getValue().isDone())
         .map(Map.Entry::getKey)
         .findFirst();
+  }
+
+  /// A range deletion has just been appended to the log.
+  void deleted(RangeTombstone tombstone) {
+    kept.values().forEach(validation -> validation.deleted(tombstone));
   }
 
   /// The commit of a part has just been appended to the log.

@@ -58,6 +58,11 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
     return lastKey.isEmpty();
   }
 
+  @Override
+  public void readHidden(int hidden) {
+    budget.readHidden(hidden);
+  }
+
   private void show(Key key, Version version) {
     newest = Timestamp.max(newest, version.ts());
     if (version.value().isEmpty()) {

@@ -62,6 +62,8 @@ public final class Participant {
   /// Set while this replica leads.
   private Optional<Resharding> resharding = Optional.empty();
 
+  private Optional<TombstoneSweeper> sweeper = Optional.empty();
+
   private long housekeptMicros;
 
   /// @param tentatives what this replica voted for on the fast path, in this life and before
@@ -369,6 +371,7 @@ public final class Participant {
   public void lead(Timestamp clock, Effects out) {
     Voter voter = new Voter(settings, group, shardState, elector.electorate());
     leadership.lead(voter);
+    sweeper = Optional.of(new TombstoneSweeper(group, shardState, voter));
     resharding = Optional.of(new Resharding(group, shardState, voter, random));
     collector.expireLostSnapshots(voter, clock, out);
     reads.changed();
@@ -376,6 +379,7 @@ public final class Participant {
 
   public void follow(Effects out) {
     leadership.follow();
+    sweeper = Optional.empty();
     resharding = Optional.empty();
     recovery.follow();
     reads.follow(out);
@@ -436,6 +440,13 @@ public final class Participant {
   /// @throws CorruptRecord if a version that moves is stored damaged
   public void reshard(Timestamp clock, Now now, Effects out) {
     resharding.ifPresent(leading -> leading.tick(clock, now, out));
+  }
+
+  /// Continues to sweep range tombstones, if this replica leads.
+  ///
+  /// @throws CorruptRecord if a version under one is stored damaged
+  public void sweep(Now now, Effects out) {
+    sweeper.ifPresent(leading -> leading.tick(now, out));
   }
 
   /// Drops some of the outcomes that nobody will ask about any more.

@@ -10,6 +10,7 @@ import meridian.model.Observed;
 import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.state.RangeMaxima;
+import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 
 /// Validates the ranges that a part has read, in steps of bounded work (rule S12). A range may hold
@@ -63,6 +64,16 @@ final class RangeValidation {
     for (Observed read : ranges) {
       if (read.range().contains(key)) {
         check(read, key, version);
+      }
+    }
+  }
+
+  /// The same for a range deletion. It counts as a change even if the overlap holds no value.
+  void deleted(RangeTombstone tombstone) {
+    for (Observed read : ranges) {
+      KeyRange overlap = read.range().intersect(tombstone.range());
+      if (!overlap.isEmpty()) {
+        check(read, overlap.start(), tombstone.deletion());
       }
     }
   }

@@ -14,7 +14,6 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.RangeMaxima;
@@ -303,8 +302,7 @@ final class Reads {
         && shardState.prepared().values().stream()
             .filter(prepared -> prepared.slot() <= slotLast || !prepared.ts().isAfter(read.begin))
             .flatMap(prepared -> prepared.part().writes().stream())
-            .map(Write::key)
-            .noneMatch(RangeMaxima.union(ranges.stream()));
+            .noneMatch(RangeMaxima.writesTo(ranges.stream()));
   }
 
   private static boolean isOfOneKey(ParticipantMessage.ReadRequest request) {

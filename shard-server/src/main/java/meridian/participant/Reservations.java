@@ -47,7 +47,7 @@ final class Reservations {
   void reserveForNext(TxnPart lost, Timestamp clock) {
     List<KeyRange> ranges = new ArrayList<>();
     lost.reads().forEach(read -> ranges.add(read.range()));
-    lost.writes().forEach(write -> ranges.add(KeyRange.point(write.key())));
+    lost.writes().forEach(write -> ranges.add(write.keys()));
     long triedMillis = clock.millis() - lost.txn().begin().millis();
     reserve(lost.txn(), lost.shard(), ranges, clock, Math.min(triedMillis, MILLIS_MAX));
   }

@@ -3,6 +3,7 @@ package meridian.participant;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
+import meridian.state.VersionStore;
 import meridian.storage.Version;
 
 /// How much work one read request, or one step of a validation, may take of a node's thread (rules
@@ -19,7 +20,11 @@ final class ScanBudget {
   private long bytes;
 
   ScanBudget(Budgets budgets) {
-    this.keysMax = budgets.scanKeysMax();
+    this(budgets.scanKeysMax());
+  }
+
+  ScanBudget(int keysMax) {
+    this.keysMax = keysMax;
   }
 
   void visited(long bytesRead) {
@@ -29,6 +34,25 @@ final class ScanBudget {
 
   void visited(Key key, Version version) {
     visited(key.size() + version.value().map(Value::size).orElse(0));
+  }
+
+  void readHidden(int hidden) {
+    bytes += hidden;
+  }
+
+  /// A visitor whose scan pays for the values that range tombstones hide from it.
+  VersionStore.Visitor metering(VersionStore.Visitor visitor) {
+    return new VersionStore.Visitor() {
+      @Override
+      public boolean visit(Key key, Version version) {
+        return visitor.visit(key, version);
+      }
+
+      @Override
+      public void readHidden(int hidden) {
+        ScanBudget.this.readHidden(hidden);
+      }
+    };
   }
 
   boolean isSpent() {

@@ -146,11 +146,12 @@ final class SnapshotReads {
 
   /// Whether something that may yet commit at or below the read's timestamp writes what it reads.
   private boolean isAnyUndecided(ParticipantMessage.ReadRequest request) {
-    Predicate<Key> isRead = RangeMaxima.union(request.ranges().stream().map(range -> range.keys()));
+    Predicate<Write> isRead =
+        RangeMaxima.writesTo(request.ranges().stream().map(range -> range.keys()));
     for (Tables.Prepared prepared : shardState.prepared().values()) {
       if (!prepared.ts().isAfter(request.at())) {
         for (Write write : prepared.part().writes()) {
-          if (isRead.test(write.key())) {
+          if (isRead.test(write)) {
             return true;
           }
         }

@@ -19,9 +19,11 @@ import meridian.model.Write;
 import meridian.state.Floors;
 import meridian.state.Ownership;
 import meridian.state.ProgramEffects;
+import meridian.state.RangeTombstones;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 
 /// What a leader's log says beyond what is applied. A leader votes on the whole of its log: what it
@@ -33,6 +35,9 @@ final class Tail {
 
   /// The newest version that the unapplied part of the log gives a key.
   private final NavigableMap<Key, Version> writes = new TreeMap<>();
+
+  /// The range deletions in the unapplied part of the log.
+  private final RangeTombstones tombstones = new RangeTombstones();
 
   /// The newest unapplied copy of each inherited key. A new leader's log may go on with
   /// transactions on those keys (rule H2). A leader casts no vote on their keys before they are
@@ -140,6 +145,7 @@ final class Tail {
       }
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
+      case Command.Sweep s -> {}
       case Command.Remap r -> ownership = Ownership.of(shardState.shard(), Optional.of(r.map()));
       case Command.Import i -> {
         for (Command.Import.Row row : i.rows()) {
@@ -199,6 +205,7 @@ final class Tail {
       writes.put(write.key(), ShardState.written(write, before, ts, slot));
       hasLifetimes |= write.setsLifetime();
     }
+    part.deletedRanges().forEach(range -> tombstones.add(new RangeTombstone(range, ts, slot)));
   }
 
   /// An entry was applied: the shard state speaks for it from now on.
@@ -225,6 +232,7 @@ final class Tail {
   /// The writes of an applied part are in the shard state.
   void settled(TxnPart part, long slot) {
     effects.remove(slot);
+    tombstones.removeIf(tombstone -> tombstone.slot() <= slot);
     floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
     part.programs().forEach(program -> ranPrograms.remove(program.txn(), slot));
     for (Write write : part.writes()) {
@@ -286,7 +294,25 @@ final class Tail {
   Optional<Version> latest(Key key) {
     ensureTold(key);
     Version pending = writes.get(key);
-    return pending != null ? Optional.of(pending) : appliedOrCopied(key);
+    return masked(key, pending != null ? Optional.of(pending) : appliedOrCopied(key));
+  }
+
+  private Optional<Version> masked(Key key, Optional<Version> newest) {
+    return newest.map(version -> tombstones.mask(key, version, Timestamp.MAX));
+  }
+
+  private VersionStore.Visitor masking(VersionStore.Visitor visitor) {
+    return (key, version) -> visitor.visit(key, tombstones.mask(key, version, Timestamp.MAX));
+  }
+
+  /// The bytes of the shard's range tombstones if a part and all undecided ones commit.
+  long tombstoneBytesWith(TxnPart part) {
+    Stream<KeyRange> committed =
+        Stream.concat(shardState.versions().tombstones().stream(), tombstones.stream())
+            .map(RangeTombstone::range);
+    return Stream.of(committed, locks.deletedRanges(), part.deletedRanges().stream())
+        .flatMapToLong(ranges -> ranges.mapToLong(RangeTombstone::sizeBytes))
+        .sum();
   }
 
   private Optional<Version> appliedOrCopied(Key key) {
@@ -299,6 +325,9 @@ final class Tail {
   ///
   /// @throws CorruptRecord if it is stored damaged, unless it is older in any case
   Optional<Version> latestSince(Key key, Timestamp ts) {
+    if (tombstones.coversSince(key, ts)) {
+      return latest(key).filter(version -> !version.ts().isBefore(ts));
+    }
     Version pending = writes.get(key);
     return pending != null
         ? Optional.of(pending).filter(version -> !version.ts().isBefore(ts))
@@ -319,7 +348,8 @@ final class Tail {
   }
 
   /// Visits the newest versions in a range, in no order between the applied and the unapplied.
-  void scan(KeyRange range, VersionStore.Visitor visitor) {
+  void scan(KeyRange range, VersionStore.Visitor reader) {
+    VersionStore.Visitor visitor = masking(reader);
     if (scanUnapplied(range, visitor)) {
       shardState.scan(
           range, false, (key, version) -> writes.containsKey(key) || visitor.visit(key, version));
@@ -330,7 +360,8 @@ final class Tail {
   /// the version that a copy replaces.
   ///
   /// @return the key from which to go on, if the budget has ended the scan
-  Optional<Key> scan(KeyRange range, ScanBudget budget, VersionStore.Visitor visitor) {
+  Optional<Key> scan(KeyRange range, ScanBudget budget, VersionStore.Visitor reader) {
+    VersionStore.Visitor visitor = masking(reader);
     if (!scanUnapplied(range, visitor) || !scanCopies(range, visitor)) {
       return Optional.empty();
     }
@@ -338,14 +369,15 @@ final class Tail {
     shardState.scan(
         range,
         false,
-        (key, version) -> {
-          if (budget.isSpent()) {
-            unvisited.add(key);
-            return false;
-          }
-          budget.visited(key, version);
-          return writes.containsKey(key) || visitor.visit(key, version);
-        });
+        budget.metering(
+            (key, version) -> {
+              if (budget.isSpent()) {
+                unvisited.add(key);
+                return false;
+              }
+              budget.visited(key, version);
+              return writes.containsKey(key) || visitor.visit(key, version);
+            }));
     return unvisited.stream().findFirst();
   }
 
@@ -371,7 +403,9 @@ final class Tail {
   /// Whether something undecided or unapplied writes within a range: what is applied may not be the
   /// last word on it.
   boolean isUnsettled(KeyRange range) {
-    return locks.writesIn(range) || !LockTable.within(writes, range).isEmpty();
+    return locks.writesIn(range)
+        || !LockTable.within(writes, range).isEmpty()
+        || tombstones.stream().anyMatch(tombstone -> tombstone.range().overlaps(range));
   }
 
   /// Whether everything in the log that conflicts with a part is over and applied, hence chosen;

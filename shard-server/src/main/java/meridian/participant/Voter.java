@@ -24,6 +24,7 @@ import meridian.program.Inputs;
 import meridian.state.Floors;
 import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
+import meridian.storage.RangeTombstone;
 import meridian.storage.Tables;
 import meridian.storage.Version;
 
@@ -196,6 +197,10 @@ final class Voter {
         && tail.locks().bytes() + Tables.sizeBytes(part) > Settings.UNDECIDED_BYTES_MAX) {
       return Answer.FULL;
     }
+    if (!part.deletedRanges().isEmpty()
+        && tail.tombstoneBytesWith(part) > TombstoneSweeper.TOMBSTONE_BYTES_MAX) {
+      return refuse(part, TombstoneSweeper.TOO_MANY, out);
+    }
     if (tail.floorBytes() > Settings.FLOOR_BYTES_MAX) {
       return Answer.FULL;
     }
@@ -227,6 +232,7 @@ final class Voter {
   private boolean mayVoteFast(TxnPart part, Timestamp ts) {
     return !electorate.isEmpty()
         && !part.isolation().isSnapshot()
+        && part.deletedRanges().isEmpty()
         && ts.equals(part.ts())
         && group.barrierChosen()
         && tail.isOver(part);
@@ -247,6 +253,10 @@ final class Voter {
   private Timestamp timestampFor(TxnPart part, Timestamp above) {
     Timestamp floor = Timestamp.max(above, Timestamp.max(floorBase, tail.closedTimestamp()));
     floor = Timestamp.max(floor, part.snapshot());
+    if (!part.deletedRanges().isEmpty()) {
+      // Above every version and every read in the ranges, without a scan (rule X12).
+      floor = Timestamp.max(floor, tail.tsMax());
+    }
     for (Write write : part.writes()) {
       floor = Timestamp.max(floor, floors.at(write.key()));
       // What is older than proposed raises nothing.
@@ -366,6 +376,10 @@ final class Voter {
 
   private void committed(TxnPart part, Timestamp ts) {
     validations.committed(part);
+    for (KeyRange range : part.deletedRanges()) {
+      floors.raise(range, ts);
+      validations.deleted(new RangeTombstone(range, ts, group.log().slotLast()));
+    }
     part.reads().forEach(read -> floors.raise(read.range(), ts));
   }
 

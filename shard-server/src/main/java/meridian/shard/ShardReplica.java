@@ -357,6 +357,7 @@ public final class ShardReplica implements StateMachine {
     replica.tick(now, out);
     participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out);
     orRepair(() -> participant.forget(now), now, out);
+    orRepair(() -> participant.sweep(now, out), now, out);
     orRepair(() -> participant.reshard(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
     // A leader takes no piece, and a transfer would hold up its flushes (rule M5).
     transfer.tick(replica.leader().isPresent() ? Long.MAX_VALUE : replica.applied(), now, out);

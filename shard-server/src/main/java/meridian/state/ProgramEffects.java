@@ -18,7 +18,7 @@ import meridian.wire.ProgramCodec;
 /// and of their inputs, which stand in the log (rule Q3): nothing else is read, so that all
 /// replicas come to the same, whatever each of them holds.
 ///
-/// @param writes those of the part, the computed ones as what they come to
+/// @param writes those of single keys, the computed ones as what they come to
 /// @param ends how its programs ended, in their order
 public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends) {
   public ProgramEffects {
@@ -28,7 +28,7 @@ public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends) {
 
   public static ProgramEffects of(TxnPart part, Inputs inputs) {
     if (!part.hasPrograms()) {
-      return new ProgramEffects(part.writes(), List.of());
+      return new ProgramEffects(Write.ofSingleKeys(part.writes()), List.of());
     }
     ProgramBatch batch = run(part.programs(), inputs);
     List<Write> writes = new ArrayList<>();

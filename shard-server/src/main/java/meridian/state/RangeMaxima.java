@@ -3,12 +3,14 @@ package meridian.state;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Write;
 
 /// For each key, the largest value among the ranges that contain it. A transaction may read 100,000
 /// ranges, and a pass over all of them for each key would stall the server for minutes (rule S12).
@@ -28,6 +30,27 @@ public final class RangeMaxima<V extends Comparable<V>> {
     RangeMaxima<Boolean> covered = new RangeMaxima<>(false);
     ranges.forEach(range -> covered.raise(range, true));
     return covered::at;
+  }
+
+  /// Tells whether a write changes a key in any of the ranges.
+  public static Predicate<Write> writesTo(Stream<KeyRange> ranges) {
+    RangeMaxima<Boolean> covered = new RangeMaxima<>(false);
+    ranges.forEach(range -> covered.raise(range, true));
+    return write ->
+        write instanceof Write.DeleteRange
+            ? covered.overlaps(write.keys())
+            : covered.at(write.key());
+  }
+
+  /// Whether any key of a range, which must not be empty, was raised.
+  public boolean overlaps(KeyRange range) {
+    Key first = Objects.requireNonNullElse(steps.floorKey(range.start()), range.start());
+    for (Map.Entry<Key, V> step : steps.tailMap(first, true).entrySet()) {
+      if (step.getValue().compareTo(least) > 0) {
+        return range.isBelowEnd(step.getKey());
+      }
+    }
+    return false;
   }
 
   public V at(Key key) {

@@ -34,7 +34,9 @@ final class Replay {
     }
     // If the source has collected what is added to, the sum is wrong, and before the horizon too.
     Optional<Version> before = versions.inMemoryAsOf(write.key(), ts).or(() -> stored);
-    return Optional.of(ShardState.written(write, before, ts, slot));
+    Optional<Version> visible =
+        before.map(base -> versions.tombstones().mask(write.key(), base, ts));
+    return Optional.of(ShardState.written(write, visible, ts, slot));
   }
 
   /// The version that an imported row adds, if any. Other replicas take the row unless they had a

@@ -27,6 +27,7 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.program.Inputs;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RangeTombstone;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
@@ -79,6 +80,7 @@ public final class ShardState {
     this.shard = shard;
     this.versions = versions;
     this.replay = new Replay(versions);
+    tables.tombstones().forEach(versions.tombstones()::add);
     this.slot = tables.slot();
     this.origin = tables.origin();
     this.barrier = tables.barrier();
@@ -113,7 +115,8 @@ public final class ShardState {
         horizon,
         wholeFromSlot,
         map(),
-        hasLifetimes);
+        hasLifetimes,
+        versions.tombstones().stream().toList());
   }
 
   /// Applies the next entry.
@@ -166,6 +169,7 @@ public final class ShardState {
         hasLifetimes |= i.rows().stream().anyMatch(row -> !row.lifetime().isNone());
         lose(i.horizon());
       }
+      case Command.Sweep s -> sweep(s);
       case Command.Configure c -> {} // The replica keeps it, with its ballots.
     }
   }
@@ -190,6 +194,19 @@ public final class ShardState {
     return versions.latestSince(row.key(), row.ts()).isEmpty()
         ? Optional.of(new Version(row.ts(), slot, row.value(), row.lifetime()))
         : Optional.empty();
+  }
+
+  /// Each deletion keeps the slot of its tombstone, so that no read becomes invalid (rule X13).
+  private void sweep(Command.Sweep sweep) {
+    Version deletion = versions.tombstones().of(sweep).deletion();
+    versions.putAll(
+        sweep.keys(),
+        key -> key,
+        key ->
+            slot > wholeFromSlot
+                ? Optional.of(deletion)
+                : replay.of(new Write.Delete(key), deletion.ts(), deletion.slot()));
+    versions.tombstones().swept(sweep, slot);
   }
 
   private void prepare(Command.Prepare p) {
@@ -238,6 +255,10 @@ public final class ShardState {
 
   private void install(TxnPart part, List<Write> writes, Timestamp ts) {
     versions.putAll(writes, Write::key, write -> versionOf(write, ts, part.txn()));
+    for (KeyRange range : part.deletedRanges()) {
+      versions.tombstones().add(new RangeTombstone(range, ts, slot));
+      floors.raise(range, ts);
+    }
     hasLifetimes = hasLifetimes || writes.stream().anyMatch(Write::setsLifetime);
     ctsMax = Timestamp.max(ctsMax, ts);
     for (Observed read : part.reads()) {
@@ -298,7 +319,7 @@ public final class ShardState {
   public static Optional<Value> result(Write write, Optional<Value> before) {
     return switch (write) {
       case Write.Put put -> Optional.of(put.value());
-      case Write.Delete delete -> Optional.empty();
+      case Write.Delete _, Write.DeleteRange _ -> Optional.empty();
       case Write.Add add -> Optional.of(Value.number(sum(before, add.delta()).orElse(add.delta())));
       case Write.Computed computed ->
           throw new IllegalArgumentException("unevaluated write: " + computed);
@@ -320,6 +341,7 @@ public final class ShardState {
     watermark = Timestamp.max(watermark, c.watermark());
     horizonSlot = Math.max(horizonSlot, c.horizonSlot());
     lose(c.horizon());
+    versions.tombstones().collect(horizonSlot);
     c.resolved().forEach((from, through) -> resolved.merge(from, through, Timestamp::max));
   }
 

@@ -32,6 +32,8 @@ final class StateDigest {
     shardState
         .prepared()
         .forEach((txn, p) -> digest.add(txn).add(p.ts().packed()).add(p.part().hash()));
+    versions.tombstones().stream()
+        .forEach(one -> digest.add(one.range()).add(one.ts().packed()).add(one.unswept()));
     versions.scan(
         KeyRange.ALL,
         false,

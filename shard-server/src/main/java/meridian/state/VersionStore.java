@@ -37,6 +37,7 @@ public final class VersionStore {
 
   private final ShardId shard;
   private final StateReader flushed;
+  private final RangeTombstones tombstones = new RangeTombstones();
 
   /// What came since the last flush began, and what that flush is bringing to disk. The newest
   /// version of a key is the first in its list.
@@ -147,6 +148,11 @@ public final class VersionStore {
         || flushing.filter(f -> f.versions.containsKey(key)).isPresent();
   }
 
+  /// The applied range tombstones. Reads show their effect as ordinary deletions.
+  public RangeTombstones tombstones() {
+    return tombstones;
+  }
+
   /// About how many bytes wait to be flushed.
   public long unflushedBytes() {
     return fresh.bytes;
@@ -208,6 +214,10 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if it is stored damaged
   public Optional<Version> latest(Key key) {
+    return latestStored(key).map(stored -> tombstones.mask(key, stored, Timestamp.MAX));
+  }
+
+  private Optional<Version> latestStored(Key key) {
     List<Version> young = fresh.versions.get(key);
     if (young != null) {
       return Optional.of(young.getFirst());
@@ -222,6 +232,9 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if it is stored damaged, unless it is older in any case
   public Optional<Version> latestSince(Key key, Timestamp ts) {
+    if (tombstones.coversSince(key, ts)) {
+      return latest(key).filter(version -> !version.ts().isBefore(ts));
+    }
     List<Version> young = fresh.versions.get(key);
     if (young == null && flushing.isPresent()) {
       young = flushing.get().versions.get(key);
@@ -238,6 +251,10 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if it is stored damaged
   public Optional<Version> asOf(Key key, Timestamp at) {
+    return storedAsOf(key, at).map(stored -> tombstones.mask(key, stored, at));
+  }
+
+  private Optional<Version> storedAsOf(Key key, Timestamp at) {
     return inMemoryAsOf(key, at).or(() -> flushedAsOf(key, at));
   }
 
@@ -265,7 +282,7 @@ public final class VersionStore {
     return Optional.empty();
   }
 
-  /// Visits the versions of a key, the newest first, until the visitor has enough.
+  /// Visits the stored versions of a key, the newest first, until the visitor has enough.
   ///
   /// @throws meridian.storage.CorruptRecord if one on the way is stored damaged
   public void history(Key key, Visitor visitor) {
@@ -293,9 +310,19 @@ public final class VersionStore {
     return Stream.of(
             stored,
             flushing.flatMap(f -> oldest(f.versions.getOrDefault(key, List.of()), ts)),
-            oldest(fresh.versions.getOrDefault(key, List.of()), ts))
+            oldest(fresh.versions.getOrDefault(key, List.of()), ts),
+            rangeDeletionSince(key, ts))
         .flatMap(Optional::stream)
         .min(Comparator.comparing(Version::ts));
+  }
+
+  /// The deletion by a tombstone of the value that a key had just before a timestamp.
+  private Optional<Version> rangeDeletionSince(Key key, Timestamp ts) {
+    if (ts.equals(Timestamp.ZERO) || !tombstones.coversSince(key, ts)) {
+      return Optional.empty();
+    }
+    return asOf(key, new Timestamp(ts.packed() - 1))
+        .flatMap(before -> tombstones.deletionOf(key, before));
   }
 
   private static Optional<Version> oldest(List<Version> newestFirst, Timestamp atLeast) {
@@ -312,10 +339,18 @@ public final class VersionStore {
   /// @throws meridian.storage.CorruptRecord if one on the way is stored damaged
   public void scan(KeyRange range, boolean reverse, Visitor visitor) {
     if (range.isPoint()) {
-      latest(range.start()).ifPresent(version -> visitor.visit(range.start(), version));
+      Key key = range.start();
+      latestStored(key)
+          .ifPresent(
+              stored -> visitor.visit(key, tombstones.mask(key, stored, Timestamp.MAX, visitor)));
       return;
     }
-    scanAsOf(range, reverse, Timestamp.MAX, (key, then, newest) -> visitor.visit(key, newest));
+    scanStored(
+        range,
+        reverse,
+        Timestamp.MAX,
+        (key, then, newest) ->
+            visitor.visit(key, tombstones.mask(key, newest, Timestamp.MAX, visitor)));
   }
 
   /// Visits each key of a range that has a version, in order or in reverse, until the visitor has
@@ -324,9 +359,20 @@ public final class VersionStore {
   ///
   /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
   public void scanAsOf(KeyRange range, boolean reverse, Timestamp at, PastVisitor visitor) {
+    PastVisitor masking =
+        (key, then, newest) ->
+            visitor.visit(
+                key,
+                then.map(stored -> tombstones.mask(key, stored, at, visitor)),
+                tombstones.mask(key, newest, Timestamp.MAX, visitor));
+    scanStored(range, reverse, at, tombstones.isEmpty() ? visitor : masking);
+  }
+
+  /// The same without the effect of range tombstones.
+  public void scanStored(KeyRange range, boolean reverse, Timestamp at, PastVisitor visitor) {
     if (range.isPoint()) {
       Key key = range.start();
-      latest(key).ifPresent(newest -> visitor.visit(key, asOf(key, at), newest));
+      latestStored(key).ifPresent(newest -> visitor.visit(key, storedAsOf(key, at), newest));
       return;
     }
     if (!range.isEmpty()) {
@@ -345,14 +391,20 @@ public final class VersionStore {
     return all;
   }
 
+  /// A visitor that may bound the bytes that its scan reads (rule S11).
+  public interface Metered {
+    /// The scan has read a value that a range tombstone hides.
+    default void readHidden(int bytes) {}
+  }
+
   /// Told of keys and their newest versions.
-  public interface Visitor {
+  public interface Visitor extends Metered {
     /// Takes one key, and says whether to go on.
     boolean visit(Key key, Version version);
   }
 
   /// Told of keys, what they were at a time, and their newest versions.
-  public interface PastVisitor {
+  public interface PastVisitor extends Metered {
     /// Takes one key, and says whether to go on.
     boolean visit(Key key, Optional<Version> then, Version newest);
   }

@@ -53,6 +53,9 @@ public enum Feature {
   /// Values with a deadline or a lease. An earlier release cannot read them.
   EXPIRY("expiry", true),
 
+  /// Range deletions and their tombstones. An earlier release cannot read them.
+  RANGE_DELETION("range-deletion", true),
+
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true);
 

@@ -40,7 +40,8 @@ public record Tables(
     Timestamp horizon,
     long wholeFromSlot,
     Optional<ShardMap> map,
-    boolean hasLifetimes) {
+    boolean hasLifetimes,
+    List<RangeTombstone> tombstones) {
   /// The field headers of an encoded read, write or participant.
   private static final long ELEMENT_OVERHEAD_BYTES = 16;
 
@@ -84,23 +85,27 @@ public record Tables(
         horizon,
         wholeFromSlot,
         map,
-        false);
+        false,
+        List.of());
   }
 
   public Tables {
     prepared = List.copyOf(prepared);
     floors = List.copyOf(floors);
+    tombstones = List.copyOf(tombstones);
     resolved = java.util.Collections.unmodifiableSortedMap(new java.util.TreeMap<>(resolved));
   }
 
-  /// About how many bytes the undecided transactions and the floors take. The rest is small.
+  /// About how many bytes the undecided transactions, floors and range tombstones take. The rest is
+  /// small.
   public long sizeBytes() {
     long bytes = prepared.stream().mapToLong(one -> sizeBytes(one.part())).sum();
     for (Floor floor : floors) {
       KeyRange range = floor.range();
       bytes += (long) Long.BYTES + range.start().size() + range.end().map(Key::size).orElse(0);
     }
-    return bytes;
+    return bytes
+        + tombstones.stream().map(RangeTombstone::range).mapToLong(RangeTombstone::sizeBytes).sum();
   }
 
   /// The most that an undecided part takes. Each list element counts with its framing, so a bound
@@ -138,7 +143,8 @@ public record Tables(
         horizon,
         Math.max(wholeFromSlot, wholeFrom),
         map,
-        hasLifetimes);
+        hasLifetimes,
+        tombstones);
   }
 
   /// The same, of a state that has lost what was overwritten before a timestamp.
@@ -158,7 +164,8 @@ public record Tables(
         Timestamp.max(horizon, lost),
         wholeFromSlot,
         map,
-        hasLifetimes);
+        hasLifetimes,
+        tombstones);
   }
 
   /// The state before the first slot.

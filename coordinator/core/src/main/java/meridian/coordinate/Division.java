@@ -44,7 +44,15 @@ record Division(
       reads.computeIfAbsent(read.shard(), s -> new ArrayList<>()).add(read.observed());
     }
     for (Write write : commit.writes()) {
-      writes.computeIfAbsent(map.owner(write.key()).id(), s -> new ArrayList<>()).add(write);
+      if (write instanceof Write.DeleteRange(KeyRange range)) {
+        for (ShardMap.Shard shard : map.overlapping(range)) {
+          writes
+              .computeIfAbsent(shard.id(), s -> new ArrayList<>())
+              .add(new Write.DeleteRange(range.intersect(shard.range())));
+        }
+      } else {
+        writes.computeIfAbsent(map.owner(write.key()).id(), s -> new ArrayList<>()).add(write);
+      }
     }
     return new Division(commit, Optional.empty(), reads, writes);
   }
@@ -63,7 +71,7 @@ record Division(
   Stream<KeyRange> keys() {
     return Stream.concat(
         validated(commit).stream().map(read -> read.observed().range()),
-        commit.writes().stream().map(write -> KeyRange.point(write.key())));
+        commit.writes().stream().map(Write::keys));
   }
 
   /// A key of one of the participants, of which there must be one.

@@ -37,7 +37,7 @@ public final class Rights {
       case ClientMessage.Read m -> complaint(user, Right.READ, m.ranges(), Reading.Range::keys);
       case ClientMessage.Commit m ->
           complaint(user, Right.READ, m.reads(), read -> read.observed().range())
-              .or(() -> complaint(user, Right.WRITE, m.writes(), Rights::keyOf));
+              .or(() -> complaint(user, Right.WRITE, m.writes(), Write::keys));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Whoever has the id has begun the transaction, or was told by who has: nobody guesses it.
       case ClientMessage.Resolve m -> Optional.empty();
@@ -93,10 +93,6 @@ public final class Rights {
         : Optional.of(
             "user %s may not see or change these rights: ask an administrator"
                 .formatted(user.name()));
-  }
-
-  private static KeyRange keyOf(Write write) {
-    return KeyRange.point(write.key());
   }
 
   private static Optional<String> complaint(User user, Footprint footprint) {

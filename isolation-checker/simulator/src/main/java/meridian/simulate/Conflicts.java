@@ -81,6 +81,7 @@ final class Conflicts {
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
       case Command.Import piece -> {}
+      case Command.Sweep sweep -> {}
       case Command.Remap(ShardMap map) -> remapped(id, shard, map);
       case Command.ClosedTimestamp limit -> shard.limit = Timestamp.max(shard.limit, limit.limit());
     }
@@ -132,10 +133,15 @@ final class Conflicts {
       checkAbove(part, ts, before, write.key() + " written");
       shard.read.forEach(
           (range, readAt) -> {
-            if (range.contains(write.key())) {
+            if (range.overlaps(write.keys())) {
               checkAbove(part, ts, readAt, range + " read");
             }
           });
+    }
+    for (KeyRange range : part.deletedRanges()) {
+      shard.written.entrySet().stream()
+          .filter(last -> range.contains(last.getKey()))
+          .forEach(last -> checkAbove(part, ts, last.getValue(), last.getKey() + " written"));
     }
     for (Observed read : part.reads()) {
       NavigableMap<Key, Timestamp> tail = shard.written.tailMap(read.range().start(), true);
@@ -161,5 +167,6 @@ final class Conflicts {
         .writes()
         .forEach(write -> shard.written.merge(write.key(), ts, Timestamp::max));
     part.reads().forEach(read -> shard.read.merge(read.range(), ts, Timestamp::max));
+    part.deletedRanges().forEach(range -> shard.read.merge(range, ts, Timestamp::max));
   }
 }

@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -88,7 +89,7 @@ final class Versions {
     if (part.hasPrograms()) {
       part.reads().forEach(read -> checkInput(part, read.range().start(), commit));
     }
-    for (Write write : ProgramEffects.of(part, commit.inputs()).writes()) {
+    for (Write write : writesByKey(part, commit)) {
       NavigableMap<Timestamp, Optional<Value>> all =
           versions.computeIfAbsent(write.key(), k -> new TreeMap<>());
       Optional<Value> before = all.isEmpty() ? Optional.empty() : all.lastEntry().getValue();
@@ -100,6 +101,18 @@ final class Versions {
         overwritten.putIfAbsent(write.key(), ts);
       }
     }
+  }
+
+  /// A range deletion counts as a deletion of each key that has a value.
+  private Collection<Write> writesByKey(TxnPart part, Decision.Commit commit) {
+    SortedMap<Key, Write> writes = new TreeMap<>();
+    for (KeyRange range : part.deletedRanges()) {
+      asOf(range, Timestamp.MAX).keySet().forEach(key -> writes.put(key, new Write.Delete(key)));
+    }
+    ProgramEffects.of(part, commit.inputs())
+        .writes()
+        .forEach(write -> writes.put(write.key(), write));
+    return writes.values();
   }
 
   /// Programs are run on what their keys hold where they stand in the log (rule Q2). A rebuilt

@@ -18,6 +18,16 @@ public record Complaint(ErrorReason reason, String message) {
         .map(write.key().isEmpty() ? Complaint::invalid : Complaint::overLimit);
   }
 
+  /// What is wrong with deleting so many ranges in one transaction, if anything.
+  public static Optional<Complaint> aboutDeletedRanges(int count) {
+    return count <= Limits.TXN_DELETED_RANGES_MAX
+        ? Optional.empty()
+        : Optional.of(
+            overLimit(
+                "the transaction deletes %d ranges, the limit is %d: split it"
+                    .formatted(count, Limits.TXN_DELETED_RANGES_MAX)));
+  }
+
   /// What is wrong with a range, if anything.
   public static Optional<Complaint> about(KeyRange range) {
     Optional<String> complaint = Limits.complaintAbout(range);

@@ -66,6 +66,7 @@ public final class Digest {
       case Write.Put put ->
           add(1).add(put.key()).add(put.value().unsafeBytes()).add(put.lifetime());
       case Write.Delete delete -> add(2).add(delete.key());
+      case Write.DeleteRange range -> add(20).add(range.keys());
       case Write.Add add -> add(3).add(add.key()).add(add.delta());
       case Write.Computed computed -> add(4).add(computed.key());
     };

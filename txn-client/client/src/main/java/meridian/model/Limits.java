@@ -21,6 +21,9 @@ public final class Limits {
   /// The maximum total number of keys and ranges that a transaction reads and writes.
   public static final int TXN_KEYS_MAX = 100_000;
 
+  /// The maximum number of disjoint ranges that a transaction deletes.
+  public static final int TXN_DELETED_RANGES_MAX = 100;
+
   /// The maximum duration of a transaction, in milliseconds, regardless of its requested deadline.
   public static final long TXN_MILLIS_MAX = 60_000;
 
@@ -141,6 +144,9 @@ public final class Limits {
 
   /// Validates a write and returns an error message if it is invalid.
   public static Optional<String> complaintAbout(Write write) {
+    if (write instanceof Write.DeleteRange && !write.key().isEmpty()) {
+      return complaintAbout(write.keys());
+    }
     Optional<String> key = complaintAbout(write.key());
     if (key.isEmpty() && write.key().size() > KEY_BYTES_MAX) {
       key =

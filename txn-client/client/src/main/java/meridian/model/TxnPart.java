@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// @param snapshot as of when a snapshot transaction has read; zero for every other
 /// @param reads what was read from this shard and must still be so; nothing where the level does
 ///   not validate reads
-/// @param writes what is written to this shard, in key order, a key once
+/// @param writes what is written to this shard, in key order, a key once, after any deleted ranges
 /// @param programs what computes the writes that are to be computed: all of the transaction's, on
 ///   each participant
 /// @param hash of what the transaction is: its id, participants, level, reads, writes and programs.
@@ -146,9 +146,12 @@ public record TxnPart(
 
   /// What it reads and writes.
   public Stream<KeyRange> keys() {
-    return Stream.concat(
-        reads.stream().map(Observed::range),
-        writes.stream().map(write -> KeyRange.point(write.key())));
+    return Stream.concat(reads.stream().map(Observed::range), writes.stream().map(Write::keys));
+  }
+
+  /// The ranges that it deletes.
+  public List<KeyRange> deletedRanges() {
+    return Write.deletedRanges(writes);
   }
 
   /// Whether a client gave the id, and may send it to several coordinators. Batches and strict

@@ -163,6 +163,12 @@ public final class Attempt {
     buffer.delete(key);
   }
 
+  /// Deletes all keys of a range; see `TxnBuffer.deleteRange`.
+  public void deleteRange(KeyRange range) {
+    requireRunning();
+    buffer.deleteRange(range);
+  }
+
   /// Adds to a counter and says what it comes to: a read and a put (rule S2).
   public void add(Key key, long delta, Consumer<Answer<Long>> then) {
     requireRunning();

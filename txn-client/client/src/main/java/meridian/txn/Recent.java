@@ -38,7 +38,8 @@ final class Recent {
 
   /// Takes note of what was committed.
   void add(List<Write> writes, Timestamp ts) {
-    for (Write write : writes) {
+    Write.deletedRanges(writes).forEach(range -> byKey.keySet().removeIf(range::contains));
+    for (Write write : Write.ofSingleKeys(writes)) {
       var written = new Written(write.key(), ts, !(write instanceof Write.Delete));
       byKey.put(write.key(), written);
       byAge.add(written);

@@ -2,7 +2,9 @@ package meridian.txn;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -39,12 +41,17 @@ public final class Scan {
   /// @throws InvalidRequest if the transaction has added to a key whose value is not a number
   public Optional<Reading.Range> advance() {
     while (!isDone()) {
+      KeyRange stretch = buffer.deleted().firstStretch(left, reverse);
+      if (buffer.deleted().contains(stretch.start())) {
+        walkOver(stretch, new TreeMap<>());
+        continue;
+      }
       Optional<Coverage.Known> known =
           reverse ? buffer.coverage().below(left.end()) : buffer.coverage().at(left.start());
       if (known.isEmpty()) {
-        return Optional.of(new Reading.Range(gap(), limitToAsk(), reverse));
+        return Optional.of(new Reading.Range(gap().intersect(stretch), limitToAsk(), reverse));
       }
-      walkOver(known.get());
+      walkOver(stretch.intersect(known.get().range()), known.get().rows());
     }
     return Optional.empty();
   }
@@ -81,9 +88,8 @@ public final class Scan {
     return limited ? (int) Math.min(wanted, Limits.PAGE_ROWS_MAX) : 0;
   }
 
-  private void walkOver(Coverage.Known known) {
-    KeyRange stretch = left.intersect(known.range());
-    for (Entry entry : buffer.overlaid(stretch, known.rows(), reverse)) {
+  private void walkOver(KeyRange stretch, NavigableMap<Key, Reading.Row> rows) {
+    for (Entry entry : buffer.overlaid(stretch, rows, reverse)) {
       found.add(entry);
       wanted--;
       if (wanted == 0) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.model.Complaint;
 import meridian.model.Digest;
 import meridian.model.Invariant;
@@ -36,13 +37,17 @@ public final class TxnBuffer {
   /// What the transaction does to each key; the last word on a key replaces the ones before.
   private final NavigableMap<Key, Write> writes = new TreeMap<>();
 
+  /// Whatever `writes` has within these ranges was written after their deletion.
+  private DeletedRanges deleted = DeletedRanges.NONE;
+
   /// What each write replaced, the latest last; kept from the first `mark` on.
   private final List<Replaced> replaced = new ArrayList<>();
 
   private boolean isMarked;
 
-  /// What the transaction meant to do to a key before, if anything.
-  private record Replaced(Key key, Optional<Write> before) {
+  /// What the transaction meant to do to a key before, if anything, and the ranges that it had
+  /// deleted.
+  private record Replaced(Key key, Optional<Write> before, DeletedRanges deleted) {
     int sizeBytes() {
       return OVERHEAD_BYTES + key.size() + before.map(Write::sizeBytes).orElse(0);
     }
@@ -66,7 +71,7 @@ public final class TxnBuffer {
   public Optional<Reading.Range> missing(Key key) {
     require(Complaint.about(new Write.Delete(key)));
     Write own = writes.get(key);
-    boolean isSettledByOwn = own != null && !(own instanceof Write.Add);
+    boolean isSettledByOwn = own == null ? deleted.contains(key) : !(own instanceof Write.Add);
     return isSettledByOwn || coverage.at(key).isPresent()
         ? Optional.empty()
         : Optional.of(Reading.Range.point(key));
@@ -143,6 +148,37 @@ public final class TxnBuffer {
     write(new Write.Delete(key));
   }
 
+  /// Deletes all keys of a range without reading them.
+  ///
+  /// @throws InvalidRequest if the range is invalid, or the transaction becomes too large
+  public void deleteRange(KeyRange range) {
+    require(Complaint.about(range));
+    // The start may become the anchor of an outcome token, which must be a valid key.
+    KeyRange keys = range.intersect(KeyRange.from(Key.EMPTY.next()));
+    if (keys.isEmpty()) {
+      return;
+    }
+    DeletedRanges after = deleted.with(keys);
+    require(Complaint.aboutDeletedRanges(after.ranges().size()));
+    requireRoom(
+        after.ranges().size() - deleted.ranges().size(), after.sizeBytes() - deleted.sizeBytes());
+    Map<Key, Write> overwritten = within(writes, keys);
+    remember(keys.start());
+    overwritten.keySet().forEach(this::remember);
+    bytesWritten -= overwritten.values().stream().mapToLong(Write::sizeBytes).sum();
+    overwritten.clear();
+    setDeleted(after);
+  }
+
+  private void setDeleted(DeletedRanges ranges) {
+    bytesWritten += ranges.sizeBytes() - deleted.sizeBytes();
+    deleted = ranges;
+  }
+
+  DeletedRanges deleted() {
+    return deleted;
+  }
+
   /// Adds to a counter; no value counts as 0. Where the transaction knows the value, this is a put
   /// of the sum. Where it does not, the sum is left to whoever applies it: nothing is read, and no
   /// other addition is in conflict with it.
@@ -152,7 +188,7 @@ public final class TxnBuffer {
     Write own = writes.get(key);
     if (own instanceof Write.Add earlier) {
       write(new Write.Add(key, sum(key, earlier.delta(), delta)));
-    } else if (own == null && coverage.at(key).isEmpty()) {
+    } else if (own == null && missing(key).isPresent()) {
       write(new Write.Add(key, delta));
     } else {
       Optional<Value> base = get(key).map(Entry::value);
@@ -177,6 +213,7 @@ public final class TxnBuffer {
     while (replaced.size() > mark) {
       Replaced last = replaced.removeLast();
       bytesReplaced -= last.sizeBytes();
+      setDeleted(last.deleted());
       Write undone = writes.remove(last.key());
       bytesWritten -= undone == null ? 0 : undone.sizeBytes();
       last.before()
@@ -243,13 +280,13 @@ public final class TxnBuffer {
     }
   }
 
-  /// What is to be written, in key order, a key once.
+  /// What is to be written: the deleted ranges, then single keys in order, each once.
   public List<Write> writes() {
-    return List.copyOf(writes.values());
+    return Stream.concat(deleted.writes(), writes.values().stream()).toList();
   }
 
   public boolean isReadOnly() {
-    return writes.isEmpty();
+    return writes.isEmpty() && deleted.ranges().isEmpty();
   }
 
   /// About how many bytes a commit of all this comes to.
@@ -265,7 +302,7 @@ public final class TxnBuffer {
       digest.add(read.observed().range()).add(read.observed().slot());
     }
     digest.add(writes.size());
-    writes.values().forEach(digest::add);
+    writes().forEach(digest::add);
     return digest.value();
   }
 
@@ -298,11 +335,13 @@ public final class TxnBuffer {
   private Optional<Entry> overlay(Key key, Optional<Row> row) {
     Write own = writes.get(key);
     if (own == null) {
-      return row.map(read -> new Entry(key, read.value(), Optional.of(read.version())));
+      return row.filter(read -> !deleted.contains(key))
+          .map(read -> new Entry(key, read.value(), Optional.of(read.version())));
     }
     return switch (own) {
       case Write.Put put -> Optional.of(new Entry(key, put.value(), Optional.empty()));
       case Write.Delete delete -> Optional.empty();
+      case Write.DeleteRange range -> Optional.empty();
       case Write.Computed computed ->
           throw new IllegalStateException("only programs can compute writes: " + computed);
       case Write.Add add -> {
@@ -317,8 +356,15 @@ public final class TxnBuffer {
     Write before = writes.get(write.key());
     long bytesMore = (long) write.sizeBytes() - (before == null ? 0 : before.sizeBytes());
     requireRoom(before == null ? 1 : 0, bytesMore);
+    remember(write.key());
+    writes.put(write.key(), write);
+    bytesWritten += bytesMore;
+  }
+
+  /// Records how to undo the next change of a key, or of the deleted ranges.
+  private void remember(Key key) {
     if (isMarked) {
-      var old = new Replaced(write.key(), Optional.ofNullable(before));
+      var old = new Replaced(key, Optional.ofNullable(writes.get(key)), deleted);
       long kept = bytesReplaced + old.sizeBytes();
       if (kept > Limits.TXN_READ_BYTES_MAX) {
         throw InvalidRequest.transactionTooLarge(
@@ -329,8 +375,6 @@ public final class TxnBuffer {
       bytesReplaced = kept;
       replaced.add(old);
     }
-    writes.put(write.key(), write);
-    bytesWritten += bytesMore;
   }
 
   private void requireRoom(int keysMore, long bytesMore) {
@@ -348,7 +392,7 @@ public final class TxnBuffer {
   }
 
   private long keysTouched() {
-    return (long) coverage.size() + writes.size();
+    return (long) coverage.size() + writes.size() + deleted.ranges().size();
   }
 
   private static void require(Optional<Complaint> complaint) {

@@ -143,6 +143,7 @@ public final class ModelCodec {
     out.bytes(1, write.key().unsafeBytes());
     switch (write) {
       case Write.Put put -> LifetimeCodec.value(out, 2, 6, put.value(), put.lifetime());
+      case Write.DeleteRange range -> out.message(20, range.keys(), ModelCodec::range);
       case Write.Add add -> out.signedAlways(3, add.delta());
       case Write.Delete delete -> out.flag(4, true);
       case Write.Computed computed -> out.flag(5, true);
@@ -156,6 +157,7 @@ public final class ModelCodec {
       case 3 -> new Write.Add(key, in.signed(3));
       case 4 -> present(in, 4, new Write.Delete(key));
       case 5 -> present(in, 5, new Write.Computed(key));
+      case 20 -> new Write.DeleteRange(in.message(20, ModelCodec::range));
       case 6 ->
           in.message(
               6, LifetimeCodec.expiring((value, lifetime) -> new Write.Put(key, value, lifetime)));

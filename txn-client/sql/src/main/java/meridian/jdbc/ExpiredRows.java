@@ -19,14 +19,13 @@ import java.util.Optional;
 import meridian.client.Database;
 import meridian.model.Key;
 import meridian.model.Value;
-
-/// Deletes the expired rows of one table with ordinary DELETE statements, so that indexes and
-// foreign keys stay consistent (rule X11).
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.Keys;
 
+/// Deletes the expired rows of one table with ordinary DELETE statements, so that indexes and
+/// foreign keys stay consistent (rule X11).
 final class ExpiredRows {
   private static final int BATCH_ROWS = 1_000;
   private static final long LOCK_MILLIS = 10_000;

@@ -239,11 +239,17 @@ public final class FakeStore {
     slot++;
     last = Timestamp.max(last, ts);
     slots.put(last, slot);
-    for (Write write : writes) {
+    for (KeyRange range : Write.deletedRanges(writes)) {
+      versions.entrySet().stream()
+          .filter(row -> range.contains(row.getKey()))
+          .forEach(row -> row.getValue().add(new Version(slot, ts, Optional.empty())));
+    }
+    for (Write write : Write.ofSingleKeys(writes)) {
       Optional<Value> value =
           switch (write) {
             case Write.Put put -> Optional.of(put.value());
             case Write.Delete delete -> Optional.empty();
+            case Write.DeleteRange range -> throw new AssertionError(range);
             case Write.Computed computed -> throw new AssertionError(computed);
             case Write.Add add -> total(add);
           };

@@ -5,14 +5,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
-
-/// Translates `ALTER TABLE t SET EXPIRY (column)` and `ALTER TABLE t DROP EXPIRY POLICY` to changes
-// of the constraint that stores an [ExpiryPolicy].
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.TableDefinition;
 
+/// Translates `ALTER TABLE t SET EXPIRY (column)` and `ALTER TABLE t DROP EXPIRY POLICY` to changes
+/// of the constraint that stores an [ExpiryPolicy].
 public final class ExpiryClause {
   private static final String NAME = "(\"(?:[^\"]|\"\")++\"|[^\\s\";().,]++)";
   private static final Pattern STATEMENT =

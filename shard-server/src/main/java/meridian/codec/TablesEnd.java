@@ -1,0 +1,40 @@
+package meridian.codec;
+
+import java.util.List;
+import meridian.log.Ballot;
+import meridian.storage.RangeTombstone;
+import meridian.wire.BadMessage;
+import meridian.wire.WireReader;
+import meridian.wire.WireWriter;
+
+/// The last field of encoded tables, in the oldest form that can hold it. An earlier release
+/// rejects a later form, where it would skip an optional field.
+record TablesEnd(Ballot origin, boolean hasLifetimes, List<RangeTombstone> tombstones) {
+  void write(WireWriter out) {
+    if (tombstones.isEmpty()) {
+      out.message(hasLifetimes ? 15 : 14, origin, RecordCodec::ballot);
+    } else {
+      out.message(20, this, TablesEnd::fields);
+    }
+  }
+
+  static TablesEnd read(WireReader in) throws BadMessage {
+    if (in.has(14)) {
+      return new TablesEnd(in.message(14, RecordCodec::ballot), false, List.of());
+    }
+    return in.has(15)
+        ? new TablesEnd(in.message(15, RecordCodec::ballot), true, List.of())
+        : in.message(20, TablesEnd::fields);
+  }
+
+  private static void fields(WireWriter out, TablesEnd end) {
+    out.message(1, end.origin, RecordCodec::ballot);
+    out.flag(2, end.hasLifetimes);
+    out.list(3, end.tombstones, TombstoneCodec::tombstone);
+  }
+
+  private static TablesEnd fields(WireReader in) throws BadMessage {
+    return new TablesEnd(
+        in.message(1, RecordCodec::ballot), in.flag(2), in.list(3, TombstoneCodec::tombstone));
+  }
+}

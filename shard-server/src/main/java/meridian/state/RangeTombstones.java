@@ -1,0 +1,93 @@
+package meridian.state;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.log.Command;
+import meridian.model.Invariant;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.storage.RangeTombstone;
+import meridian.storage.Version;
+
+/// A set of range tombstones. Each stands for a deletion of every key in its range that had a value
+/// just before it (rule X12).
+public final class RangeTombstones {
+  private record Id(long slot, KeyRange range) {}
+
+  /// In log order. For those that overlap, that is also the order of timestamps.
+  private final Map<Id, RangeTombstone> all = new LinkedHashMap<>();
+
+  /// Spares reads of visible values a search through `all`.
+  private final RangeMaxima<Timestamp> newest = new RangeMaxima<>(Timestamp.ZERO);
+
+  public void add(RangeTombstone tombstone) {
+    all.put(new Id(tombstone.slot(), tombstone.range()), tombstone);
+    newest.raise(tombstone.range(), tombstone.ts());
+  }
+
+  public void removeIf(Predicate<RangeTombstone> isObsolete) {
+    if (all.values().removeIf(isObsolete)) {
+      newest.clear();
+      all.values().forEach(tombstone -> newest.raise(tombstone.range(), tombstone.ts()));
+    }
+  }
+
+  /// The tombstone that a sweep belongs to.
+  RangeTombstone of(Command.Sweep sweep) {
+    return Invariant.present(
+        all.get(new Id(sweep.slot(), sweep.range())), "no tombstone for %s", sweep);
+  }
+
+  void swept(Command.Sweep sweep, long slot) {
+    add(new RangeTombstone(sweep.range(), of(sweep).ts(), sweep.slot(), sweep.unswept(), slot));
+  }
+
+  /// A sweep passes over keys that were written again. Their older values stay readable until the
+  /// horizon has passed those writes (rule X13).
+  void collect(long horizonSlot) {
+    removeIf(tombstone -> tombstone.unswept().isEmpty() && tombstone.sweptSlot() <= horizonSlot);
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  public Stream<RangeTombstone> stream() {
+    return all.values().stream();
+  }
+
+  /// Whether a tombstone from this timestamp or later covers a key.
+  public boolean coversSince(Key key, Timestamp ts) {
+    return !isEmpty() && !newest.at(key).isBefore(ts);
+  }
+
+  /// What a reader sees at a timestamp, given the newest version that is stored up to it.
+  public Version mask(Key key, Version stored, Timestamp at) {
+    return deletionOf(key, stored).filter(deletion -> !deletion.ts().isAfter(at)).orElse(stored);
+  }
+
+  /// The deletion that follows a stored value, unless another stored version comes first.
+  public Optional<Version> deletionOf(Key key, Version stored) {
+    if (stored.value().isPresent() && newest.at(key).isAfter(stored.ts())) {
+      for (RangeTombstone tombstone : all.values()) {
+        if (tombstone.ts().isAfter(stored.ts()) && tombstone.range().contains(key)) {
+          return Optional.of(tombstone.deletion());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Masks a version for a scan, and reports what the scan has read in vain.
+  public Version mask(Key key, Version stored, Timestamp at, VersionStore.Metered scan) {
+    Version shown = mask(key, stored, at);
+    if (shown.value().isEmpty()) {
+      stored.value().ifPresent(value -> scan.readHidden(value.size()));
+    }
+    return shown;
+  }
+}

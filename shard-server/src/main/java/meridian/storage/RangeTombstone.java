@@ -1,0 +1,32 @@
+package meridian.storage;
+
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+
+/// A committed range deletion. It hides the older values in its range (rule X12).
+///
+/// @param ts the commit timestamp
+/// @param slot of the entry that made it visible
+/// @param unswept the keys that no sweep has passed yet
+/// @param sweptSlot of its latest sweep
+public record RangeTombstone(
+    KeyRange range, Timestamp ts, long slot, KeyRange unswept, long sweptSlot) {
+  /// More than the encoding needs, so that a limit on bytes also bounds the time of a search.
+  private static final int OVERHEAD_BYTES = 256;
+
+  public RangeTombstone(KeyRange range, Timestamp ts, long slot) {
+    this(range, ts, slot, range, 0);
+  }
+
+  /// The version that it shows over a hidden value.
+  public Version deletion() {
+    return new Version(ts, slot, Optional.empty());
+  }
+
+  /// About how many bytes the tombstone of a range takes in the tables.
+  public static long sizeBytes(KeyRange range) {
+    return OVERHEAD_BYTES + 2L * (range.start().size() + range.end().map(Key::size).orElse(0));
+  }
+}
