@@ -25,6 +25,17 @@
       <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-harness</artifactId>
       <optional>true</optional>
+      <!-- Only backups to S3 use these. -->
+      <exclusions>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.meridian</groupId>

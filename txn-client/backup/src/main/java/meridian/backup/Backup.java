@@ -1,10 +1,8 @@
 package meridian.backup;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -21,9 +19,8 @@ import meridian.txn.MetadataRow;
 
 /// A finished backup, with those that it builds on: together they show one moment.
 final class Backup {
-  private static final int BUFFER_BYTES = 1024 * 1024;
 
-  private record Layer(Path folder, Manifest manifest) {}
+  private record Layer(Folder folder, Manifest manifest) {}
 
   /// The first of them is whole, the others have what has changed since the next.
   private final List<Layer> newestFirst;
@@ -35,14 +32,14 @@ final class Backup {
   /// Finds the backup in a folder, and those that it builds on.
   ///
   /// @throws BackupException if one of them is missing, damaged, unfinished or another
-  static Backup open(Path folder) throws IOException {
+  static Backup open(Folder folder) throws IOException {
     var layers = new ArrayList<Layer>();
     Layer layer = layer(folder);
     layers.add(layer);
     while (layer.manifest().head().base().isPresent()) {
       Base base = layer.manifest().head().base().get();
-      Path at = layer.folder().resolve(base.folder()).normalize();
-      if (Files.notExists(at)) {
+      Folder at = layer.folder().resolve(base.folder());
+      if (at.storage().list().isEmpty()) {
         throw new BackupException(
             ExitCode.DATA,
             "%s is incremental, and its base backup in %s is missing: put it back"
@@ -61,7 +58,7 @@ final class Backup {
     return new Backup(layers);
   }
 
-  private static Layer layer(Path folder) throws IOException {
+  private static Layer layer(Folder folder) throws IOException {
     Manifest manifest = ManifestFile.read(folder);
     if (!manifest.isFinished()) {
       throw new BackupException(
@@ -70,14 +67,14 @@ final class Backup {
                   + " again, or use another copy")
               .formatted(folder));
     }
-    return new Layer(folder.toAbsolutePath().normalize(), manifest);
+    return new Layer(folder, manifest);
   }
 
   Manifest manifest() {
     return newestFirst.getFirst().manifest();
   }
 
-  Path folder() {
+  Folder folder() {
     return newestFirst.getFirst().folder();
   }
 
@@ -126,46 +123,35 @@ final class Backup {
   }
 
   /// Does the same for one folder, whose backup need not be finished.
-  static void verify(Path folder, Manifest manifest, Progress progress) throws IOException {
+  static void verify(Folder folder, Manifest manifest, Progress progress) throws IOException {
     if (manifest.head().metadata().isPresent()) {
-      verify(folder.resolve(MetadataFile.NAME), manifest.head().metadata().get());
+      verify(folder, manifest.head().metadata().get());
     }
     for (Part part : manifest.parts()) {
-      verify(folder.resolve(part.file()), new Manifest.Checksum(part.bytes(), part.sha256()));
+      verify(folder, new Manifest.Checksum(part.file(), part.bytes(), part.sha256()));
       progress.add(part.rows(), part.bytes());
     }
   }
 
-  private static void verify(Path file, Manifest.Checksum written) throws IOException {
-    if (Files.notExists(file)) {
-      throw new BackupException(
-          ExitCode.DATA, file + " is missing: use another copy of this backup");
-    }
-    long bytes = Files.size(file);
-    if (bytes != written.bytes()) {
-      throw new BackupException(
-          ExitCode.DATA,
-          "%s has %d bytes, and had %d when it was written: use another copy of this backup"
-              .formatted(file, bytes, written.bytes()));
-    }
+  private static void verify(Folder folder, Manifest.Checksum written) throws IOException {
     MessageDigest digest = Sha256.start();
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-      var buffer = new byte[BUFFER_BYTES];
-      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-        digest.update(buffer, 0, read);
-      }
+    long bytes =
+        folder.copy(
+            written.file(), new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    if (bytes != written.bytes()) {
+      throw folder.damaged(
+          written.file(),
+          "has %d bytes, and had %d when it was written".formatted(bytes, written.bytes()));
     }
     if (!HexFormat.of().formatHex(digest.digest()).equals(written.sha256())) {
-      throw new BackupException(
-          ExitCode.DATA,
-          file + " was changed since it was written: use another copy of this backup");
+      throw folder.damaged(written.file(), "was changed since it was written");
     }
   }
 
   /// The users, settings and procedures of its moment, if it has them.
   Optional<List<MetadataRow>> metadata() throws IOException {
     return manifest().head().metadata().isPresent()
-        ? Optional.of(MetadataFile.read(folder()))
+        ? Optional.of(MetadataFile.read(folder(), manifest().head().metadata().get().file()))
         : Optional.empty();
   }
 
@@ -180,12 +166,12 @@ final class Backup {
 
   /// The files of one folder, one after the other.
   private static final class LayerRows implements Rows {
-    private final Path folder;
+    private final Folder folder;
     private final List<Part> left;
     private final Key from;
     private Optional<PartReader> open = Optional.empty();
 
-    LayerRows(Path folder, List<Part> parts, Key from) {
+    LayerRows(Folder folder, List<Part> parts, Key from) {
       this.folder = folder;
       this.left =
           new ArrayList<>(parts.stream().filter(part -> part.last().compareTo(from) >= 0).toList());
@@ -199,7 +185,7 @@ final class Backup {
           if (left.isEmpty()) {
             return Optional.empty();
           }
-          open = Optional.of(new PartReader(folder.resolve(left.removeFirst().file())));
+          open = Optional.of(new PartReader(folder, left.removeFirst().file()));
         }
         Optional<Row> row = open.get().next();
         if (row.isEmpty()) {

@@ -2,7 +2,6 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -19,7 +18,7 @@ import picocli.CommandLine.Spec;
 /// `meridian backup`: one moment of a running cluster as files.
 @Command(
     name = "backup",
-    description = "Writes a consistent snapshot of a running cluster into a directory.",
+    description = "Writes a consistent snapshot of a running cluster to a directory or to S3.",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     exitCodeOnInvalidInput = ExitCode.USAGE,
@@ -38,6 +37,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian backup --connect localhost:7101 --to /backups/monday --codec zstd",
+      "  meridian backup --connect localhost:7101 --to s3://backups/monday --key-file backup.key",
       "  meridian backup --connect localhost:7101 --to /backups/tuesday --since /backups/monday"
     })
 public final class BackupCommand implements Callable<Integer> {
@@ -49,19 +49,21 @@ public final class BackupCommand implements Callable<Integer> {
   private static final long BYTES_PER_MB = 1_000_000;
 
   @Mixin private Connection connection = new Connection();
+  @Mixin private StorageOptions storage = new StorageOptions();
 
   @Option(
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "A new directory, or that of an interrupted backup to resume.")
-  private Path folder = Path.of("");
+      description =
+          "A new directory or s3://BUCKET/PREFIX, or that of an interrupted backup to resume.")
+  private String location = "";
 
   @Option(
       names = "--since",
       paramLabel = "DIR",
       description = "Write only what has changed since the backup in this directory.")
-  private Optional<Path> since = Optional.empty();
+  private Optional<String> since = Optional.empty();
 
   @Option(
       names = "--prefix",
@@ -117,8 +119,11 @@ public final class BackupCommand implements Callable<Integer> {
       throw new BackupException(ExitCode.USAGE, "--compression must be from 0 to 9");
     }
     var keys = KeyRange.prefix(Keys.prefix(prefix, err));
+    Folder folder = storage.folder(location);
     Optional<Backup> base =
-        since.isPresent() ? Optional.of(base(since.get(), keys, err)) : Optional.empty();
+        since.isPresent()
+            ? Optional.of(base(storage.folder(since.get()), keys, err))
+            : Optional.empty();
     Manifest written;
     try (Database database = connection.open()) {
       var effort =
@@ -144,7 +149,7 @@ public final class BackupCommand implements Callable<Integer> {
         written.head().metadata().isPresent() ? "; and its users, settings and procedures" : "");
   }
 
-  private static Backup base(Path folder, KeyRange keys, PrintWriter err) throws IOException {
+  private static Backup base(Folder folder, KeyRange keys, PrintWriter err) throws IOException {
     Backup base = Backup.open(folder);
     if (!base.keys().equals(keys)) {
       throw new BackupException(

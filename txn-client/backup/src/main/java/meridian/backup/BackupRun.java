@@ -2,8 +2,6 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.backup.Changes.Change;
@@ -39,7 +37,7 @@ final class BackupRun {
       int threads) {}
 
   private final Database database;
-  private final Path folder;
+  private final Folder folder;
   private final Optional<Backup> base;
   private final KeyRange keys;
   private final Effort effort;
@@ -49,7 +47,7 @@ final class BackupRun {
   /// @param base since which backup
   BackupRun(
       Database database,
-      Path folder,
+      Folder folder,
       KeyRange keys,
       Optional<Backup> base,
       Effort effort,
@@ -65,6 +63,7 @@ final class BackupRun {
   /// @param wantsMetadata whether a new backup takes users, settings and procedures, too
   /// @return what is in the folder now
   Manifest run(boolean wantsMetadata) throws IOException {
+    Optional<Base> link = link();
     try (ManifestFile file = ManifestFile.open(folder)) {
       Optional<Manifest> before = file.begun();
       before.ifPresent(this::refuseAnother);
@@ -76,12 +75,11 @@ final class BackupRun {
           refuseDamaged(before.get());
           copy(before.get(), moment, file);
         } else {
-          Files.deleteIfExists(folder.resolve(MetadataFile.NAME));
           var head =
               new Head(
                   moment.at(),
                   keys,
-                  link(),
+                  link,
                   wantsMetadata ? copyMetadata(moment.at()) : Optional.empty(),
                   effort.codec());
           copy(file.begin(head), moment, file);
@@ -130,11 +128,10 @@ final class BackupRun {
   }
 
   private Optional<Base> link() {
-    Path here = folder.toAbsolutePath().normalize();
     return base.map(
         before ->
             new Base(
-                here.relativize(before.folder()).toString(),
+                folder.storage().pathTo(before.folder().storage()),
                 before.manifest().seal().orElseThrow()));
   }
 
@@ -200,7 +197,7 @@ final class BackupRun {
       throws IOException {
     Optional<Change> change = changes.next();
     while (change.isPresent()) {
-      try (var part = new PartWriter(files.next(), effort.compression())) {
+      try (var part = new PartWriter(folder, files.next(), effort.compression())) {
         while (change.isPresent() && part.contentBytes() < effort.partBytes()) {
           part.write(new Row(change.get().key(), change.get().after()));
           change = changes.next();

@@ -6,7 +6,6 @@ import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import meridian.exit.ExitCode;
@@ -35,8 +34,8 @@ enum Codec {
   }
 
   /// By the name of a file.
-  static Codec of(Path file) {
-    return file.toString().endsWith(zstd.extension) ? zstd : gzip;
+  static Codec of(String file) {
+    return file.endsWith(zstd.extension) ? zstd : gzip;
   }
 
   /// @param level 0 to 9

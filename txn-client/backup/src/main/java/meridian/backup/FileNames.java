@@ -1,13 +1,12 @@
 package meridian.backup;
 
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.backup.Manifest.Part;
 
 /// Gives names to new files of a backup; for several threads.
 final class FileNames {
-  private final Path folder;
+  private final Folder folder;
   private final Codec codec;
 
   /// Those of files that were finished by a run before.
@@ -15,18 +14,18 @@ final class FileNames {
 
   private int last;
 
-  FileNames(Path folder, Manifest begun) {
+  FileNames(Folder folder, Manifest begun) {
     this.folder = folder;
     this.codec = begun.head().codec();
     this.taken = begun.parts().stream().map(Part::file).collect(Collectors.toSet());
   }
 
-  synchronized Path next() {
+  synchronized String next() {
     String name;
     do {
       last++;
       name = "%06d%s".formatted(last, codec.extension());
     } while (taken.contains(name));
-    return folder.resolve(name);
+    return folder.storage().exclusiveName(name);
   }
 }

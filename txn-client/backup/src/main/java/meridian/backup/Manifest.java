@@ -31,8 +31,8 @@ record Manifest(Head head, List<Part> parts, Optional<String> seal) {
       Optional<Checksum> metadata,
       Codec codec) {}
 
-  /// The size and the hash of a file.
-  record Checksum(long bytes, String sha256) {}
+  /// The name, the size and the hash of a file.
+  record Checksum(String file, long bytes, String sha256) {}
 
   /// Another backup.
   ///

@@ -2,17 +2,11 @@ package meridian.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.backup.Manifest.Head;
 import meridian.backup.Manifest.Part;
 import meridian.exit.ExitCode;
@@ -23,13 +17,13 @@ import meridian.exit.ExitCode;
 final class ManifestFile implements Closeable {
   private static final String NAME = "manifest.jsonl";
 
-  private final Path folder;
-  private final FileChannel file;
+  private final Folder folder;
+  private final Storage.Journal file;
 
   /// Where the last complete line ends. A full disk may leave part of another line after it.
-  private long end;
+  private int end;
 
-  private ManifestFile(Path folder, FileChannel file) {
+  private ManifestFile(Folder folder, Storage.Journal file) {
     this.folder = folder;
     this.file = file;
   }
@@ -38,53 +32,69 @@ final class ManifestFile implements Closeable {
   /// be.
   ///
   /// @throws BackupException if something else is in the folder, or writing to it
-  static ManifestFile open(Path folder) throws IOException {
-    if (Files.exists(folder) && !Files.isDirectory(folder)) {
+  static ManifestFile open(Folder folder) throws IOException {
+    Set<String> files = folder.storage().list();
+    if (!files.isEmpty() && !files.contains(NAME)) {
       throw new BackupException(
-          ExitCode.CANNOT_CREATE, folder + " is a file: name a new or an empty directory");
+          ExitCode.CANNOT_CREATE,
+          folder + " has other files in it: name a new or an empty directory");
     }
-    Folders.create(folder);
-    Path path = folder.resolve(NAME);
-    try (Stream<Path> files = Files.list(folder)) {
-      if (Files.notExists(path) && files.findAny().isPresent()) {
-        throw new BackupException(
-            ExitCode.CANNOT_CREATE,
-            folder + " has other files in it: name a new or an empty directory");
-      }
-    }
-    return new ManifestFile(
-        folder,
-        LockedFile.open(
-            path, "another backup is writing to " + folder + ": name another directory"));
+    return new ManifestFile(folder, folder.storage().journal(NAME));
   }
 
   /// Reads what a folder says of the backup in it, be that finished or not.
   ///
   /// @throws BackupException if there is none, or not as it was written
-  static Manifest read(Path folder) throws IOException {
-    Path path = folder.resolve(NAME);
-    if (Files.notExists(path)) {
+  static Manifest read(Folder folder) throws IOException {
+    try (InputStream in = folder.storage().read(NAME)) {
+      return parse(folder, in.readAllBytes());
+    } catch (NoSuchFileException missing) {
       throw new BackupException(
           ExitCode.DATA, folder + " has no backup in it: there is no " + NAME);
     }
-    return parse(folder, Files.readAllBytes(path));
   }
 
-  private static Manifest parse(Path folder, byte[] text) {
+  /// With a key, an unencrypted manifest is refused: anybody could have written it.
+  private static byte[] decrypt(Folder folder, byte[] text) {
+    boolean hasKey = folder.encryption().isPresent();
+    if (ManifestText.wholeLines(text) > 0 && hasKey != Encryption.isEncrypted(text)) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "the backup in "
+              + folder
+              + (hasKey
+                  ? " is not encrypted: omit --key-file and MERIDIAN_BACKUP_KEY_FILE"
+                  : " is encrypted: specify its --key-file"));
+    }
+    if (!hasKey) {
+      return text;
+    }
+    return folder
+        .encryption()
+        .get()
+        .decryptLines(text)
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    ExitCode.DATA,
+                    "cannot decrypt %s/%s: the key is wrong, or the file is damaged"
+                        .formatted(folder, NAME)));
+  }
+
+  private static Manifest parse(Folder folder, byte[] text) {
     try {
-      return ManifestText.parse(text);
+      return ManifestText.parse(decrypt(folder, text));
     } catch (ManifestText.Malformed malformed) {
       throw new BackupException(
           ExitCode.DATA,
-          "%s is damaged or not a backup: %s"
-              .formatted(folder.resolve(NAME), malformed.getMessage()));
+          "%s/%s is damaged or not a backup: %s".formatted(folder, NAME, malformed.getMessage()));
     }
   }
 
   /// What an earlier run has left. Nothing if no finished file has a witness: a new cluster would
   /// then pass for the old one, and show every key as deleted at that moment (rule N19).
   Optional<Manifest> begun() throws IOException {
-    byte[] text = text();
+    byte[] text = file.read();
     int whole = ManifestText.wholeLines(text);
     if (whole > 0) {
       Manifest before = parse(folder, text);
@@ -93,7 +103,7 @@ final class ManifestFile implements Closeable {
       }
       if (before.witness().isPresent()) {
         end = whole;
-        file.truncate(end);
+        file.write(end, new byte[0]);
         return Optional.of(before);
       }
     }
@@ -112,37 +122,26 @@ final class ManifestFile implements Closeable {
     append(ManifestText.line(part));
   }
 
-  /// All files are. Those that no line tells of are what a run has left that was interrupted.
+  /// Seals the backup, and then deletes the files of interrupted runs. Before the seal they could
+  /// belong to a concurrent run.
   void finish() throws IOException {
-    Set<Path> told =
-        parse(folder, text()).parts().stream()
-            .map(part -> folder.resolve(part.file()))
-            .collect(Collectors.toSet());
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(folder, "[0-9][0-9][0-9][0-9][0-9][0-9].{gz,zst}")) {
-      for (Path file : files) {
-        if (!told.contains(file)) {
-          Files.delete(file);
-        }
+    append(ManifestText.seal(decrypt(folder, file.read())));
+    Manifest finished = parse(folder, file.read());
+    Set<String> unlisted = folder.storage().list();
+    finished.parts().forEach(part -> unlisted.remove(part.file()));
+    finished.head().metadata().ifPresent(metadata -> unlisted.remove(metadata.file()));
+    for (String name : unlisted) {
+      if (name.matches("\\d{6,}\\.(gz|zst)|\\d*metadata\\.jsonl")) {
+        folder.storage().delete(name);
       }
     }
-    append(ManifestText.seal(text()));
   }
 
   private void append(byte[] line) throws IOException {
-    file.truncate(end).position(end);
-    new NamedOutput(folder.resolve(NAME), Channels.newOutputStream(file)).write(line);
-    file.force(true);
-    Folders.sync(folder); // for the names of new files
-    end += line.length;
-  }
-
-  /// Through the channel that has the lock: to open the file once more, and close it, would end
-  /// that.
-  private byte[] text() throws IOException {
-    ByteBuffer text = ByteBuffer.allocate(Math.toIntExact(file.size()));
-    while (text.hasRemaining() && file.read(text, text.position()) >= 0) {}
-    return text.array();
+    byte[] stored =
+        folder.encryption().isPresent() ? folder.encryption().get().encryptLine(line) : line;
+    file.write(end, stored);
+    end += stored.length;
   }
 
   @Override

@@ -20,10 +20,13 @@ import meridian.model.Timestamp;
 /// A [Manifest] as text: an object of JSON a line, the first for the head, the last for the seal,
 /// between them one for each file.
 final class ManifestText {
-  /// The formats differ in nothing but the codec.
+  /// Formats 1 and 2 differ only in the codec.
   private static final int FORMAT_GZIP = 1;
 
   private static final int FORMAT_ZSTD = 2;
+
+  /// Names its codec and its metadata file. Used only where earlier formats cannot be.
+  private static final int FORMAT_EXTENDED = 3;
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -40,7 +43,13 @@ final class ManifestText {
 
   static byte[] line(Head head) {
     ObjectNode json = JSON.createObjectNode();
-    json.put("meridian-backup", head.codec() == Codec.zstd ? FORMAT_ZSTD : FORMAT_GZIP);
+    boolean isExtended =
+        head.metadata().filter(file -> !file.file().equals(MetadataFile.NAME)).isPresent();
+    if (isExtended) {
+      json.put("meridian-backup", FORMAT_EXTENDED).put("codec", head.codec().name());
+    } else {
+      json.put("meridian-backup", head.codec() == Codec.zstd ? FORMAT_ZSTD : FORMAT_GZIP);
+    }
     json.put("moment", String.valueOf(head.moment().packed()));
     json.put("time", Instant.ofEpochMilli(head.moment().millis()).toString());
     json.put("start", hex(head.keys().start()));
@@ -51,7 +60,10 @@ final class ManifestText {
     head.metadata()
         .ifPresent(
             file ->
-                json.putObject("metadata").put("bytes", file.bytes()).put("sha256", file.sha256()));
+                json.putObject("metadata")
+                    .put("file", file.file())
+                    .put("bytes", file.bytes())
+                    .put("sha256", file.sha256()));
     return line(json);
   }
 
@@ -127,10 +139,10 @@ final class ManifestText {
 
   private static Head head(JsonNode json) throws Malformed {
     long format = number(json, "meridian-backup");
-    if (format > FORMAT_ZSTD) {
+    if (format > FORMAT_EXTENDED) {
       throw new Malformed(
           "it has format %d, and this release reads up to %d: use a newer one"
-              .formatted(format, FORMAT_ZSTD));
+              .formatted(format, FORMAT_EXTENDED));
     }
     Optional<Key> end = json.has("end") ? Optional.of(key(json, "end")) : Optional.empty();
     JsonNode since = json.path("since");
@@ -142,13 +154,25 @@ final class ManifestText {
     Optional<Manifest.Checksum> metadata =
         file.isMissingNode()
             ? Optional.empty()
-            : Optional.of(new Manifest.Checksum(number(file, "bytes"), text(file, "sha256")));
+            : Optional.of(
+                new Manifest.Checksum(
+                    metadataName(file), number(file, "bytes"), text(file, "sha256")));
     return new Head(
         timestamp(json, "moment"),
         new KeyRange(key(json, "start"), end),
         base,
         metadata,
-        format == FORMAT_ZSTD ? Codec.zstd : Codec.gzip);
+        format == FORMAT_ZSTD || json.path("codec").asText().equals("zstd")
+            ? Codec.zstd
+            : Codec.gzip);
+  }
+
+  private static String metadataName(JsonNode json) throws Malformed {
+    String name = json.path("file").asText(MetadataFile.NAME);
+    if (!name.matches("\\d*metadata\\.jsonl")) {
+      throw new Malformed("invalid backup file name '" + name + "'");
+    }
+    return name;
   }
 
   private static Part part(JsonNode json) throws Malformed {

@@ -6,15 +6,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -33,36 +28,35 @@ final class MetadataFile {
   private MetadataFile() {}
 
   /// Writes the file to the disk. Only its owner may read it, since it has hashes of passwords.
-  static Manifest.Checksum write(Path folder, List<MetadataRow> rows) throws IOException {
-    Path path = folder.resolve(NAME);
-    if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createFile(
-          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+  static Manifest.Checksum write(Folder folder, List<MetadataRow> rows) throws IOException {
+    try (var file = new FileOutput(folder, folder.storage().exclusiveName(NAME), true)) {
+      encode(rows, file.stream());
+      return file.finish();
     }
-    MessageDigest digest = Sha256.start();
-    try (FileChannel file =
-        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      var out =
-          new DigestOutputStream(new NamedOutput(path, Channels.newOutputStream(file)), digest);
-      for (MetadataRow row : rows) {
-        ObjectNode json =
-            JSON.createObjectNode()
-                .put("kind", row.kind())
-                .put("name", row.name())
-                .put("key", HEX.formatHex(row.key().unsafeBytes()))
-                .put("value", HEX.formatHex(row.value().unsafeBytes()));
-        out.write((json + "\n").getBytes(StandardCharsets.UTF_8));
-      }
-      file.force(true);
-      return new Manifest.Checksum(file.size(), HEX.formatHex(digest.digest()));
+  }
+
+  static void encode(List<MetadataRow> rows, OutputStream out) throws IOException {
+    for (MetadataRow row : rows) {
+      ObjectNode json =
+          JSON.createObjectNode()
+              .put("kind", row.kind())
+              .put("name", row.name())
+              .put("key", HEX.formatHex(row.key().unsafeBytes()))
+              .put("value", HEX.formatHex(row.value().unsafeBytes()));
+      out.write((json + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }
 
   /// Reads a file whose checksum was verified.
-  static List<MetadataRow> read(Path folder) throws IOException {
-    Path path = folder.resolve(NAME);
+  static List<MetadataRow> read(Folder folder, String name) throws IOException {
+    return decode(folder.read(name), folder + "/" + name);
+  }
+
+  /// @param path names the source in errors
+  static List<MetadataRow> decode(InputStream in, String path) throws IOException {
     var rows = new ArrayList<MetadataRow>();
-    try (BufferedReader lines = Files.newBufferedReader(path)) {
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         JsonNode json = JSON.readTree(line);
         rows.add(

@@ -6,11 +6,8 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.ZipException;
-import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Value;
@@ -19,16 +16,18 @@ import meridian.model.Value;
 final class PartReader implements Rows {
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  private final Path path;
+  private final Folder folder;
+  private final String name;
   private final DataInputStream in;
 
-  PartReader(Path path) throws IOException {
-    this.path = path;
-    InputStream file = Files.newInputStream(path);
+  PartReader(Folder folder, String name) throws IOException {
+    this.folder = folder;
+    this.name = name;
+    InputStream file = folder.read(name);
     try {
       this.in =
           new DataInputStream(
-              new BufferedInputStream(Codec.of(path).decompress(file), BUFFER_BYTES));
+              new BufferedInputStream(Codec.of(name).decompress(file), BUFFER_BYTES));
     } catch (EOFException | ZipException noGzip) {
       file.close();
       throw damaged();
@@ -70,8 +69,7 @@ final class PartReader implements Rows {
   }
 
   private BackupException damaged() {
-    return new BackupException(
-        ExitCode.DATA, path + " is damaged: use another copy of this backup");
+    return folder.damaged(name, "is damaged");
   }
 
   @Override

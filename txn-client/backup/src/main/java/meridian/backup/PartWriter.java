@@ -5,13 +5,6 @@ import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.Optional;
 import meridian.backup.Manifest.Part;
 import meridian.backup.Manifest.Witness;
@@ -33,9 +26,7 @@ final class PartWriter implements Closeable {
 
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  private final Path path;
-  private final FileChannel file;
-  private final MessageDigest digest = Sha256.start();
+  private final FileOutput file;
   private final OutputStream compressed;
   private final DataOutputStream out;
 
@@ -46,22 +37,9 @@ final class PartWriter implements Closeable {
   private long contentBytes;
 
   /// Replaces the file if it is there: no manifest names it yet.
-  PartWriter(Path path, int compression) throws IOException {
-    this.path = path;
-    file =
-        FileChannel.open(
-            path,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE);
-    var hashed =
-        new DigestOutputStream(new NamedOutput(path, Channels.newOutputStream(file)), digest) {
-          @Override
-          public void close() {
-            // The file is synced after the last compressed byte.
-          }
-        };
-    compressed = Codec.of(path).compress(hashed, compression);
+  PartWriter(Folder folder, String name, int compression) throws IOException {
+    file = new FileOutput(folder, name, false);
+    compressed = Codec.of(name).compress(file.stream(), compression);
     out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER_BYTES));
   }
 
@@ -89,10 +67,8 @@ final class PartWriter implements Closeable {
   /// @param witness of the cluster that the rows are from
   Part finish(Optional<Witness> witness) throws IOException {
     out.close();
-    file.force(true);
-    String sha256 = HexFormat.of().formatHex(digest.digest());
-    String name = path.getFileName().toString();
-    return new Part(name, rows, file.size(), first, last, longest, sha256, witness);
+    Manifest.Checksum sum = file.finish();
+    return new Part(sum.file(), rows, sum.bytes(), first, last, longest, sum.sha256(), witness);
   }
 
   @Override

@@ -2,7 +2,6 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,13 +45,14 @@ import picocli.CommandLine.Spec;
     })
 public final class RestoreCommand implements Callable<Integer> {
   @Mixin private Connection connection = new Connection();
+  @Mixin private StorageOptions storage = new StorageOptions();
 
   @Option(
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The directory of the backup.")
-  private Path folder = Path.of("");
+      description = "The directory of the backup, or s3://BUCKET/PREFIX.")
+  private String location = "";
 
   @Option(
       names = "--at",
@@ -110,7 +110,7 @@ public final class RestoreCommand implements Callable<Integer> {
           "--under does not change the keys that rights and procedures name: restore those in a"
               + " second command, with --no-keys");
     }
-    Backup whole = Backup.open(folder);
+    Backup whole = Backup.open(storage.folder(location));
     Backup backup = time.isPresent() ? whole.asOf(Moments.parse(time.get())) : whole;
     backup.verify(new Progress(err, "verified"));
     String what = "the backup of " + Moments.text(backup.moment());

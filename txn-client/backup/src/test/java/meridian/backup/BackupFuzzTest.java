@@ -45,7 +45,7 @@ class BackupFuzzTest {
                 Optional.of(new Manifest.Base("../b", "00")),
                 Optional.empty(),
                 codec)));
-    try (var part = new PartWriter(file(codec), 0)) {
+    try (var part = new PartWriter(Folder.of(folder), "1" + codec.extension(), 0)) {
       part.write(new Row(Key.utf8("a"), Optional.of(Value.utf8("value"))));
       part.write(new Row(Key.utf8("ab"), Optional.empty()));
       manifest.write(ManifestText.line(part.finish(Optional.empty())));
@@ -69,7 +69,8 @@ class BackupFuzzTest {
   }
 
   private void readRows(Codec codec, byte[] bytes) throws IOException {
-    try (var rows = new PartReader(Files.write(file(codec), bytes))) {
+    Files.write(file(codec), bytes);
+    try (var rows = new PartReader(Folder.of(folder), "1" + codec.extension())) {
       while (rows.next().isPresent()) {}
     }
   }

@@ -83,7 +83,7 @@ class BackupTest {
       // Earlier releases ask for a newer one, and do not call it damaged.
       assertTrue(Files.readString(first.resolve(MANIFEST)).startsWith("{\"meridian-backup\":2,"));
       source.delete(ROWS.firstKey());
-      Stores.backUp(source, folder.resolve("gzip"), Optional.of(Backup.open(first)));
+      Stores.backUp(source, folder.resolve("gzip"), Optional.of(Backup.open(Folder.of(first))));
       Stores.restore(folder.resolve("gzip"), target, "");
       assertEquals(ROWS.tailMap(ROWS.firstKey(), false), Stores.all(target));
     }
@@ -133,11 +133,11 @@ class BackupTest {
         byte[] changed = bytes.clone();
         changed[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
         Files.write(file, changed);
-        refuses(ExitCode.DATA, () -> Backup.open(copy).verify(Progress.untold()));
+        refuses(ExitCode.DATA, () -> Backup.open(Folder.of(copy)).verify(Progress.untold()));
       }
       Files.write(file, bytes);
     }
-    Backup.open(copy).verify(Progress.untold());
+    Backup.open(Folder.of(copy)).verify(Progress.untold());
   }
 
   @Test
@@ -147,10 +147,10 @@ class BackupTest {
       byte[] bytes = Files.readAllBytes(file);
       for (int length = 0; length < bytes.length; length += 1 + length / 2) {
         Files.write(file, Arrays.copyOf(bytes, length));
-        refuses(ExitCode.DATA, () -> Backup.open(copy).verify(Progress.untold()));
+        refuses(ExitCode.DATA, () -> Backup.open(Folder.of(copy)).verify(Progress.untold()));
       }
       Files.delete(file);
-      refuses(ExitCode.DATA, () -> Backup.open(copy).verify(Progress.untold()));
+      refuses(ExitCode.DATA, () -> Backup.open(Folder.of(copy)).verify(Progress.untold()));
       Files.write(file, bytes);
     }
   }
@@ -168,17 +168,17 @@ class BackupTest {
     Path many = folder.resolve("many");
     int hands = 4;
     Manifest manifest = Stores.backUp(SOURCE, many, Optional.empty(), hands);
-    assertEquals(ROWS, rows(Backup.open(many)));
+    assertEquals(ROWS, rows(Backup.open(Folder.of(many))));
     assertEquals(ROWS.size(), manifest.rows());
 
     try (Database source = Stores.open("m")) {
       var some = new TreeMap<>(ROWS);
       some.keySet().removeIf(key -> key.size() % 2 == 0);
       Stores.put(source, some);
-      Optional<Backup> before = Optional.of(Backup.open(many));
+      Optional<Backup> before = Optional.of(Backup.open(Folder.of(many)));
       Manifest changes = Stores.backUp(source, folder.resolve("fewer"), before, hands);
       assertEquals(ROWS.size() - some.size(), changes.rows());
-      assertEquals(some, rows(Backup.open(folder.resolve("fewer"))));
+      assertEquals(some, rows(Backup.open(Folder.of(folder.resolve("fewer")))));
     }
   }
 
@@ -202,7 +202,7 @@ class BackupTest {
     Files.writeString(copy.resolve("000900.gz"), "half");
     Files.writeString(copy.resolve("000901.zst"), "half");
     Stores.backUp(SOURCE, copy);
-    assertEquals(ROWS, rows(Backup.open(copy)));
+    assertEquals(ROWS, rows(Backup.open(Folder.of(copy))));
     assertTrue(Files.notExists(copy.resolve("000900.gz")), "nobody knows what that was");
     assertTrue(Files.notExists(copy.resolve("000901.zst")));
   }
@@ -235,8 +235,9 @@ class BackupTest {
 
       source.delete(ROWS.lastKey());
       Path second = folder.resolve("recut-again");
-      assertEquals(1, Stores.backUp(source, second, Optional.of(Backup.open(first)), 4).rows());
-      assertEquals(ROWS.headMap(ROWS.lastKey()), rows(Backup.open(second)));
+      assertEquals(
+          1, Stores.backUp(source, second, Optional.of(Backup.open(Folder.of(first))), 4).rows());
+      assertEquals(ROWS.headMap(ROWS.lastKey()), rows(Backup.open(Folder.of(second))));
     }
   }
 
@@ -263,7 +264,7 @@ class BackupTest {
       Stores.backUp(source, folder.resolve("broken"));
       assertTrue(halfWay.isDone());
       broken.join();
-      assertEquals(ROWS, rows(Backup.open(folder.resolve("broken"))));
+      assertEquals(ROWS, rows(Backup.open(Folder.of(folder.resolve("broken")))));
     }
   }
 
@@ -272,7 +273,7 @@ class BackupTest {
     Path copy = interrupted("damaged");
     Files.writeString(copy.resolve("000001.gz"), "other");
     refuses(ExitCode.DATA, () -> Stores.backUp(SOURCE, copy));
-    assertFalse(ManifestFile.read(copy).isFinished());
+    assertFalse(ManifestFile.read(Folder.of(copy)).isFinished());
   }
 
   /// Nobody who runs a backup today wants to find yesterday's state in it.
@@ -282,8 +283,9 @@ class BackupTest {
     Files.writeString(
         begun.resolve(MANIFEST), "{\"meridian-backup\":1,\"moment\":\"65536\",\"start\":\"\"}\n");
     Stores.backUp(SOURCE, begun);
-    assertTrue(Backup.open(begun).moment().isAfter(Backup.open(whole).moment()));
-    assertEquals(ROWS, rows(Backup.open(begun)));
+    assertTrue(
+        Backup.open(Folder.of(begun)).moment().isAfter(Backup.open(Folder.of(whole)).moment()));
+    assertEquals(ROWS, rows(Backup.open(Folder.of(begun))));
   }
 
   @Test
@@ -295,7 +297,7 @@ class BackupTest {
       refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(same, copy));
     }
     assertEquals(before, files(copy));
-    assertEquals(1, ManifestFile.read(copy).parts().size());
+    assertEquals(1, ManifestFile.read(Folder.of(copy)).parts().size());
   }
 
   @Test
@@ -309,7 +311,7 @@ class BackupTest {
     refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(SOURCE, foreign));
 
     Path busy = folder.resolve("busy");
-    try (var other = ManifestFile.open(busy)) {
+    try (var other = ManifestFile.open(Folder.of(busy))) {
       refuses(ExitCode.CANNOT_CREATE, () -> Stores.backUp(SOURCE, busy));
     }
   }
@@ -334,16 +336,16 @@ class BackupTest {
   @Test
   void resumesAfterALineThatFollowedAPartialOne() throws IOException {
     Path copy = interrupted("partial");
-    Manifest.Part second = ManifestFile.read(whole).parts().get(1);
+    Manifest.Part second = ManifestFile.read(Folder.of(whole)).parts().get(1);
     Files.write(copy.resolve(second.file()), Files.readAllBytes(whole.resolve(second.file())));
-    try (var manifest = ManifestFile.open(copy)) {
+    try (var manifest = ManifestFile.open(Folder.of(copy))) {
       assertTrue(manifest.begun().isPresent());
       String partial = "{\"file\":\"000003.gz\",\"first\":\"" + "61".repeat(2_000);
       Files.writeString(copy.resolve(MANIFEST), partial, StandardOpenOption.APPEND);
       manifest.add(second);
     }
     Stores.backUp(SOURCE, copy);
-    assertEquals(ROWS, rows(Backup.open(copy)));
+    assertEquals(ROWS, rows(Backup.open(Folder.of(copy))));
   }
 
   @Test
@@ -364,20 +366,20 @@ class BackupTest {
               source.put(key, value);
             }
           });
-      Backup monday = Backup.open(folder.resolve("monday"));
+      Backup monday = Backup.open(Folder.of(folder.resolve("monday")));
       Manifest changes = Stores.backUp(source, folder.resolve("tuesday"), Optional.of(monday));
       assertEquals(3, changes.rows());
 
-      Backup tuesday = Backup.open(folder.resolve("tuesday"));
+      Backup tuesday = Backup.open(Folder.of(folder.resolve("tuesday")));
       assertEquals(second, rows(tuesday));
       assertEquals(first, rows(tuesday.asOf(monday.moment())));
       refuses(ExitCode.USAGE, () -> tuesday.asOf(Timestamp.ZERO));
 
       // Another backup in the place of the one that it builds on.
       Files.move(folder.resolve("monday"), folder.resolve("moved"));
-      refuses(ExitCode.DATA, () -> Backup.open(folder.resolve("tuesday")));
+      refuses(ExitCode.DATA, () -> Backup.open(Folder.of(folder.resolve("tuesday"))));
       copy("monday");
-      refuses(ExitCode.DATA, () -> Backup.open(folder.resolve("tuesday")));
+      refuses(ExitCode.DATA, () -> Backup.open(Folder.of(folder.resolve("tuesday"))));
     }
   }
 

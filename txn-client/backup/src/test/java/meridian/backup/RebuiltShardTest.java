@@ -83,7 +83,7 @@ class RebuiltShardTest {
       for (int run = 0; run < 2; run++) {
         var failure = assertThrows(BackupException.class, () -> Stores.backUp(database, folder));
         assertEquals(ExitCode.GONE, failure.exitCode());
-        assertFalse(ManifestFile.read(folder).isFinished());
+        assertFalse(ManifestFile.read(Folder.of(folder)).isFinished());
       }
     }
   }

@@ -98,7 +98,7 @@ class ReplacedClusterTest {
       transport.requestsLeft.set(reads);
       var failure = assertThrows(BackupException.class, () -> Stores.backUp(database, folder));
       assertEquals(ExitCode.GONE, failure.exitCode());
-      assertFalse(ManifestFile.read(folder).isFinished());
+      assertFalse(ManifestFile.read(Folder.of(folder)).isFinished());
     }
   }
 
@@ -167,11 +167,11 @@ class ReplacedClusterTest {
         Database restored = Stores.open()) {
       Stores.put(lost, rows);
       Stores.backUp(lost, whole);
-      Optional<Backup> base = Optional.of(Backup.open(whole));
+      Optional<Backup> base = Optional.of(Backup.open(Folder.of(whole)));
       // What a thread leaves whose range of keys has been deleted.
       var link = new Manifest.Base("../whole", base.get().manifest().seal().orElseThrow());
-      try (var manifest = ManifestFile.open(changes);
-          var part = new PartWriter(changes.resolve("000001.gz"), 1)) {
+      try (var manifest = ManifestFile.open(Folder.of(changes));
+          var part = new PartWriter(Folder.of(changes), "000001.gz", 1)) {
         manifest.begin(
             new Manifest.Head(
                 lost.now(), KeyRange.ALL, Optional.of(link), Optional.empty(), Codec.gzip));

@@ -1,5 +1,8 @@
 package meridian.backup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -17,6 +20,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.txn.Entry;
+import org.junit.jupiter.api.function.Executable;
 
 /// Stores in memory, and what is done to them.
 final class Stores {
@@ -83,6 +87,11 @@ final class Stores {
 
   static Manifest backUp(Database db, Path folder, Optional<Backup> since, int hands, Codec codec)
       throws IOException {
+    return backUp(db, Folder.of(folder), since, hands, codec);
+  }
+
+  static Manifest backUp(Database db, Folder folder, Optional<Backup> since, int hands, Codec codec)
+      throws IOException {
     var nobody = new PrintWriter(Writer.nullWriter());
     return new BackupRun(
             db,
@@ -94,8 +103,17 @@ final class Stores {
         .run(true);
   }
 
+  static void assertExit(int code, Executable command) {
+    var failure = assertThrows(BackupException.class, command);
+    assertEquals(code, failure.exitCode(), failure.getMessage());
+  }
+
   /// Does what `meridian restore` does.
   static long restore(Path folder, Database db, String prefix) throws IOException {
+    return restore(Folder.of(folder), db, prefix);
+  }
+
+  static long restore(Folder folder, Database db, String prefix) throws IOException {
     Backup backup = Backup.open(folder);
     backup.verify(Progress.untold());
     var nobody = new PrintWriter(Writer.nullWriter());

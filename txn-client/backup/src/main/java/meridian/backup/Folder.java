@@ -1,0 +1,67 @@
+package meridian.backup;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import meridian.exit.ExitCode;
+
+/// The location of a backup, and the key if its files are encrypted.
+record Folder(Storage storage, Optional<Encryption> encryption) {
+  private static final int BUFFER_BYTES = 64 * 1024;
+
+  /// An unencrypted directory.
+  static Folder of(Path directory) {
+    return new Folder(new LocalStorage(directory), Optional.empty());
+  }
+
+  Folder resolve(String relativePath) {
+    return new Folder(storage.resolve(relativePath), encryption);
+  }
+
+  /// Opens a file that belongs to the backup.
+  ///
+  /// @throws BackupException if it is missing
+  InputStream read(String name) throws IOException {
+    try {
+      InputStream file = new BufferedInputStream(storage.read(name), BUFFER_BYTES);
+      return encryption.isPresent() ? encryption.get().decrypt(name, file) : file;
+    } catch (NoSuchFileException missing) {
+      throw damaged(name, "is missing");
+    }
+  }
+
+  /// Reads a whole file, and returns its length.
+  ///
+  /// @throws BackupException if it is missing, or cannot be decrypted
+  long copy(String name, OutputStream to) throws IOException {
+    InputStream in = read(name);
+    try (in) {
+      return in.transferTo(to);
+    } catch (IOException failure) {
+      if (encryption.isPresent()) {
+        throw damaged(name, "is damaged and cannot be decrypted");
+      }
+      throw failure;
+    }
+  }
+
+  /// See [Storage#create].
+  void create(String name, byte[] content) throws IOException {
+    storage.create(
+        name, encryption.isPresent() ? encryption.get().encrypt(name, content) : content);
+  }
+
+  BackupException damaged(String name, String how) {
+    return new BackupException(
+        ExitCode.DATA, "%s/%s %s: use another copy of this backup".formatted(this, name, how));
+  }
+
+  @Override
+  public String toString() {
+    return storage.toString();
+  }
+}

@@ -1,0 +1,72 @@
+package meridian.backup;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.exit.ExitCode;
+import picocli.CommandLine.Option;
+
+/// How a command reaches and decrypts backups.
+final class StorageOptions {
+  private static final Pattern S3 = Pattern.compile("s3://([a-z0-9][a-z0-9._-]{2,62})(/.*)?");
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1]");
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description =
+          "The encryption key, as written by `openssl rand -hex 32`; or MERIDIAN_BACKUP_KEY_FILE.",
+      defaultValue = "${env:MERIDIAN_BACKUP_KEY_FILE}")
+  private Optional<Path> keyFile = Optional.empty();
+
+  @Option(
+      names = "--s3-endpoint",
+      paramLabel = "URL",
+      description = "An S3-compatible service (default: Amazon S3); or AWS_ENDPOINT_URL.",
+      defaultValue = "${env:AWS_ENDPOINT_URL}")
+  private Optional<URI> endpoint = Optional.empty();
+
+  @Option(
+      names = "--s3-region",
+      paramLabel = "REGION",
+      description = "The bucket's region (default: us-east-1); or AWS_REGION.",
+      defaultValue = "${env:AWS_REGION:-us-east-1}")
+  private String region = "";
+
+  /// @param location a directory, or `s3://BUCKET/PREFIX`
+  Folder folder(String location) {
+    Optional<Encryption> encryption = keyFile.map(Encryption::withKeyIn);
+    return new Folder(
+        location.contains("://") ? s3(location) : new LocalStorage(Path.of(location)), encryption);
+  }
+
+  private Storage s3(String location) {
+    Matcher url = S3.matcher(location);
+    if (!url.matches()) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "'%s' is not a location: expected a directory or s3://BUCKET/PREFIX".formatted(location));
+    }
+    if (!region.matches("[\\w-]+")) {
+      throw new BackupException(ExitCode.USAGE, "--s3-region expects a name such as eu-west-1");
+    }
+    endpoint.ifPresent(this::check);
+    Path prefix = Path.of(Objects.requireNonNullElse(url.group(2), "/")).normalize();
+    return new S3Storage(S3Clients.create(endpoint, region), url.group(1), prefix);
+  }
+
+  private void check(URI url) {
+    boolean isPlain = "http".equals(url.getScheme());
+    if (url.getHost() == null || !(isPlain || "https".equals(url.getScheme()))) {
+      throw new BackupException(ExitCode.USAGE, "--s3-endpoint expects https://HOST[:PORT]");
+    }
+    if (isPlain && keyFile.isEmpty() && !LOOPBACK.matcher(url.getHost()).matches()) {
+      throw new BackupException(
+          ExitCode.USAGE,
+          "the backup would cross the network unencrypted: use an https endpoint, or --key-file");
+    }
+  }
+}
