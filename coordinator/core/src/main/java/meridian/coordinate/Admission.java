@@ -266,9 +266,12 @@ final class Admission {
   }
 
   private static Optional<Complaint> complaint(ClientMessage.Commit m) {
-    long bytes = 0;
+    Optional<Complaint> ofRanges = RangeDeletionChecks.complaint(m);
+    if (ofRanges.isPresent()) {
+      return ofRanges;
+    }
     Optional<Key> previous = Optional.empty();
-    for (Write write : m.writes()) {
+    for (Write write : Write.ofSingleKeys(m.writes())) {
       Optional<Complaint> complaint = Complaint.about(write);
       if (complaint.isPresent()) {
         return complaint;
@@ -287,7 +290,6 @@ final class Admission {
                     + previous.get()));
       }
       previous = Optional.of(write.key());
-      bytes += write.sizeBytes();
     }
     for (ClientMessage.ShardRead read : m.reads()) {
       Optional<Complaint> complaint = Complaint.about(read.observed().range());
@@ -295,6 +297,7 @@ final class Admission {
         return complaint;
       }
     }
+    long bytes = m.writes().stream().mapToLong(Write::sizeBytes).sum();
     return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes)
         .map(Complaint::overLimit);
   }

@@ -202,7 +202,9 @@ public final class Simulation {
 
   /// The names of all workloads.
   public static List<String> workloadNames() {
-    return Stream.concat(all().stream().map(Workload::name), Stream.of(Queues.NAME, Tables.NAME))
+    return Stream.concat(
+            all().stream().map(Workload::name),
+            Stream.of(Queues.NAME, RangeDeletions.NAME, Tables.NAME))
         .toList();
   }
 
@@ -214,6 +216,9 @@ public final class Simulation {
   private static List<Workload> workloads(String name, Plan plan) {
     if (name.equals(Tables.NAME)) {
       return List.of(new Tables());
+    }
+    if (name.equals(RangeDeletions.NAME)) {
+      return List.of(new RangeDeletions());
     }
     if (name.equals(Queues.NAME)) {
       return List.of(new Queues());

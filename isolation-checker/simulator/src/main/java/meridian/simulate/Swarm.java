@@ -19,6 +19,11 @@ public final class Swarm {
   /// One seed in so many is a [ControlSimulation], which takes several times as long.
   private static final long CONTROL_EVERY = 20;
 
+  /// Tests and mutants rely on the runs of the seeds up to this one.
+  private static final long PINNED_SEEDS = 1_000;
+
+  private static final long RANGE_DELETIONS_REMAINDER = 13;
+
   private static final int BUSY_PERCENT = 3;
   private static final int LITTLE_MEMORY_PERCENT = 25;
   private static final long IDLE_ENTRY_BYTES = 64;
@@ -30,6 +35,12 @@ public final class Swarm {
   ///
   /// @throws SimulationFailed if anything was wrong
   public static Summary run(long seed, Optional<Consumer<String>> printer) {
+    if (seed > PINNED_SEEDS && seed % CONTROL_EVERY == RANGE_DELETIONS_REMAINDER) {
+      return Simulation.run(
+          new Simulation.Options(
+              seed, RangeDeletions.NAME, Optional.empty(), Optional.empty(), false, true),
+          printer);
+    }
     return seed % CONTROL_EVERY == 0
         ? ControlSimulation.run(seed / CONTROL_EVERY, printer)
         : Simulation.run(Simulation.Options.swarm(seed), printer);

@@ -137,6 +137,10 @@ final class Tx {
     attempt.delete(key);
   }
 
+  void deleteRangePrivately(KeyRange range) {
+    attempt.deleteRange(range);
+  }
+
   void addPrivately(Key key, long delta) {
     attempt.addBlind(key, delta);
   }

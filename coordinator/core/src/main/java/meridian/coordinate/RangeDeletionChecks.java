@@ -1,0 +1,42 @@
+package meridian.coordinate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.model.Complaint;
+import meridian.model.KeyRange;
+import meridian.model.Write;
+import meridian.txn.ClientMessage;
+
+/// Validates the range deletions of a commit (rule X15).
+final class RangeDeletionChecks {
+  private RangeDeletionChecks() {}
+
+  static Optional<Complaint> complaint(ClientMessage.Commit commit) {
+    List<KeyRange> ranges = Write.deletedRanges(commit.writes());
+    if (Write.ofSingleKeys(commit.writes()).stream().anyMatch(Write.DeleteRange.class::isInstance)
+        || !areAscending(ranges)) {
+      return Optional.of(
+          Complaint.invalid(
+              "deleted ranges must precede other writes, in key order, and be neither empty nor overlapping"));
+    }
+    // A shard would have to scan each range for writes since the snapshot.
+    if (!ranges.isEmpty() && commit.isolation().isSnapshot()) {
+      return Optional.of(
+          Complaint.invalid(
+              "a transaction that reads at a snapshot isolation level cannot delete a range: use serializable"));
+    }
+    return Complaint.aboutDeletedRanges(ranges.size())
+        .or(() -> ranges.stream().flatMap(range -> complaint(range).stream()).findFirst());
+  }
+
+  private static Optional<Complaint> complaint(KeyRange range) {
+    return Complaint.about(new Write.DeleteRange(range));
+  }
+
+  private static boolean areAscending(List<KeyRange> ranges) {
+    return ranges.stream().noneMatch(KeyRange::isEmpty)
+        && IntStream.range(1, ranges.size())
+            .noneMatch(i -> ranges.get(i - 1).isBelowEnd(ranges.get(i).start()));
+  }
+}

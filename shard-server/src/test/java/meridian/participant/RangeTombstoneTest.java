@@ -1,0 +1,212 @@
+package meridian.participant;
+
+import static meridian.participant.LeaderBench.SHARD;
+import static meridian.participant.LeaderBench.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import meridian.log.Command;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Observed;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.state.VersionStore;
+import meridian.storage.RangeTombstone;
+import meridian.storage.Version;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Test;
+
+/// Rules X12 to X14.
+class RangeTombstoneTest {
+  private static final Key B = Key.utf8("b");
+  private static final Key C = Key.utf8("c");
+  private static final Write DELETE =
+      new Write.DeleteRange(KeyRange.of(Key.utf8("a"), Key.utf8("d")));
+
+  private final LeaderBench bench = new LeaderBench(Settings.DEFAULT, LeaderBench.FAST);
+  private final Timestamp written = bench.written("b", "7");
+  private final VersionStore versions = bench.shardState().versions();
+
+  @Test
+  void oneEntryHidesAllOlderValues() {
+    logged(IntStream.range(10_000, 15_000).mapToObj(i -> put("b" + i, "v")).toArray(Write[]::new));
+    bench.written("d", "outside");
+    long before = bench.log().slotLast();
+    committed(DELETE, put("c", "own"));
+    assertEquals(before + 1, bench.log().slotLast());
+    List<Key> visible = new ArrayList<>();
+    versions.scan(
+        KeyRange.ALL, false, (key, version) -> version.value().isEmpty() || visible.add(key));
+    assertEquals(List.of(C, Key.utf8("d")), visible);
+    assertEquals(Optional.of(Value.number(7)), versions.asOf(B, written).flatMap(Version::value));
+  }
+
+  @Test
+  void timestampsFollowTheOrderOfConflicts() {
+    Timestamp deleted = committed(DELETE);
+    assertTrue(deleted.isAfter(written));
+    assertTrue(bench.written("c", "new").isAfter(deleted));
+  }
+
+  @Test
+  void aDeletionConflictsWithEveryUseOfItsRange() {
+    List<Function<TxnId, TxnPart>> uses =
+        List.of(
+            txn -> bench.part(txn, List.of(), put("c", "v")),
+            txn -> bench.part(txn, List.of(bench.sees("c"))),
+            txn -> bench.part(txn, List.of(bench.sees("c", "f"))),
+            txn -> bench.part(txn, List.of(), DELETE));
+    for (var use : uses) {
+      assertBlocks(use.apply(bench.txn()), uses.getLast().apply(bench.txn()));
+      assertBlocks(uses.getLast().apply(bench.txn()), use.apply(bench.txn()));
+    }
+  }
+
+  private void assertBlocks(TxnPart older, TxnPart younger) {
+    bench.prepare(older);
+    bench.prepare(younger);
+    assertTrue(bench.isPrepared(older.txn()));
+    assertTrue(bench.refusal(younger.txn()).isPresent(), younger::toString);
+    bench.decide(older.txn(), LeaderBench.ABORT);
+  }
+
+  @Test
+  void anUnappliedDeletionInvalidatesReads() {
+    logged(DELETE);
+    assertFalse(isValid(bench.sees("b")));
+    assertFalse(isValid(bench.sees("a", "f")));
+  }
+
+  @Test
+  void aLongValidationSeesADeletionBehindItsScan() {
+    logged(IntStream.range(10_000, 21_000).mapToObj(i -> put("e" + i, "v")).toArray(Write[]::new));
+    bench.chooseAll();
+    TxnPart older = bench.part(bench.txn(), List.of(SHARD), List.of(), DELETE);
+    TxnId reader = bench.txn();
+    bench.prepare(bench.part(reader, List.of(bench.sees("a", "f"))));
+    bench.prepare(older);
+    bench.tick();
+    assertTrue(bench.refusal(reader).isPresent());
+  }
+
+  @Test
+  void aDeletionNeverTakesTheFastPath() {
+    bench.skip(10_000);
+    TxnId txn = bench.txn();
+    bench.prepareFast(bench.part(txn, List.of(SHARD), List.of(), DELETE));
+    assertInstanceOf(Command.OnePhase.class, bench.about(txn).getFirst());
+  }
+
+  @Test
+  void aReplayedAdditionStartsFromZero() {
+    committed(DELETE);
+    logged(new Write.Add(B, 1));
+    bench.shardState().pieceTogether(bench.log().slotLast());
+    bench.chooseAll();
+    assertEquals(Optional.of(Value.number(1)), versions.latest(B).flatMap(Version::value));
+  }
+
+  @Test
+  void aSweepInvalidatesNoRead() {
+    committed(DELETE);
+    Observed read = bench.sees("b");
+    pass(1);
+    assertTrue(versions.tombstones().stream().allMatch(one -> one.unswept().isEmpty()));
+    assertTrue(isValid(read));
+  }
+
+  @Test
+  void aSweepKeepsAnUnappliedWrite() {
+    committed(DELETE);
+    logged(put("b", "8"));
+    pass(1);
+    assertEquals(Optional.of(Value.number(8)), versions.latest(B).flatMap(Version::value));
+  }
+
+  @Test
+  void aTombstoneStaysUntilTheHorizonHasPassedItsSweep() {
+    bench.written("c", "swept");
+    Timestamp deleted = committed(DELETE);
+    bench.written("b", "again");
+    pass(30);
+    assertEquals(Optional.empty(), versions.asOf(B, deleted).flatMap(Version::value));
+    pass(120);
+    assertTrue(versions.tombstones().isEmpty());
+    assertEquals(Optional.empty(), versions.latest(C));
+  }
+
+  @Test
+  void aMigrationCopiesPlainDeletions() {
+    var copy = new KeyCopy(bench.shardState(), KeyRange.ALL);
+    assertEquals(1, copy.next().rows().size());
+    Command.OnePhase deletion = logged(DELETE);
+    Command.OnePhase again = logged(put("b", "8"));
+    bench.chooseAll();
+    copy.written(deletion.part(), deletion.ts());
+    copy.written(again.part(), again.ts());
+    assertEquals(
+        List.of(
+            new Command.Import.Row(B, deletion.ts(), Optional.empty()),
+            new Command.Import.Row(B, again.ts(), Optional.of(Value.number(8)))),
+        copy.next().rows());
+  }
+
+  @Test
+  void hiddenValuesCountTowardsAPage() {
+    IntStream.range(0, 5).forEach(i -> bench.written("b" + i, "v".repeat(1_000_000)));
+    committed(DELETE);
+    var page =
+        new PageBuilder(
+            new Reading.Range(DELETE.keys(), 0, false), new ScanBudget(Budgets.DEFAULT));
+    versions.scan(DELETE.keys(), false, page);
+    assertTrue(page.page(SHARD, 1, 1).rest().isPresent());
+  }
+
+  @Test
+  void tombstonesAreBounded() {
+    Write wide = new Write.DeleteRange(KeyRange.prefix(Key.utf8("a".repeat(4_000))));
+    LongStream.range(
+            0, TombstoneSweeper.TOMBSTONE_BYTES_MAX / RangeTombstone.sizeBytes(wide.keys()))
+        .forEach(_ -> logged(wide));
+    TxnId txn = bench.txn();
+    bench.prepare(bench.part(txn, List.of(), wide));
+    assertEquals(Optional.of(TombstoneSweeper.TOO_MANY), bench.refusal(txn));
+  }
+
+  private boolean isValid(Observed read) {
+    TxnId txn = bench.txn();
+    bench.prepare(bench.part(txn, List.of(read)));
+    return bench.isPrepared(txn);
+  }
+
+  private Command.OnePhase logged(Write... writes) {
+    TxnId txn = bench.txn();
+    bench.prepare(bench.part(txn, List.of(SHARD), List.of(), writes));
+    return (Command.OnePhase) bench.about(txn).getFirst();
+  }
+
+  private Timestamp committed(Write... writes) {
+    Timestamp ts = logged(writes).ts();
+    bench.chooseAll();
+    return ts;
+  }
+
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      bench.pass(1_000_000);
+      bench.chooseAll();
+    }
+  }
+}
