@@ -63,6 +63,7 @@ public final class Participant {
   private Optional<Resharding> resharding = Optional.empty();
 
   private Optional<TombstoneSweeper> sweeper = Optional.empty();
+  private Optional<Expirer> expirer = Optional.empty();
 
   private long housekeptMicros;
 
@@ -341,6 +342,7 @@ public final class Participant {
       forgetting.risen();
     }
     horizon.applied(now);
+    expirer.ifPresent(leading -> leading.applied(entry, settled));
     resharding.ifPresent(leading -> leading.applied(entry.command(), settled, out));
     leadership
         .voter()
@@ -372,6 +374,7 @@ public final class Participant {
     Voter voter = new Voter(settings, group, shardState, elector.electorate());
     leadership.lead(voter);
     sweeper = Optional.of(new TombstoneSweeper(group, shardState, voter));
+    expirer = Optional.of(new Expirer(settings, group, shardState, voter, random));
     resharding = Optional.of(new Resharding(group, shardState, voter, random));
     collector.expireLostSnapshots(voter, clock, out);
     reads.changed();
@@ -380,6 +383,7 @@ public final class Participant {
   public void follow(Effects out) {
     leadership.follow();
     sweeper = Optional.empty();
+    expirer = Optional.empty();
     resharding = Optional.empty();
     recovery.follow();
     reads.follow(out);
@@ -447,6 +451,13 @@ public final class Participant {
   /// @throws CorruptRecord if a version under one is stored damaged
   public void sweep(Now now, Effects out) {
     sweeper.ifPresent(leading -> leading.tick(now, out));
+  }
+
+  /// Deletes expired keys, where this replica leads.
+  ///
+  /// @throws CorruptRecord if one of them is stored damaged
+  public void expireKeys(Timestamp clock, Now now, Effects out) {
+    expirer.filter(leading -> !isInDoubt()).ifPresent(leading -> leading.tick(clock, now, out));
   }
 
   /// Drops some of the outcomes that nobody will ask about any more.

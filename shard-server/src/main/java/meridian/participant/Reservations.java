@@ -54,7 +54,7 @@ final class Reservations {
 
   private void reserve(
       TxnId whom, ShardId shard, List<KeyRange> ranges, Timestamp clock, long millis) {
-    if (table.contains(place(whom)) || table.size() >= countMax || millis <= 0) {
+    if (millis <= 0) {
       return;
     }
     TxnPart part =
@@ -67,7 +67,14 @@ final class Reservations {
             List.of(shard),
             ranges.stream().distinct().map(range -> new Observed(range, 0)).toList(),
             List.of());
-    if (table.bytes() + Tables.sizeBytes(part) <= Settings.UNDECIDED_BYTES_MAX) {
+    reserve(part);
+  }
+
+  /// Keeps the keys of a part until its deadline. Those that it writes are kept from readers too.
+  void reserve(TxnPart part) {
+    if (!table.contains(part.txn())
+        && table.size() < countMax
+        && table.bytes() + Tables.sizeBytes(part) <= Settings.UNDECIDED_BYTES_MAX) {
       table.add(part);
     }
   }

@@ -10,6 +10,7 @@ import meridian.log.Command;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Observed;
 import meridian.model.ShardId;
@@ -57,7 +58,25 @@ final class VoteReads {
       version.ifPresent(found -> room.take(key, found));
       values.put(key, version.flatMap(Version::value));
     }
-    return room.isEnough() ? Optional.of(new Inputs(values)) : Optional.empty();
+    return room.isEnough()
+        ? Optional.of(withLifetimes(new Inputs(values), part, tail))
+        : Optional.empty();
+  }
+
+  /// The inputs with the lifetimes of a part's own keys, which additions keep (rule X5). The leader
+  /// adds them, since a coordinator of an earlier release would drop them.
+  ///
+  /// @throws meridian.storage.CorruptRecord if one of the keys is stored damaged here
+  static Inputs withLifetimes(Inputs inputs, TxnPart part, Tail tail) {
+    if (!tail.hasLifetimes() || !part.hasPrograms()) {
+      return inputs;
+    }
+    SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
+    for (Observed read : part.reads()) {
+      Key key = read.range().start();
+      tail.latest(key).ifPresent(version -> lifetimes.put(key, version.lifetime()));
+    }
+    return new Inputs(inputs.values(), lifetimes);
   }
 
   static AbortReason tooMuch(TxnPart part) {

@@ -96,6 +96,11 @@ final class Voter {
     reservations.reserve(whom, shard, ranges, clock);
   }
 
+  /// Refuses younger transactions that conflict with a part, until its deadline (rule X4).
+  void reserve(TxnPart own) {
+    reservations.reserve(own);
+  }
+
   /// Keeps nothing for somebody any more.
   void release(TxnId whom) {
     reservations.release(whom).ifPresent(this::wakeBehind);
@@ -111,6 +116,11 @@ final class Voter {
     waiting.inOrderOfAge().stream()
         .filter(this::wantsClosed)
         .forEach(part -> refuse(part, MOVING, out));
+  }
+
+  /// Whether a key is about to be handed off (rule H4).
+  boolean isClosed(Key key) {
+    return closed.contains(key);
   }
 
   private boolean wantsClosed(TxnPart part) {
@@ -336,8 +346,22 @@ final class Voter {
           txn, "%s is decided as %s, and a rebuilt shard logs %s".formatted(txn, decision, own));
     }
     if (!lacksInputs(txn, own)) {
-      append(new Command.Decide(txn, own), out);
+      append(new Command.Decide(txn, withLifetimes(txn, own)), out);
     }
+  }
+
+  private Decision withLifetimes(TxnId txn, Decision decision) {
+    if (!(decision instanceof Decision.Commit commit)) {
+      return decision;
+    }
+    Inputs inputs =
+        VoteReads.withLifetimes(commit.inputs(), tail.undecided(txn).orElseThrow(), tail);
+    return new Decision.Commit(commit.ts(), inputs, commit.end());
+  }
+
+  /// Commits a part of the leader's own, which reads nothing and conflicts with no lock (rule X2).
+  void commitOwn(TxnPart own, Effects out) {
+    append(new Command.OnePhase(own, timestampFor(own, Timestamp.ZERO)), out);
   }
 
   /// Inputs are dropped only after this shard has applied the decision (rule Q4). So a commit that

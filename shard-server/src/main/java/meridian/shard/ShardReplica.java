@@ -355,7 +355,9 @@ public final class ShardReplica implements StateMachine {
   void tick(Now now, Effects out) {
     sender.tick(now);
     replica.tick(now, out);
-    participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out);
+    orRepair(() -> participant.tick(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
+    orRepair(
+        () -> participant.expireKeys(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
     orRepair(() -> participant.forget(now), now, out);
     orRepair(() -> participant.sweep(now, out), now, out);
     orRepair(() -> participant.reshard(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.BatchedProgram;
+import meridian.model.Lifetime;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -35,9 +36,11 @@ public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends) {
     for (Write write : part.writes()) {
       Optional<Value> value = batch.written().get(write.key());
       if (value != null) {
+        Lifetime lifetime =
+            batch.lifetimes().getOrDefault(write.key(), inputs.lifetime(write.key()));
         writes.add(
             value
-                .<Write>map(v -> new Write.Put(write.key(), v))
+                .<Write>map(v -> new Write.Put(write.key(), v, lifetime))
                 .orElseGet(() -> new Write.Delete(write.key())));
       }
     }

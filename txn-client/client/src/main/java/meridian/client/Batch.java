@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
@@ -114,7 +115,8 @@ public final class Batch {
         !required.isEmpty() || writes.stream().anyMatch(write -> write instanceof Write.Add);
     boolean hasDeadline =
         writes.stream()
-            .anyMatch(write -> write instanceof Write.Put put && !put.lifetime().isNone());
+            .anyMatch(
+                write -> write instanceof Write.Put put && put.lifetime().deadline().isPresent());
     if (!gains || !isSmall() || hasDeadline) {
       return Optional.empty();
     }
@@ -129,7 +131,7 @@ public final class Batch {
     steps.add(
         Syntax.when(
             Syntax.name(HOLDS).is(Syntax.number(1)),
-            writes.stream().map(Batch::step).toList(),
+            writes.stream().flatMap(Batch::steps).toList(),
             List.of()));
     steps.add(Syntax.returning(NoEffect.BATCH_HOLDS, Syntax.name(HOLDS)));
     return Optional.of(new Program(Program.VERSION, steps));
@@ -140,11 +142,15 @@ public final class Batch {
     return returned.number(NoEffect.BATCH_HOLDS) == 1;
   }
 
-  private static Step step(Write write) {
+  private static Stream<Step> steps(Write write) {
     return switch (write) {
-      case Write.Put(Key key, Optional<Value> value, Lifetime lifetime) ->
-          Syntax.put(key, new Datum.Constant(value));
-      case Write.Add(Key key, long delta) -> Syntax.add(key, Syntax.number(delta));
+      case Write.Put(Key key, Optional<Value> value, Lifetime lifetime) -> {
+        Step put = Syntax.put(key, new Datum.Constant(value));
+        yield lifetime instanceof Lifetime.Ttl(long millis)
+            ? Stream.of(put, Syntax.expire(key, Duration.ofMillis(millis)))
+            : Stream.of(put);
+      }
+      case Write.Add(Key key, long delta) -> Stream.of(Syntax.add(key, Syntax.number(delta)));
     };
   }
 

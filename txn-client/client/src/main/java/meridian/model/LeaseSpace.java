@@ -1,13 +1,40 @@
 package meridian.model;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
-/// Internal: the keys that store leases (rule X6). Each is `\xfflease/` and a tuple that begins
-/// with the owner.
+/// Internal: the keys that store leases (rule X6).
 
 public final class LeaseSpace {
   /// The prefix of all these keys. No text and no tuple begins with its first byte.
   public static final Key ROOT = Key.wrap("\377lease/".getBytes(StandardCharsets.ISO_8859_1));
 
   private LeaseSpace() {}
+
+  /// The row that has a lease's time to live in milliseconds, or 0 while its keys are being
+  /// deleted.
+  public static Key state(LeaseId lease) {
+    return UserSpace.LEASES.key(lease.owner(), lease.number());
+  }
+
+  /// The row that expires unless the lease is renewed.
+  public static Key keepAlive(LeaseId lease) {
+    return UserSpace.KEEP_ALIVES.key(lease.owner(), lease.number());
+  }
+
+  /// The rows whose values are the keys that were written with a lease.
+  public static KeyRange attachments(LeaseId lease) {
+    return KeyRange.prefix(UserSpace.LEASED_KEYS.key(lease.owner(), lease.number()));
+  }
+
+  /// One of those rows. It is named by a hash, since the key may have the maximum length already.
+  public static Key attachment(LeaseId lease, Key key) {
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.unsafeBytes());
+      return UserSpace.LEASED_KEYS.key(lease.owner(), lease.number(), hash);
+    } catch (NoSuchAlgorithmException everyJdkHasIt) {
+      throw new IllegalStateException(everyJdkHasIt);
+    }
+  }
 }

@@ -28,7 +28,7 @@ public sealed interface Lifetime {
   }
 
   /// Returns a time to live. A positive duration is rounded up to whole milliseconds.
-  static Lifetime of(Duration ttl) {
+  static Ttl of(Duration ttl) {
     long millis = TimeUnit.MILLISECONDS.convert(ttl);
     boolean hasFraction = millis < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(millis)) > 0;
     return new Ttl(hasFraction ? millis + 1 : millis);

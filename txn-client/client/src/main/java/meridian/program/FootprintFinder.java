@@ -78,6 +78,11 @@ final class FootprintFinder {
         touch(key, reads);
         touch(key, writes);
       }
+      case Step.Expire(Datum key, Datum ttlMillis) -> {
+        guess(ttlMillis);
+        touch(key, reads);
+        touch(key, writes);
+      }
       case Step.Let(String name, Datum value) -> names.put(name, guess(value));
       case Step.If(Condition condition, List<Step> then, List<Step> otherwise) -> {
         look(condition);

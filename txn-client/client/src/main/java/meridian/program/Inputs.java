@@ -6,17 +6,34 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Value;
 
 /// Internal: the values of the keys that a batch of programs reads, before the first program runs.
 /// Together with the programs it says all that they do.
 ///
 /// @param values empty where a key had none
-public record Inputs(SortedMap<Key, Optional<Value>> values) {
+/// @param lifetimes of the logging shard's own keys among them, where they have one (rule X5)
+public record Inputs(SortedMap<Key, Optional<Value>> values, SortedMap<Key, Lifetime> lifetimes) {
   public static final Inputs NONE = new Inputs(new TreeMap<>());
 
   public Inputs {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+    SortedMap<Key, Lifetime> present = new TreeMap<>(lifetimes);
+    present.keySet().retainAll(values.keySet());
+    present.values().removeIf(Lifetime::isNone);
+    lifetimes =
+        present.isEmpty()
+            ? Collections.emptySortedMap()
+            : Collections.unmodifiableSortedMap(present);
+  }
+
+  public Inputs(SortedMap<Key, Optional<Value>> values) {
+    this(values, Collections.emptySortedMap());
+  }
+
+  public Lifetime lifetime(Key key) {
+    return lifetimes.getOrDefault(key, Lifetime.none());
   }
 
   /// These and those of other keys.
@@ -26,7 +43,7 @@ public record Inputs(SortedMap<Key, Optional<Value>> values) {
     }
     SortedMap<Key, Optional<Value>> all = new TreeMap<>(values);
     all.putAll(others.values);
-    return new Inputs(all);
+    return new Inputs(all, lifetimes);
   }
 
   public boolean isEmpty() {
@@ -37,7 +54,10 @@ public record Inputs(SortedMap<Key, Optional<Value>> values) {
   public long sizeBytes() {
     long bytes = 0;
     for (Map.Entry<Key, Optional<Value>> each : values.entrySet()) {
-      bytes += each.getKey().size() + each.getValue().map(Value::size).orElse(0);
+      bytes +=
+          each.getKey().size()
+              + each.getValue().map(Value::size).orElse(0)
+              + lifetime(each.getKey()).sizeBytes();
     }
     return bytes;
   }

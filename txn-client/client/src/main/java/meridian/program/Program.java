@@ -45,6 +45,11 @@ public record Program(int version, List<Step> steps) {
     return new ProgramSurvey(this).computesTuples();
   }
 
+  /// Returns whether this program contains a [Step.Expire], which earlier releases cannot read.
+  public boolean expiresKeys() {
+    return new ProgramSurvey(this).expiresKeys();
+  }
+
   /// Returns this program as source text that [#parse] accepts.
   @Override
   public String toString() {

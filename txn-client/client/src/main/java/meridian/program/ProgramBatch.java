@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Value;
 
@@ -16,10 +17,19 @@ import meridian.model.Value;
 ///
 /// @param ends one for each program, in their order
 /// @param written what the keys hold afterwards that were set or deleted
-public record ProgramBatch(List<ProgramEnd> ends, SortedMap<Key, Optional<Value>> written) {
+/// @param lifetimes of those keys, except the ones that keep theirs
+public record ProgramBatch(
+    List<ProgramEnd> ends,
+    SortedMap<Key, Optional<Value>> written,
+    SortedMap<Key, Lifetime> lifetimes) {
   public ProgramBatch {
     ends = List.copyOf(ends);
     written = Collections.unmodifiableSortedMap(new TreeMap<>(written));
+    lifetimes = Collections.unmodifiableSortedMap(new TreeMap<>(lifetimes));
+  }
+
+  public ProgramBatch(List<ProgramEnd> ends, SortedMap<Key, Optional<Value>> written) {
+    this(ends, written, new TreeMap<>());
   }
 
   /// Runs programs.
@@ -28,6 +38,7 @@ public record ProgramBatch(List<ProgramEnd> ends, SortedMap<Key, Optional<Value>
   public static ProgramBatch run(List<ProgramCall> calls, Map<Key, Optional<Value>> held) {
     Map<Key, Optional<Value>> now = new TreeMap<>(held);
     SortedMap<Key, Optional<Value>> written = new TreeMap<>();
+    SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
     List<ProgramEnd> ends = new ArrayList<>();
     long bytes = 0;
     for (ProgramCall call : calls) {
@@ -43,8 +54,9 @@ public record ProgramBatch(List<ProgramEnd> ends, SortedMap<Key, Optional<Value>
       ends.add(end);
       now.putAll(run.written());
       written.putAll(run.written());
+      lifetimes.putAll(run.lifetimes());
     }
-    return new ProgramBatch(ends, written);
+    return new ProgramBatch(ends, written, lifetimes);
   }
 
   private static boolean isBounded(ProgramCall call) {

@@ -31,6 +31,8 @@ final class ProgramPrinter {
           line("delete " + atom(key));
       case Step.Put(Datum key, Datum value) -> line("put " + atom(key) + " " + text(value));
       case Step.Add(Datum key, Datum delta) -> line("add " + atom(key) + " " + text(delta));
+      case Step.Expire(Datum key, Datum ttlMillis) ->
+          line("expire " + atom(key) + " in " + atom(ttlMillis) + " ms");
       case Step.Let(String name, Datum value) -> line("let " + name + " = " + text(value));
       case Step.Return(String name, Datum value) -> line("return " + name + " = " + text(value));
       case Step.Require(Condition condition, Datum otherwise) ->

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import meridian.model.Value;
 import meridian.program.Tokens.Kind;
 import meridian.program.Tokens.Token;
@@ -70,6 +71,11 @@ final class ProgramReader {
       case "put" -> new Step.Put(factor(), datum());
       case "delete" -> Syntax.delete(factor());
       case "add" -> new Step.Add(factor(), datum());
+      case "expire" -> {
+        Datum key = factor();
+        tokens.expect("in");
+        yield new Step.Expire(key, millis(factor()));
+      }
       case "let" -> {
         String name = tokens.name();
         tokens.expect("=");
@@ -101,9 +107,26 @@ final class ProgramReader {
       }
       default -> {
         tokens.back();
-        throw tokens.wrong("a step begins with put, delete, add, let, return, require, if or for");
+        throw tokens.wrong(
+            "a step begins with put, delete, add, expire, let, return, require, if or for");
       }
     };
+  }
+
+  private Datum millis(Datum amount) {
+    TimeUnit unit =
+        switch (tokens.peek().text()) {
+          case "ms" -> TimeUnit.MILLISECONDS;
+          case "s" -> TimeUnit.SECONDS;
+          case "m" -> TimeUnit.MINUTES;
+          case "h" -> TimeUnit.HOURS;
+          case "d" -> TimeUnit.DAYS;
+          default -> throw tokens.wrong("expected a unit of time: ms, s, m, h or d");
+        };
+    tokens.take();
+    return unit == TimeUnit.MILLISECONDS
+        ? amount
+        : new Datum.Arithmetic(Datum.Operator.TIMES, amount, Syntax.number(unit.toMillis(1)));
   }
 
   private List<Step> block() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -22,6 +23,7 @@ final class ProgramRun {
   private final Map<Key, Optional<Value>> held;
 
   private final SortedMap<Key, Optional<Value>> written = new TreeMap<>();
+  private final SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
   private final Map<String, Optional<Value>> names = new TreeMap<>();
   private final List<ProgramEnd.Returning> returned = new ArrayList<>();
   private int returnedBytes;
@@ -44,6 +46,7 @@ final class ProgramRun {
       return new ProgramEnd.Returned(returned);
     } catch (GiveUp gaveUp) {
       written.clear();
+      lifetimes.clear();
       return gaveUp.end();
     }
   }
@@ -51,6 +54,11 @@ final class ProgramRun {
   /// What it has set and deleted; nothing if it gave up.
   SortedMap<Key, Optional<Value>> written() {
     return written;
+  }
+
+  /// The new lifetimes of the written keys, except those that it has only added to.
+  SortedMap<Key, Lifetime> lifetimes() {
+    return lifetimes;
   }
 
   private void run(List<Step> list) throws GiveUp {
@@ -62,7 +70,9 @@ final class ProgramRun {
   private void run(Step step) throws GiveUp {
     count();
     switch (step) {
-      case Step.Put(Datum key, Datum value) -> write(key(key), value(value));
+      case Step.Put(Datum key, Datum value) -> put(key(key), value(value), Lifetime.none());
+      case Step.Expire(Datum key, Datum ttlMillis) ->
+          expire(key(key), new Lifetime.Ttl(numberOf(value(ttlMillis))));
       case Step.Add(Datum key, Datum delta) -> {
         Key counter = key(key);
         write(counter, number(sum(numberOf(get(counter)), numberOf(value(delta)))));
@@ -137,6 +147,22 @@ final class ProgramRun {
       throw new IllegalStateException("no input value for " + key);
     }
     return found;
+  }
+
+  private void expire(Key key, Lifetime ttl) throws GiveUp {
+    Optional<String> complaint = Limits.complaintAboutLifetime(ttl);
+    if (complaint.isPresent()) {
+      throw new GiveUp(complaint.get());
+    }
+    Optional<Value> value = get(key);
+    if (value.isPresent()) {
+      put(key, value, ttl);
+    }
+  }
+
+  private void put(Key key, Optional<Value> value, Lifetime lifetime) throws GiveUp {
+    write(key, value);
+    lifetimes.put(key, lifetime);
   }
 
   private void write(Key key, Optional<Value> value) throws GiveUp {

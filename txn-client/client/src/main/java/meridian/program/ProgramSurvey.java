@@ -11,6 +11,7 @@ final class ProgramSurvey {
   private final SortedSet<String> given = new TreeSet<>();
   private final SortedSet<String> returned = new TreeSet<>();
   private boolean computesTuples;
+  private boolean expiresKeys;
 
   ProgramSurvey(Program program) {
     look(program.steps());
@@ -18,6 +19,10 @@ final class ProgramSurvey {
 
   SortedSet<String> returned() {
     return returned;
+  }
+
+  boolean expiresKeys() {
+    return expiresKeys;
   }
 
   boolean computesTuples() {
@@ -40,6 +45,10 @@ final class ProgramSurvey {
     switch (step) {
       case Step.Put(Datum key, Datum value) -> look(key, value);
       case Step.Add(Datum key, Datum delta) -> look(key, delta);
+      case Step.Expire(Datum key, Datum ttlMillis) -> {
+        expiresKeys = true;
+        look(key, ttlMillis);
+      }
       case Step.Let(String name, Datum value) -> {
         given.add(name);
         look(value);

@@ -10,6 +10,9 @@ public sealed interface Step {
   /// Adds `delta` to the counter stored under a key.
   record Add(Datum key, Datum delta) implements Step {}
 
+  /// Makes a key expire `ttlMillis` after the commit. It does nothing if the key is absent.
+  record Expire(Datum key, Datum ttlMillis) implements Step {}
+
   /// Binds a variable to the current value of an expression.
   record Let(String name, Datum value) implements Step {}
 

@@ -1,10 +1,12 @@
 package meridian.program;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Value;
 
 /// Factory methods for building programs in Java, intended for static import:
@@ -146,6 +148,17 @@ public final class Syntax {
   /// Returns a step that adds `delta` to a counter. An absent value is treated as 0.
   public static Step add(Key key, Datum delta) {
     return add(key(key), delta);
+  }
+
+  /// Returns a step that makes a key expire a number of milliseconds after the commit, if it
+  /// exists.
+  public static Step expire(Datum key, Datum ttlMillis) {
+    return new Step.Expire(key, ttlMillis);
+  }
+
+  /// Returns a step that makes a key expire `ttl` after the commit, if it exists.
+  public static Step expire(Key key, Duration ttl) {
+    return expire(key(key), number(Lifetime.of(ttl).millis()));
   }
 
   /// Returns a step that binds a variable to the current value of an expression.

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Value;
 import meridian.program.ProgramBatch;
 import meridian.program.ProgramCall;
@@ -64,10 +65,17 @@ final class ProgramBody implements Body {
           .written()
           .forEach(
               (key, value) ->
-                  value.ifPresentOrElse(v -> attempt.put(key, v), () -> attempt.delete(key)));
+                  value.ifPresentOrElse(
+                      v -> attempt.put(key, v, lifetime(key, batch, attempt)),
+                      () -> attempt.delete(key)));
     }
     whenRun.accept(call, end);
     attempt.commit();
+  }
+
+  private static Lifetime lifetime(Key key, ProgramBatch batch, Attempt attempt) {
+    return Optional.ofNullable(batch.lifetimes().get(key))
+        .orElseGet(() -> attempt.buffer().lifetime(key));
   }
 
   @Override

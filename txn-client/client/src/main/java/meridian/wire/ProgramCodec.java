@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Value;
 import meridian.program.Condition;
 import meridian.program.Datum;
@@ -101,6 +102,8 @@ public final class ProgramCodec {
     switch (step) {
       case Step.Put put -> out.message(1, put, this::put);
       case Step.Add add -> out.message(2, add, this::add);
+      case Step.Expire(Datum key, Datum ttlMillis) ->
+          out.message(8, List.of(key, ttlMillis), this::twoData);
       case Step.Let let -> out.message(3, let, this::let);
       case Step.If when -> out.message(4, when, this::when);
       case Step.For each -> out.message(5, each, this::each);
@@ -125,6 +128,7 @@ public final class ProgramCodec {
             Step.Let let = in.message(7, this::let);
             yield new Step.Return(let.name(), let.value());
           }
+          case 8 -> in.message(8, body -> new Step.Expire(datum(body, 1), datum(body, 2)));
           default -> throw ModelCodec.unknownCase(in);
         };
     depth--;
@@ -317,24 +321,35 @@ public final class ProgramCodec {
   // --- inputs and ends ---
 
   public static void inputs(WireWriter out, int field, Inputs inputs) {
-    out.list(field, List.copyOf(inputs.values().entrySet()), ProgramCodec::input);
+    out.list(
+        field,
+        List.copyOf(inputs.values().entrySet()),
+        (to, input) -> input(to, input, inputs.lifetime(input.getKey())));
   }
 
   public static Inputs inputs(WireReader in, int field) throws BadMessage {
     SortedMap<Key, Optional<Value>> values = new TreeMap<>();
-    for (var input : in.list(field, ProgramCodec::input)) {
-      values.put(input.getKey(), input.getValue());
+    SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
+    for (Input input : in.list(field, ProgramCodec::input)) {
+      values.put(input.key(), input.value());
+      if (!input.lifetime().isNone()) {
+        lifetimes.put(input.key(), input.lifetime());
+      }
     }
-    return values.isEmpty() ? Inputs.NONE : new Inputs(values);
+    return values.isEmpty() ? Inputs.NONE : new Inputs(values, lifetimes);
   }
 
-  private static void input(WireWriter out, Map.Entry<Key, Optional<Value>> input) {
+  private static void input(
+      WireWriter out, Map.Entry<Key, Optional<Value>> input, Lifetime lifetime) {
     out.bytes(1, input.getKey().unsafeBytes());
     input.getValue().ifPresent(value -> out.bytesAlways(2, value.unsafeBytes()));
+    LifetimeCodec.lifetime(out, 3, lifetime);
   }
 
-  private static Map.Entry<Key, Optional<Value>> input(WireReader in) throws BadMessage {
-    return Map.entry(key(in), optionalValue(in, 2));
+  private record Input(Key key, Optional<Value> value, Lifetime lifetime) {}
+
+  private static Input input(WireReader in) throws BadMessage {
+    return new Input(key(in), optionalValue(in, 2), LifetimeCodec.lifetime(in, 3));
   }
 
   private static Optional<Value> optionalValue(WireReader in, int field) throws BadMessage {

@@ -1,0 +1,184 @@
+package meridian.participant;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import meridian.log.Command;
+import meridian.log.Decision;
+import meridian.log.LogEntry;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Lifetime;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.state.ProgramEffects;
+import meridian.state.ShardState;
+import meridian.storage.Version;
+
+/// Deletes the keys whose deadline has passed, for one ballot of a leader. Each step is an ordinary
+/// single-shard transaction, so that readers, watches and migrations need not know of expiry (rule
+/// X2).
+final class Expirer {
+  private static final long STEP_MILLIS = 20;
+  private static final int DELETED_PER_STEP = 1_000;
+  private static final int SCANNED_PER_STEP = 2_000;
+  private static final long RESERVED_MILLIS = 1_000;
+  private static final long REPAIR_MILLIS = 1_000;
+
+  private final Settings settings;
+  private final Group group;
+  private final ShardState shardState;
+  private final Voter voter;
+  private final RandomGenerator random;
+  private final Deadlines deadlines;
+
+  /// Due keys that were locked, with the ids of their reservations (rule X4).
+  private final Map<Key, TxnId> reserved = new TreeMap<>();
+
+  private long nextStepMicros;
+
+  Expirer(
+      Settings settings, Group group, ShardState shardState, Voter voter, RandomGenerator random) {
+    this.settings = settings;
+    this.group = group;
+    this.shardState = shardState;
+    this.voter = voter;
+    this.random = random;
+    this.deadlines = new Deadlines(shardState, Deadlines.BYTES_MAX);
+  }
+
+  /// Notes the deadlines of an applied entry. The tail must still have the effects of its programs.
+  ///
+  /// @param settled the part that ended with the entry, if one did
+  void applied(LogEntry entry, Optional<TxnPart> settled) {
+    if (!shardState.hasLifetimes()) {
+      return;
+    }
+    if (entry.command() instanceof Command.OnePhase done) {
+      committed(done.part(), done.ts(), entry.slot());
+    } else if (entry.command() instanceof Command.Decide(var _, Decision.Commit commit)) {
+      committed(settled.orElseThrow(), commit.ts(), entry.slot());
+    } else if (entry.command() instanceof Command.Remap) {
+      deadlines.rescan();
+    }
+  }
+
+  private void committed(TxnPart part, Timestamp ts, long slot) {
+    for (Write write :
+        voter.tail().effects(slot).map(ProgramEffects::writes).orElse(part.writes())) {
+      if (write instanceof Write.Put put) {
+        note(put.key(), put.lifetime().committedAt(ts), ts);
+      } else if (write instanceof Write.Delete) {
+        note(write.key(), Lifetime.none(), ts);
+      }
+    }
+  }
+
+  /// @throws CorruptRecord if a version that it reads is stored damaged
+  void tick(Timestamp clock, Now now, Effects out) {
+    if (!shardState.hasLifetimes() || now.monotonicMicros() < nextStepMicros || !mayDelete(clock)) {
+      return;
+    }
+    nextStepMicros = now.monotonicMicros() + STEP_MILLIS * 1_000;
+    SortedSet<Key> expired = expired(clock);
+    if (!expired.isEmpty()) {
+      voter.commitOwn(deletion(newId(clock), expired, clock), out);
+      expired.forEach(key -> note(key, Lifetime.none(), clock));
+    }
+    deadlines.scan(
+        shardState.ownership().keys().orElse(KeyRange.ALL), budget(SCANNED_PER_STEP), clock);
+  }
+
+  private boolean mayDelete(Timestamp clock) {
+    return group.mayPropose()
+        && shardState.isWhole()
+        && group.hasMemoryForEntries()
+        && group.log().slotLast() - shardState.slot() <= settings.unappliedMax()
+        && clock.isAfter(voter.tail().watermark());
+  }
+
+  /// The next keys that can be deleted at the end of the log.
+  private SortedSet<Key> expired(Timestamp clock) {
+    SortedSet<Key> expired = new TreeSet<>();
+    ScanBudget budget = budget(DELETED_PER_STEP);
+    while (!budget.isSpent() && deadlines.firstDue(clock).isPresent()) {
+      Key key = deadlines.firstDue(clock).orElseThrow();
+      // If the read fails, the damaged key does not hold up the others.
+      deadlines.set(key, clock.plusMillis(REPAIR_MILLIS));
+      Optional<Version> newest = isOwned(key) ? voter.tail().latest(key) : Optional.empty();
+      budget.visited(key.size() + newest.flatMap(Version::value).map(Value::size).orElse(0));
+      Lifetime lifetime = newest.map(Version::lifetime).orElse(Lifetime.none());
+      if (isDue(lifetime, clock)) {
+        deadlines.set(key, clock.plusMillis(1));
+        if (!voter.isClosed(key) && !reserveIfLocked(key, clock)) {
+          expired.add(key);
+        }
+      } else {
+        note(key, lifetime, clock);
+      }
+    }
+    return expired;
+  }
+
+  /// A target must not delete its copy of a key that the source may still renew (rule X3).
+  private boolean isOwned(Key key) {
+    KeyRange point = KeyRange.point(key);
+    return !shardState.ownership().lacks(point) && !voter.tail().ownership().lacks(point);
+  }
+
+  /// Keeps new transactions from a locked key, so that overlapping locks do not keep it alive.
+  private boolean reserveIfLocked(Key key, Timestamp clock) {
+    TxnPart alone = deletion(reserved.getOrDefault(key, newId(clock)), List.of(key), clock);
+    boolean isLocked = !voter.tail().locks().conflicts(alone).isEmpty();
+    if (isLocked) {
+      reserved.put(key, alone.txn());
+      voter.reserve(alone);
+    }
+    return isLocked;
+  }
+
+  private void note(Key key, Lifetime lifetime, Timestamp time) {
+    lifetime.deadline().ifPresentOrElse(at -> deadlines.set(key, at), () -> deadlines.remove(key));
+    if (!isDue(lifetime, time)) {
+      Optional.ofNullable(reserved.remove(key)).ifPresent(voter::release);
+    }
+  }
+
+  private static boolean isDue(Lifetime lifetime, Timestamp time) {
+    return lifetime.deadline().filter(at -> !at.isAfter(time)).isPresent();
+  }
+
+  private TxnPart deletion(TxnId txn, Collection<Key> keys, Timestamp clock) {
+    ShardId shard = shardState.shard();
+    return TxnPart.of(
+        txn,
+        shard,
+        clock,
+        clock.plusMillis(RESERVED_MILLIS),
+        NodeId.NONE,
+        List.of(shard),
+        List.of(),
+        keys.stream().<Write>map(Write.Delete::new).toList());
+  }
+
+  /// The top bit keeps it apart from the ids that servers give their batches.
+  private TxnId newId(Timestamp clock) {
+    return new TxnId(clock, random.nextLong() | Long.MIN_VALUE, group.log().slotLast(), 0);
+  }
+
+  private ScanBudget budget(int keysMax) {
+    return new ScanBudget(Math.min(keysMax, settings.budgets().scanKeysMax()));
+  }
+}

@@ -1,0 +1,46 @@
+package meridian.model;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+
+/// Internal: reserved key prefixes under which each user has keys of their own, without a grant. No
+/// text and no tuple begins with their first byte.
+public enum UserSpace {
+  /// One row for each lease (rule X6).
+  LEASES("lease/state/"),
+
+  /// One expiring row for each lease that is kept alive.
+  KEEP_ALIVES("lease/keep-alive/"),
+
+  /// One row for each key that was written with a lease.
+  LEASED_KEYS("lease/key/"),
+
+  /// The results of requests with an idempotency key.
+  RECEIPTS("receipt/");
+
+  private final String root;
+
+  UserSpace(String name) {
+    this.root = "\377" + name;
+  }
+
+  /// The prefix of the keys of all users.
+  public Key root() {
+    return Key.wrap(root.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /// A key of a user: the root, then a tuple of the name and the parts.
+  public Key key(String user, Object... parts) {
+    var bytes = new ByteArrayOutputStream();
+    bytes.writeBytes(root().unsafeBytes());
+    bytes.writeBytes(
+        Key.tuple(Stream.concat(Stream.of(user), Stream.of(parts)).toArray()).unsafeBytes());
+    return Key.wrap(bytes.toByteArray());
+  }
+
+  /// Whether all keys of a range are a user's own.
+  public boolean belongTo(String user, KeyRange keys) {
+    return KeyRange.prefix(key(user)).covers(keys);
+  }
+}
