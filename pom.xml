@@ -54,6 +54,8 @@
     <tink.version>1.24.0</tink.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <clojure.version>1.12.6</clojure.version>
+    <uplot.version>1.6.30</uplot.version>
+    <selenium.version>4.53.0</selenium.version>
     <junit.version>6.1.3</junit.version>
     <bytebuddy.version>1.18.17</bytebuddy.version>
     <jspecify.version>1.0.0</jspecify.version>

@@ -1,5 +1,6 @@
 package meridian.runtime;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -64,6 +65,9 @@ final class LogThread {
 
   /// Since when the store has been writing, by `System.nanoTime`; 0 if it is not.
   private volatile long writingSinceNanos;
+
+  /// An injected fault that makes each commit this much slower.
+  volatile Duration delay = Duration.ZERO;
 
   LogThread(String name, LogStore store, Meters meters, long retryMillis, Listener listener) {
     this.store = store;
@@ -159,6 +163,9 @@ final class LogThread {
     while (true) {
       try {
         writingSinceNanos = System.nanoTime() | 1;
+        if (delay.isPositive()) {
+          Thread.sleep(delay);
+        }
         store.commit(batch);
         meters.syncs().record((System.nanoTime() - writingSinceNanos) / 1_000);
         writingSinceNanos = 0;

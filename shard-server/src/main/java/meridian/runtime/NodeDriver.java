@@ -3,6 +3,7 @@ package meridian.runtime;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -235,6 +236,15 @@ public final class NodeDriver {
   /// again.
   public void onCrowded(Consumer<Boolean> listener) {
     crowdListener = listener;
+  }
+
+  /// A fault: makes each log sync slower, as an overloaded disk does.
+  public void delaySyncs(Duration delay) {
+    log.ifPresent(thread -> thread.delay = delay);
+  }
+
+  public Duration syncDelay() {
+    return log.map(thread -> thread.delay).orElse(Duration.ZERO);
   }
 
   /// A fault: steps nothing until `resume`, as if the process had been stopped; its inbox fills up.

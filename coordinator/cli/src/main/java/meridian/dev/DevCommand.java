@@ -150,8 +150,11 @@ public final class DevCommand implements Callable<Integer> {
         if (security.isPresent()) {
           security.get().addUsers(cluster.nodes().getFirst());
         }
-        String banner = Banner.of(cluster, (System.nanoTime() - begun) / 1_000_000);
-        return headless ? serve(banner) : openShell(cluster, banner);
+        try (var console = new DevConsole(cluster, script ? 0 : DevConsole.DEFAULT_PORT)) {
+          String banner =
+              Banner.of(cluster, console.url(), (System.nanoTime() - begun) / 1_000_000);
+          return headless ? serve(banner) : openShell(cluster, banner);
+        }
       }
     } catch (BadConfig
         | IOException

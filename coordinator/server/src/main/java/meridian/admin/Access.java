@@ -10,6 +10,8 @@ public enum Access {
   STATUS,
   /// Any user.
   USER,
+  /// Any user, also one that another node names over TLS.
+  PEER,
   /// The user that the path names.
   OWNER,
   /// An administrator of every prefix in the request, which must name no role.

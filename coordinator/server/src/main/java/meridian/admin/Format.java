@@ -31,7 +31,7 @@ public record Format<A>(
   }
 
   /// JSON on one line.
-  static <A> Format<A> compact(Class<A> type) {
+  public static <A> Format<A> compact(Class<A> type) {
     return new Format<>(JSON, answer -> RecordJson.write(answer).encode(), json(type).reader());
   }
 

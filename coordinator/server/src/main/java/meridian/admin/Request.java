@@ -2,7 +2,12 @@ package meridian.admin;
 
 /// The parameters of a [Route], as a record.
 public sealed interface Request
-    permits Request.None, ClusterRequest, UserRequest, AutomationSettings {
+    permits Request.None,
+        ClusterRequest,
+        UserRequest,
+        AutomationSettings,
+        HistoryRequest,
+        ConsoleRequest {
   /// The request of a route without parameters.
   record None() implements Request {}
 

@@ -46,6 +46,24 @@ public final class Routes {
           Request.None.class,
           Format.compact(NodeStats.class),
           "Node statistics");
+  public static final Route<HistoryRequest, NodeReport> REPORT =
+      add(
+          "GET",
+          "/report",
+          Access.PEER,
+          READ_ONLY,
+          HistoryRequest.class,
+          Format.compact(NodeReport.class),
+          "Health, statistics and history");
+  public static final Route<HistoryRequest, ClusterStatus> STATUS =
+      add(
+          "GET",
+          "/status",
+          Access.USER,
+          READ_ONLY,
+          HistoryRequest.class,
+          Format.compact(ClusterStatus.class),
+          "Verdict, problems and all reports");
   public static final Route<Request.None, List<HotKey>> HOT_KEYS =
       add(
           "GET",

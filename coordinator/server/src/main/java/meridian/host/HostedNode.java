@@ -26,12 +26,14 @@ import meridian.coordinate.Coordinator;
 import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.Router;
 import meridian.coordinate.ServerNode;
+import meridian.directory.ClusterMap;
 import meridian.identity.Quarantine;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.monitor.SampleHistory;
 import meridian.net.HostPort;
 import meridian.node.FirstSleep;
 import meridian.node.Now;
@@ -77,6 +79,9 @@ public final class HostedNode {
   private final List<AutoCloseable> stores;
   private final List<String> logDamages;
   private final Optional<StoredBytes> stored;
+  private final SampleHistory history = new SampleHistory();
+  private volatile List<Cluster.Member> joined = List.of();
+  private volatile boolean isStopped;
 
   private HostedNode(
       Vertx vertx,
@@ -393,7 +398,25 @@ public final class HostedNode {
 
   /// Dials the other nodes.
   public void join(Cluster cluster) throws IOException {
+    joined = cluster.members();
     await(server.join(cluster));
+  }
+
+  /// Where this node dials a server. The map lacks ports that were chosen at the start.
+  public HostPort addressOf(ClusterMap.Node peer) {
+    return joined.stream()
+        .filter(member -> member.id().equals(peer.id()))
+        .map(Cluster.Member::address)
+        .findFirst()
+        .orElse(peer.address());
+  }
+
+  public SampleHistory history() {
+    return history;
+  }
+
+  public boolean isStopped() {
+    return isStopped;
   }
 
   public NodeConfig config() {
@@ -534,6 +557,7 @@ public final class HostedNode {
 
   /// Stops at once, as a crash would, and lets go of the files.
   public void crash() {
+    isStopped = true;
     choreThreads.ifPresent(ChoreThreads::close);
     directory.close();
     map.close();

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import meridian.admin.Access;
 import meridian.admin.AdminException;
@@ -27,23 +28,25 @@ import meridian.model.ErrorReason;
 ///
 /// Only the raw path selects the route. Normalizing it would bypass a proxy's path rules, and some
 /// load balancers probe without a valid `Host` header.
-final class ApiRouter {
+public final class ApiRouter {
   private record Entry(Pattern path, Handlers.Bound<?, ?> bound) {}
 
   private static final int BODY_BYTES_MAX = 256 * 1024;
 
+  private final Handlers handlers;
   private final Gate gate;
   private final Dispatcher dispatcher;
   private final List<Entry> table;
 
   ApiRouter(Vertx vertx, HostedNode node, Gate.Port port) {
-    Handlers handlers = new Handlers(vertx);
+    this.handlers = new Handlers(vertx);
     HealthRoutes.register(handlers, vertx, node);
     // Monitoring has its own thread, so it works while all workers wait for the directory.
     WorkerExecutor monitoring = vertx.createSharedWorkerExecutor("meridian-monitoring", 1);
     MetricsRoutes.register(handlers, monitoring, node);
     StatsRoutes.register(handlers, monitoring, node);
     NodeRoutes.register(handlers, node);
+    new StatusRoutes(vertx, node).register(handlers);
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);
     new ShardRoutes(node).register(handlers);
@@ -55,6 +58,10 @@ final class ApiRouter {
         port.routes().stream()
             .map(route -> new Entry(Pattern.compile(route.pathRegex()), handlers.of(route)))
             .toList();
+  }
+
+  public static ApiRouter ofHealthAddress(Vertx vertx, HostedNode node) {
+    return new ApiRouter(vertx, node, Gate.Port.HEALTH);
   }
 
   /// Answers any request.
@@ -76,6 +83,17 @@ final class ApiRouter {
     return false;
   }
 
+  /// Answers with a route of the table, whatever the path of the request.
+  public void serve(Route<?, ?> route, HttpServerRequest http) {
+    serve(handlers.of(route), http);
+  }
+
+  /// Answers with a route that is not in the table, under the same access rules.
+  public <Q extends Request, A> void serve(
+      Route<Q, A> route, HttpServerRequest http, Function<Q, Future<A>> handler) {
+    serve(new Handlers.Bound<>(route, (_, request, _) -> handler.apply(request)), http);
+  }
+
   private <Q extends Request, A> void serve(Handlers.Bound<Q, A> bound, HttpServerRequest http) {
     Route<Q, A> route = bound.route();
     if (!acceptsMethod(route, http)) {
@@ -84,6 +102,14 @@ final class ApiRouter {
           .putHeader("allow", route.method())
           .putHeader(AdminException.HEADER, ErrorReason.INVALID_ARGUMENT.name())
           .end();
+      return;
+    }
+    if (route.isAudited() && http.headers().contains("origin")) {
+      fail(
+          http,
+          new AdminException(
+              ErrorReason.PERMISSION_DENIED,
+              "web pages cannot change the cluster: send no Origin header"));
       return;
     }
     Future<Caller> admitted = gate.admit(route.access(), http);
@@ -160,7 +186,7 @@ final class ApiRouter {
         .end(format.writer().apply(answer) + "\n");
   }
 
-  private static void fail(HttpServerRequest http, Throwable cause) {
+  public static void fail(HttpServerRequest http, Throwable cause) {
     AdminException failure = Dispatcher.classify(cause, false);
     http.response()
         .setStatusCode(failure.status())

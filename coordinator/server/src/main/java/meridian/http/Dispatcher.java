@@ -42,7 +42,7 @@ final class Dispatcher {
     JsonObject fields = route.parseBody(body);
     fields.remove("password");
     return Future.succeededFuture(request)
-        .compose(sent -> bound.handler().apply(caller, sent))
+        .compose(sent -> bound.handler().handle(caller, sent, http))
         .transform(
             result -> {
               if (result.succeeded()) {

@@ -16,6 +16,7 @@ import meridian.model.ErrorReason;
 import meridian.rights.User;
 import meridian.runtime.Authenticator;
 import meridian.runtime.grpc.TlsPort;
+import meridian.tls.Identity;
 
 /// Authenticates the requests of one port by health token, client certificate and login.
 final class Gate {
@@ -31,6 +32,9 @@ final class Gate {
     }
   }
 
+  /// The user for whom another node sends a request.
+  static final String USER_HEADER = "meridian-user";
+
   private static final Caller UNRESTRICTED =
       new Caller(User.ANYBODY, Optional.empty(), Long.MAX_VALUE);
   private static final Caller ANONYMOUS = new Caller(User.NOBODY, Optional.empty(), Long.MAX_VALUE);
@@ -45,6 +49,9 @@ final class Gate {
 
   /// Identifies the caller, or fails with an [AdminException].
   Future<Caller> admit(Access access, HttpServerRequest request) {
+    if (access == Access.PEER && request.headers().contains(USER_HEADER) && isNode(request)) {
+      return Future.succeededFuture(vouchedFor(request.getHeader(USER_HEADER)));
+    }
     boolean lacksToken = lacksToken(request);
     if (access != Access.PUBLIC && lacksToken && !hasUsers()) {
       request.response().putHeader("www-authenticate", "Bearer");
@@ -54,7 +61,7 @@ final class Gate {
       case PUBLIC -> Future.succeededFuture(lacksToken ? ANONYMOUS : UNRESTRICTED);
       case MONITOR -> lacksToken ? login(request) : Future.succeededFuture(ANONYMOUS);
       case STATUS -> lacksToken ? login(request) : viewer(request);
-      case USER, OWNER, PREFIX_ADMIN, ADMIN ->
+      case USER, PEER, OWNER, PREFIX_ADMIN, ADMIN ->
           certificateError(request)
               .map(error -> refuse(ErrorReason.PERMISSION_DENIED, error))
               .orElseGet(() -> login(request));
@@ -110,6 +117,25 @@ final class Gate {
             Optional.ofNullable(request.getHeader("authorization")),
             TlsPort.shownOn(request.connection()).filter(_ -> certificateError(request).isEmpty()),
             request.remoteAddress().hostAddress());
+  }
+
+  private boolean isNode(HttpServerRequest request) {
+    return certificateError(request).isEmpty()
+        && TlsPort.shownOn(request.connection())
+            .flatMap(Identity::of)
+            .filter(Identity.OfNode.class::isInstance)
+            .isPresent();
+  }
+
+  private Caller vouchedFor(String name) {
+    return hasUsers()
+        ? node.directory()
+            .store()
+            .users()
+            .flatMap(users -> users.find(name))
+            .map(user -> new Caller(user, Optional.empty(), Long.MAX_VALUE))
+            .orElse(ANONYMOUS)
+        : UNRESTRICTED;
   }
 
   /// Why a TLS client does not belong to the cluster.

@@ -2,6 +2,7 @@ package meridian.http;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,8 +23,13 @@ final class Handlers {
     A handle(Caller caller, Q request) throws AdminException, Refused;
   }
 
+  /// A handler that also needs the headers of the request.
+  interface RawHandler<Q, A> {
+    Future<A> handle(Caller caller, Q request, HttpServerRequest http);
+  }
+
   /// A route and its handler.
-  record Bound<Q extends Request, A>(Route<Q, A> route, BiFunction<Caller, Q, Future<A>> handler) {}
+  record Bound<Q extends Request, A>(Route<Q, A> route, RawHandler<Q, A> handler) {}
 
   private final Vertx vertx;
   private final Map<String, Bound<?, ?>> byPath = new HashMap<>();
@@ -33,6 +39,10 @@ final class Handlers {
   }
 
   <Q extends Request, A> void async(Route<Q, A> route, BiFunction<Caller, Q, Future<A>> handler) {
+    raw(route, (caller, request, _) -> handler.apply(caller, request));
+  }
+
+  <Q extends Request, A> void raw(Route<Q, A> route, RawHandler<Q, A> handler) {
     byPath.put(route.path(), new Bound<>(route, handler));
   }
 

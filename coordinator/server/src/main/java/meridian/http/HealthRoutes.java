@@ -160,7 +160,7 @@ public final class HealthRoutes {
   }
 
   /// Shard boundaries are keys or prefixes, so showing them requires the right to read them.
-  private static String keys(KeyRange range, User user) {
+  static String keys(KeyRange range, User user) {
     boolean mayRead =
         Stream.concat(Stream.of(range.start()), range.end().stream())
             .allMatch(bound -> bound.isEmpty() || user.may(Right.READ, KeyRange.point(bound)));

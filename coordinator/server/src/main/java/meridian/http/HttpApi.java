@@ -4,9 +4,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import meridian.config.TlsConfig;
 import meridian.host.HostedNode;
 import meridian.net.HostPort;
@@ -21,11 +23,19 @@ public final class HttpApi {
     this.server = server;
   }
 
+  /// Listens on the health address, without pages.
+  public static HttpApi start(Vertx vertx, HostPort address, HostedNode node) throws IOException {
+    return start(vertx, address, node, _ -> false);
+  }
+
   /// Listens on the health address.
   ///
+  /// @param pages answers a request that is not for the API, or returns false
   /// @throws IOException if the address is unavailable
-  public static HttpApi start(Vertx vertx, HostPort address, HostedNode node) throws IOException {
-    ApiRouter router = new ApiRouter(vertx, node, Gate.Port.HEALTH);
+  public static HttpApi start(
+      Vertx vertx, HostPort address, HostedNode node, Predicate<HttpServerRequest> pages)
+      throws IOException {
+    ApiRouter router = ApiRouter.ofHealthAddress(vertx, node);
     TlsConfig config = node.config().tls();
     String name = "the health address of " + node.server().self();
     Optional<TlsPort> tls =
@@ -36,7 +46,14 @@ public final class HttpApi {
     HttpServerOptions plain = new HttpServerOptions();
     HttpServer server =
         new PortGuard(PortGuard.Bounds.OF_HEALTH, name, () -> {})
-            .server(vertx, tls.map(port -> port.secured(plain)).orElse(plain), router::handle);
+            .server(
+                vertx,
+                tls.map(port -> port.secured(plain)).orElse(plain),
+                request -> {
+                  if (!pages.test(request)) {
+                    router.handle(request);
+                  }
+                });
     try {
       server
           .listen(address.port(), address.host())
@@ -53,6 +70,7 @@ public final class HttpApi {
   /// Serves the admin routes on the client port, except to web pages. gRPC gets all other requests.
   public static void serveOnClientPort(Vertx vertx, HostedNode node) {
     ApiRouter router = new ApiRouter(vertx, node, Gate.Port.CLIENT);
+    StatusRoutes.recordHistory(vertx, node);
     node.server()
         .operators(request -> !request.headers().contains("origin") && router.tryHandle(request));
   }

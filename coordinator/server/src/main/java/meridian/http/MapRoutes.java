@@ -32,7 +32,7 @@ final class MapRoutes {
   }
 
   void register(Handlers handlers) {
-    handlers.blocking(Routes.MAP, (_, _) -> view());
+    handlers.blocking(Routes.MAP, (_, _) -> view(keeper.map()));
     handlers.blocking(Routes.EVENTS, (_, _) -> events());
   }
 
@@ -42,8 +42,7 @@ final class MapRoutes {
         .toList();
   }
 
-  private MapView view() {
-    ClusterMap map = keeper.map();
+  MapView view(ClusterMap map) {
     Reports reports = keeper.reports();
     Planner planner = new Planner(map, keeper::isUp);
     return new MapView(

@@ -12,6 +12,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.config.NodeConfig;
+import meridian.console.Console;
+import meridian.console.Controls;
 import meridian.exit.ExitCode;
 import meridian.host.HostedNode;
 import meridian.host.NodeView;
@@ -60,7 +62,12 @@ public final class Process {
       node = Nodes.start(vertx, config, wan, List.of(), this::fatal);
       health =
           config.health().isPresent()
-              ? Optional.of(HttpApi.start(vertx, config.health().get(), node))
+              ? Optional.of(
+                  HttpApi.start(
+                      vertx,
+                      config.health().get(),
+                      node,
+                      new Console(vertx, node, Controls.NONE)::tryHandle))
               : Optional.empty();
     } catch (IOException | RuntimeException failure) {
       vertx.close();

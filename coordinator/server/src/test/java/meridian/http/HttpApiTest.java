@@ -233,7 +233,7 @@ class HttpApiTest {
       var bound =
           new Handlers.Bound<>(
               Routes.FINISH_UPGRADE,
-              (_, _) -> Future.failedFuture(AdminException.unconfirmed(true, "timeout")));
+              (_, _, _) -> Future.failedFuture(AdminException.unconfirmed(true, "timeout")));
       var caller = new Caller(User.ANYBODY, Optional.empty(), Long.MAX_VALUE);
       HttpServer server = vertx.createHttpServer();
       server.requestHandler(

@@ -146,6 +146,10 @@ public final class Certificates {
     return current;
   }
 
+  public TlsFiles files() {
+    return files;
+  }
+
   /// What an operator has to act on: a certificate that expires soon, or files that were rejected.
   public Optional<String> warning() {
     String rejected = trouble;

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       StatusCommand.class,
+      TopCommand.class,
       UserCommand.class,
       RoleCommand.class,
       TokenCommand.class,

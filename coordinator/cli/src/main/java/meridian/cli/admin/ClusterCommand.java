@@ -1,10 +1,8 @@
 package meridian.cli.admin;
 
 import io.vertx.core.json.JsonObject;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import meridian.admin.AdminException;
 import meridian.admin.MapView;
 import meridian.admin.Request;
@@ -12,10 +10,9 @@ import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.directory.MapText;
 import meridian.model.ErrorReason;
-import meridian.table.TableLayout;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -33,8 +30,7 @@ abstract class ClusterCommand implements Callable<Integer> {
       description = "The health or client address of any server.")
   String at = "";
 
-  @Option(names = "--format", paramLabel = "table|json|csv", description = "Default: table.")
-  private String format = "table";
+  @Mixin private OutputFormat format = new OutputFormat();
 
   /// Whether the cluster has accepted a change from this run.
   private boolean hasChanged;
@@ -43,9 +39,7 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws InterruptedException {
-    if (!List.of("table", "json", "csv").contains(format)) {
-      throw new ParameterException(spec.commandLine(), "--format expects table, json or csv");
-    }
+    format.validate(spec);
     hasChanged = false;
     return Failures.report(spec, this::run);
   }
@@ -75,11 +69,11 @@ abstract class ClusterCommand implements Callable<Integer> {
   }
 
   boolean isJson() {
-    return format.equals("json");
+    return format.isJson();
   }
 
   boolean isCsv() {
-    return format.equals("csv");
+    return format.isCsv();
   }
 
   /// A server's text that may end in a key range. JSON and CSV keep the server's form.
@@ -91,21 +85,6 @@ abstract class ClusterCommand implements Callable<Integer> {
   ///
   /// @param table its first row has the titles
   void show(String json, List<List<String>> table) {
-    PrintWriter out = spec.commandLine().getOut();
-    switch (format) {
-      case "json" -> out.println(json);
-      case "csv" ->
-          table.forEach(
-              row ->
-                  out.println(
-                      row.stream().map(ClusterCommand::cell).collect(Collectors.joining(","))));
-      default -> TableLayout.print(table, out);
-    }
-    out.flush();
-  }
-
-  /// Quotes a cell, and prevents a spreadsheet from reading it as a formula.
-  private static String cell(String text) {
-    return '"' + (text.matches("(?s)[-=+@].*") ? "'" : "") + text.replace("\"", "\"\"") + '"';
+    format.print(json, table, spec);
   }
 }

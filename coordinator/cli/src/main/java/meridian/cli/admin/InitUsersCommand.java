@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.admin.Routes;
 import meridian.admin.UserRequest;
+import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
 import meridian.login.Secrets;
 import picocli.CommandLine.Command;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import meridian.admin.AdminException;
 import meridian.admin.MapView;
 import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.client.Address;
 import meridian.client.Endpoint;
 import meridian.exit.ExitCode;

@@ -11,6 +11,7 @@ import meridian.admin.RecordJson;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.UserRequest;
+import meridian.admin.client.AdminClient;
 import meridian.model.TuplePrefix;
 import meridian.table.TableLayout;
 import picocli.CommandLine.Command;

@@ -13,6 +13,7 @@ import meridian.admin.MigrationPlan;
 import meridian.admin.RebuildPlan;
 import meridian.admin.RecordJson;
 import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.config.LiveClocks;
 import meridian.config.MapFile;
 import meridian.directory.MapJson;

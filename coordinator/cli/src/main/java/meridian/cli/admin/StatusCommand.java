@@ -2,30 +2,38 @@ package meridian.cli.admin;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterStatus;
+import meridian.admin.HistoryRequest;
 import meridian.admin.NodeShards;
+import meridian.admin.RecordJson;
 import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
 import meridian.config.Contents;
 import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.storage.cells.StoredBytes;
-import meridian.table.TableLayout;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/// `meridian admin status`: the key range, size, leader and replica lag of each shard.
+/// `meridian admin status`: the verdict, and the key range, size, leader and replica lag of each
+/// shard.
 @Command(
     name = "status",
     description = {
-      "Shows each shard's key range, size, leader and replica lag in log entries.",
-      "A server reports only its own shards; specify several to cover a large cluster."
+      "Shows the cluster's verdict and problems, and each shard's size, leader and lag.",
+      "The verdict covers all servers. The table has the replicas of those in --at."
     },
+    footerHeading = "%nExample:%n",
+    footer = "  meridian admin status --at 127.0.0.1:8101,127.0.0.1:8102 --check",
     mixinStandardHelpOptions = true,
     exitCodeOnInvalidInput = ExitCode.USAGE)
 final class StatusCommand implements Callable<Integer> {
@@ -39,6 +47,14 @@ final class StatusCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       description = "The health addresses of servers.")
   private List<String> addresses = List.of();
+
+  @Option(
+      names = "--check",
+      description = "Exit with the verdict: 0 healthy, 1 degraded, 69 unavailable.")
+  private boolean check;
+
+  @Mixin private OutputFormat format = new OutputFormat();
+  private Optional<ClusterStatus> status = Optional.empty();
 
   @Spec private CommandSpec spec;
   @ParentCommand private AdminCommand admin = new AdminCommand();
@@ -79,6 +95,8 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     SortedMap<Integer, Shard> shards = new TreeMap<>();
+    format.validate(spec);
+    status = Optional.empty();
     int code = ExitCode.OK;
     for (String address : addresses) {
       int result =
@@ -91,18 +109,45 @@ final class StatusCommand implements Callable<Integer> {
                       .computeIfAbsent(replica.shard(), _ -> new Shard())
                       .add(node.node(), replica);
                 }
+                if (status.isEmpty()) {
+                  status = verdict(address);
+                }
               });
       code = Math.max(code, result);
     }
-    if (!shards.isEmpty()) {
+    if (!shards.isEmpty() || status.isPresent()) {
       print(shards);
     }
-    return code;
+    return check ? status.map(StatusCommand::exitCode).orElse(code) : code;
+  }
+
+  /// The table needs neither a login nor a server of this release, so it does not depend on this.
+  private Optional<ClusterStatus> verdict(String address)
+      throws AdminException, InterruptedException {
+    try {
+      return Optional.of(admin.client(address).send(Routes.STATUS, HistoryRequest.NONE));
+    } catch (AdminException refused) {
+      if (check || format.isJson()) {
+        throw refused;
+      }
+      spec.commandLine().getErr().printf("no verdict from %s: %s%n", address, refused.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private static int exitCode(ClusterStatus status) {
+    return switch (status.verdict()) {
+      case ClusterStatus.HEALTHY -> ExitCode.OK;
+      case ClusterStatus.UNAVAILABLE -> ExitCode.UNAVAILABLE;
+      default -> ExitCode.FAILED;
+    };
   }
 
   private void print(SortedMap<Integer, Shard> shards) {
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
     shards.forEach((number, shard) -> rows.add(shard.row(number)));
-    TableLayout.print(rows, spec.commandLine().getOut());
+    format.print(status.map(RecordJson::pretty).orElse("{}"), rows, spec);
+    // Standard output holds only the table, which scripts parse.
+    status.ifPresent(known -> StatusTables.printVerdict(known, spec.commandLine().getErr()));
   }
 }

@@ -1,4 +1,4 @@
-package meridian.cli.admin;
+package meridian.admin.client;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -11,7 +11,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import javax.net.ssl.SSLHandshakeException;
 import meridian.admin.AdminException;
 import meridian.admin.Request;
@@ -27,8 +29,8 @@ import meridian.tls.Handshakes;
 import meridian.tls.TlsFiles;
 
 /// A client of one node's admin API.
-final class AdminClient implements AutoCloseable {
-  static final String HTTPS = "https://";
+public final class AdminClient implements AutoCloseable {
+  public static final String HTTPS = "https://";
 
   /// Long enough for a directory commit, or for measuring shards on disk.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -40,7 +42,7 @@ final class AdminClient implements AutoCloseable {
   private final HttpClient http;
 
   /// @param certificates present for TLS
-  AdminClient(
+  public AdminClient(
       HostPort address,
       Optional<Credentials> certificates,
       Optional<Login> login,
@@ -58,7 +60,7 @@ final class AdminClient implements AutoCloseable {
   /// without a scheme uses TLS if there are certificates and it does not answer in plain text.
   ///
   /// @throws IllegalArgumentException if an option is invalid
-  static AdminClient of(String at, String tls) {
+  public static AdminClient of(String at, String tls) {
     HostPort address = address(at);
     boolean isSecure =
         at.startsWith(HTTPS)
@@ -101,18 +103,27 @@ final class AdminClient implements AutoCloseable {
     return Certificates.open(files).current();
   }
 
-  <A> A send(Route<Request.None, A> route) throws AdminException, InterruptedException {
+  public <A> A send(Route<Request.None, A> route) throws AdminException, InterruptedException {
     return send(route, new Request.None());
   }
 
-  <Q extends Request, A> A send(Route<Q, A> route, Q parameters)
+  public <Q extends Request, A> A send(Route<Q, A> route, Q parameters)
+      throws AdminException, InterruptedException {
+    Map<String, String> credentials = new TreeMap<>();
+    login.ifPresent(user -> credentials.put("authorization", user.authorization()));
+    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
+        .ifPresent(token -> credentials.put(HealthToken.HEADER, token.strip()));
+    return send(route, parameters, credentials);
+  }
+
+  /// @param credentials headers to send instead of this client's login and health token
+  public <Q extends Request, A> A send(
+      Route<Q, A> route, Q parameters, Map<String, String> credentials)
       throws AdminException, InterruptedException {
     HttpRequest.Builder request =
         request(route.uri(parameters))
             .method(route.method(), HttpRequest.BodyPublishers.ofString(route.body(parameters)));
-    login.ifPresent(user -> request.header("authorization", user.authorization()));
-    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
-        .ifPresent(token -> request.header(HealthToken.HEADER, token.strip()));
+    credentials.forEach(request::header);
     boolean isChange = route.isChange(parameters);
     HttpResponse<String> response = exchange(request.build(), isChange);
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {

@@ -1,0 +1,70 @@
+package meridian.dev;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import java.net.HttpURLConnection;
+import java.util.Optional;
+import meridian.console.Console;
+import meridian.host.HostedNode;
+import meridian.runtime.grpc.NodeServer;
+import meridian.runtime.grpc.PortGuard;
+
+/// The web console of `dev`. It has a port of its own, so that it outlives any killed node.
+final class DevConsole implements AutoCloseable {
+  static final int DEFAULT_PORT = 8100;
+
+  private static final String HOST = "127.0.0.1";
+
+  private record Backend(HostedNode node, Console console) {}
+
+  private final Vertx vertx = NodeServer.vertx(1);
+  private final DevCluster cluster;
+  private final SampleWorkload workload;
+  private final HttpServer server;
+
+  /// Confined to the event loop.
+  private Optional<Backend> backend = Optional.empty();
+
+  /// @param port used if it is free
+  DevConsole(DevCluster cluster, int port) {
+    this.cluster = cluster;
+    this.workload = new SampleWorkload(cluster);
+    this.server = listen(port).recover(_ -> listen(0)).await();
+  }
+
+  private Future<HttpServer> listen(int port) {
+    return new PortGuard(PortGuard.Bounds.OF_HEALTH, "the console", () -> {})
+        .server(vertx, new HttpServerOptions(), this::handle)
+        .listen(port, HOST);
+  }
+
+  String url() {
+    return "http://" + HOST + ":" + server.actualPort() + Console.PATH;
+  }
+
+  /// With all nodes down, the last one still serves the buttons that restart them.
+  private void handle(HttpServerRequest request) {
+    if (backend.filter(current -> !current.node().isStopped()).isEmpty()) {
+      backend =
+          cluster.nodes().stream()
+              .findFirst()
+              .map(
+                  node ->
+                      new Backend(
+                          node, new Console(vertx, node, new DevControls(cluster, workload))))
+              .or(() -> backend);
+    }
+    if (backend.isEmpty() || !backend.get().console().tryHandle(request)) {
+      request.response().setStatusCode(HttpURLConnection.HTTP_NOT_FOUND).end();
+    }
+  }
+
+  @Override
+  public void close() {
+    workload.stop();
+    vertx.close().await();
+  }
+}

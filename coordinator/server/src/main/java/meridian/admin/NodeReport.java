@@ -1,0 +1,15 @@
+package meridian.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/// One node's part of the [ClusterStatus].
+///
+/// @param recent the last ten seconds; absent just after a start
+/// @param history the requested samples, oldest first
+public record NodeReport(
+    String version,
+    HealthReport health,
+    NodeStats stats,
+    Optional<Sample> recent,
+    List<Sample> history) {}

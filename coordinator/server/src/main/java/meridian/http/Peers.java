@@ -1,0 +1,75 @@
+package meridian.http;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.admin.AdminException;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.admin.client.AdminClient;
+import meridian.config.HealthToken;
+import meridian.host.HostedNode;
+import meridian.login.Caller;
+import meridian.net.HostPort;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+
+/// Sends admin requests to other servers for a caller of this node.
+///
+/// With TLS, this node's certificate vouches for the caller. Without it, servers cannot identify
+/// each other, so the caller's own credentials are forwarded.
+final class Peers {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  /// A rotation replaces the credentials, and with them the client.
+  private record Target(HostPort address, Optional<Credentials> credentials) {}
+
+  private final HostedNode node;
+
+  /// Not closed on eviction: the JDK releases an HTTP client that is no longer referenced.
+  private final Cache<Target, AdminClient> clients =
+      Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(1)).build();
+
+  Peers(HostedNode node) {
+    this.node = node;
+  }
+
+  /// The headers that identify the caller to a route with [Access#PEER].
+  Map<String, String> headersFor(Caller caller, HttpServerRequest request) {
+    if (node.config().tls().certificates().isPresent()) {
+      return Map.of(Gate.USER_HEADER, caller.user().name());
+    }
+    return Stream.of("authorization", HealthToken.HEADER)
+        .filter(request.headers()::contains)
+        .collect(Collectors.toMap(name -> name, request::getHeader));
+  }
+
+  <Q extends Request, A> Future<A> send(
+      HostPort address, Route<Q, A> route, Q request, Map<String, String> headers) {
+    Promise<A> answer = Promise.promise();
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            answer.complete(client(address).send(route, request, headers));
+          } catch (AdminException | InterruptedException | RuntimeException failure) {
+            answer.tryFail(failure);
+          }
+        });
+    return answer.future();
+  }
+
+  private AdminClient client(HostPort address) {
+    Optional<Credentials> credentials =
+        node.config().tls().certificates().map(Certificates::current);
+    return clients.get(
+        new Target(address, credentials),
+        _ -> new AdminClient(address, credentials, Optional.empty(), TIMEOUT));
+  }
+}

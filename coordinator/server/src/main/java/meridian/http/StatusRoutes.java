@@ -1,0 +1,158 @@
+package meridian.http;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import meridian.admin.AdminException;
+import meridian.admin.ClusterStatus;
+import meridian.admin.HistoryRequest;
+import meridian.admin.MapView;
+import meridian.admin.NodeReport;
+import meridian.admin.Routes;
+import meridian.client.Version;
+import meridian.directory.ClusterMap;
+import meridian.directory.MapText;
+import meridian.host.HostedNode;
+import meridian.login.Caller;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.monitor.Diagnosis;
+import meridian.monitor.SampleHistory;
+import meridian.monitor.ShardSummaries;
+import meridian.net.HostPort;
+import meridian.rights.User;
+
+/// Collects the reports of all servers into the status of the cluster.
+final class StatusRoutes {
+  private final Vertx vertx;
+  private final HostedNode node;
+  private final Peers peers;
+
+  StatusRoutes(Vertx vertx, HostedNode node) {
+    this.vertx = vertx;
+    this.node = node;
+    this.peers = new Peers(node);
+  }
+
+  void register(Handlers handlers) {
+    handlers.async(Routes.REPORT, (caller, request) -> report(caller.user(), request));
+    handlers.raw(Routes.STATUS, this::status);
+  }
+
+  /// Samples the node at the end of each interval, until it stops.
+  static void recordHistory(Vertx vertx, HostedNode node) {
+    long interval = SampleHistory.INTERVAL_MILLIS;
+    vertx.setTimer(
+        interval - System.currentTimeMillis() % interval,
+        _ -> {
+          if (!node.isStopped()) {
+            vertx
+                .executeBlocking(() -> StatsRoutes.stats(node, User.NOBODY), false)
+                .onSuccess(stats -> node.history().add(stats, System.currentTimeMillis()))
+                .onComplete(_ -> recordHistory(vertx, node));
+          }
+        });
+  }
+
+  private Future<NodeReport> report(User user, HistoryRequest request) {
+    return vertx.executeBlocking(
+        () ->
+            new NodeReport(
+                Version.CURRENT,
+                HealthRoutes.report(node),
+                StatsRoutes.stats(node, user),
+                node.history().recent(),
+                node.history().select(request)),
+        false);
+  }
+
+  private Future<ClusterStatus> status(
+      Caller caller, HistoryRequest request, HttpServerRequest http) {
+    ClusterMap map = node.map().map();
+    NodeId self = node.server().self();
+    Map<String, String> headers = peers.headersFor(caller, http);
+    Future<NodeReport> own = report(caller.user(), request);
+    List<Future<ClusterStatus.Server>> servers = new ArrayList<>();
+    for (ClusterMap.Node each : map.nodes().values()) {
+      if (each.state() != ClusterMap.State.RETIRED) {
+        HostPort address = node.addressOf(each);
+        servers.add(
+            server(
+                each.id(),
+                each.region(),
+                address,
+                each.state().name().toLowerCase(Locale.ROOT),
+                each.id().equals(self)
+                    ? own
+                    : peers.send(address, Routes.REPORT, request, headers)));
+      }
+    }
+    if (!self.isServer()) {
+      servers.add(server(self, node.region(), node.config().listen(), "coordinator", own));
+    }
+    return Future.all(servers)
+        .compose(
+            all -> vertx.executeBlocking(() -> diagnose(map, all.list(), caller.user()), false));
+  }
+
+  private Future<ClusterStatus.Server> server(
+      NodeId id, RegionId region, HostPort address, String state, Future<NodeReport> report) {
+    return report.transform(
+        result -> {
+          boolean isUp =
+              result.succeeded()
+                  || (result.cause() instanceof AdminException refused
+                      && refused.reason() != ErrorReason.UNAVAILABLE);
+          return Future.succeededFuture(
+              new ClusterStatus.Server(
+                  id.toString(),
+                  region.name(),
+                  address.toString(),
+                  state,
+                  isUp,
+                  Optional.ofNullable(result.result()),
+                  Optional.ofNullable(result.cause()).map(Throwable::getMessage)));
+        });
+  }
+
+  private ClusterStatus diagnose(ClusterMap map, List<ClusterStatus.Server> servers, User user) {
+    var summaries = new ShardSummaries(servers);
+    Map<String, MapView.Shard> views =
+        new MapRoutes(node.map())
+            .view(map).shards().stream()
+                .collect(Collectors.toMap(MapView.Shard::shard, shard -> shard));
+    List<ClusterStatus.Shard> shards =
+        map.shards().values().stream()
+            .map(ClusterMap.Shard::shard)
+            .sorted(
+                Comparator.comparing(
+                    shard -> isDirectory(shard) ? Key.EMPTY : shard.range().start()))
+            .map(
+                shard ->
+                    summaries.of(
+                        Objects.requireNonNull(views.get(shard.id().toString())),
+                        isDirectory(shard)
+                            ? "directory"
+                            : MapText.readable(HealthRoutes.keys(shard.range(), user)),
+                        user.isAdmin()))
+            .toList();
+    return Diagnosis.of(
+        node.config().cluster().name(), System.currentTimeMillis(), servers, shards);
+  }
+
+  private static boolean isDirectory(ShardMap.Shard shard) {
+    return shard.id().equals(ShardId.DIRECTORY);
+  }
+}

@@ -1,0 +1,14 @@
+/** @param {number} value */
+export const number = (value) => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 });
+
+/** @param {number | undefined} micros */
+export const duration = (micros) => (micros === undefined ? "–" : `${number(micros / 1000)}\u00a0ms`);
+
+/** @param {number} millis since the epoch */
+export const time = (millis) => new Date(millis).toLocaleTimeString("en-GB");
+
+/** @param {number} count */
+export function bytes(count) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, count)) / 10));
+  return `${number(count / 1024 ** power)}\u00a0${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}

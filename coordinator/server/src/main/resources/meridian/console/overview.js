@@ -1,0 +1,69 @@
+import { chart } from "./chart.js";
+import { badge, byId, html, table, update } from "./dom.js";
+import { duration, number } from "./format.js";
+import { regionMap } from "./map.js";
+import { perSecond, quantile, sum } from "./samples.js";
+
+const LEADERS_LISTED_MAX = 6;
+
+/** @param {number | undefined} micros */
+const millis = (micros) => micros && micros / 1000;
+
+const drawThroughput = chart("throughput", {
+  Commits: (samples) => perSecond(samples, ({ commits }) => commits),
+  Aborts: (samples) => perSecond(samples, ({ aborts }) => sum(Object.values(aborts))),
+  Reads: (samples) => perSecond(samples, ({ reads }) => reads),
+});
+const drawLatency = chart("latency", {
+  "Commit p50": (samples) => millis(quantile(samples, "commitLatency", 0.5)),
+  "Commit p99": (samples) => millis(quantile(samples, "commitLatency", 0.99)),
+  "Read p99": (samples) => millis(quantile(samples, "readLatency", 0.99)),
+});
+
+/** @param {Server[]} servers */
+function totals(servers) {
+  const recent = servers.flatMap(({ report }) => report?.recent ?? []);
+  const commits = perSecond(recent, (sample) => sample.commits);
+  const fast = perSecond(recent, (sample) => sample.fastCommits);
+  return Object.entries({
+    "Servers up": `${servers.filter(({ up }) => up).length} of ${servers.length}`,
+    "Commits/s": number(commits),
+    "Reads/s": number(perSecond(recent, ({ reads }) => reads)),
+    "Commit p50": duration(quantile(recent, "commitLatency", 0.5)),
+    "Commit p99": duration(quantile(recent, "commitLatency", 0.99)),
+    "Fast path": commits > 0 ? `${number((100 * fast) / commits)}%` : "–",
+  }).map(([name, value]) => html("div", "card", html("span", "muted", name), html("strong", "", value)));
+}
+
+/** @param {Server} server */
+function state({ up, report, state }) {
+  if (!up) return badge("unavailable", "down");
+  if (!report) return badge("notice", "up");
+  if (!report.health.fit) return badge("degraded", "unhealthy");
+  return state === "in" ? badge("healthy", "healthy") : badge("notice", state);
+}
+
+/** @type {(server: Server, shards: Shard[]) => import("./dom.js").Child[]} */
+function row(server, shards) {
+  const led = shards.filter(({ leader }) => leader === server.node).map(({ shard }) => shard);
+  const recent = server.report?.recent;
+  return [
+    server.node,
+    server.region,
+    state(server),
+    led.length > LEADERS_LISTED_MAX ? `${led.length} shards` : led.join(" ") || "–",
+    recent ? number(perSecond([recent], ({ commits }) => commits)) : "–",
+    duration(recent?.syncs ? recent.syncMicros / recent.syncs : undefined),
+    server.report?.version ?? "–",
+  ];
+}
+
+/** @type {Page} */
+export function overview({ servers, shards }, intervals) {
+  const rows = servers.map((server) => row(server, shards));
+  update(byId("totals"), ...totals(servers));
+  update(byId("map"), regionMap(servers));
+  update(byId("servers"), table(["Server", "Region", "State", "Leads", "Commits/s", "Log sync", "Version"], rows));
+  drawThroughput(intervals);
+  drawLatency(intervals);
+}

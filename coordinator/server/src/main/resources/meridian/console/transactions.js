@@ -1,0 +1,62 @@
+import { bar, byId, code, html, table, update } from "./dom.js";
+import { duration, number, time } from "./format.js";
+import { sum } from "./samples.js";
+
+const HOT_KEYS_MAX = 10;
+const SLOW_MAX = 30;
+
+/** @param {Sample[]} samples */
+function aborts(samples) {
+  const all = samples.flatMap((sample) => Object.entries(sample.aborts));
+  const reasons = [...Map.groupBy(all, ([reason]) => reason)]
+    .map(([reason, same]) => ({ reason, count: sum(same.map(([, count]) => count)) }))
+    .sort((a, b) => b.count - a.count);
+  const rows = reasons.map(({ reason, count }) => [
+    reason.replaceAll("_", " "),
+    number(count),
+    bar(count / reasons[0].count),
+  ]);
+  const unknown = sum(samples.map((sample) => sample.unknownOutcomes));
+  return [
+    table(["Reason", "Attempts", "Share"], rows, "No aborts in this period."),
+    html("p", "muted", `Unknown outcomes, which may have committed: ${number(unknown)}`),
+  ];
+}
+
+/** @param {KeyLoad[]} loads */
+function hotKeys(loads) {
+  const rows = [...Map.groupBy(loads, ({ key }) => key)]
+    .map(([key, same]) => ({
+      key,
+      accesses: sum(same.map((load) => load.accesses)),
+      conflicts: sum(same.map((load) => load.conflicts)),
+    }))
+    .sort((a, b) => b.accesses + b.conflicts - (a.accesses + a.conflicts))
+    .slice(0, HOT_KEYS_MAX)
+    .map(({ key, accesses, conflicts }) => [code(key), number(accesses), number(conflicts)]);
+  return table(["Key", "Recent accesses", "Conflicts"], rows, "None that you may read.");
+}
+
+/** @param {SlowTransaction} slow */
+function timeline({ startedMillis, kind, outcome, durationMicros, keys, timeline }) {
+  const rows = timeline.map((step) => [
+    step.name,
+    `${step.node} ${step.region}`,
+    duration(step.durationMicros),
+    bar(step.durationMicros / durationMicros, step.startMicros / durationMicros),
+  ]);
+  const title = `${time(startedMillis)} · ${duration(durationMicros)} · ${kind}, ${outcome} `;
+  const steps = html("div", "scroll", table(["Step", "Server", "Duration", "Timeline"], rows));
+  return html("details", "", html("summary", "", title, code(keys.join(", "))), steps);
+}
+
+/** @type {Page} */
+export function transactions({ servers }, intervals) {
+  const stats = servers.flatMap(({ report }) => report?.stats ?? []);
+  update(byId("aborts"), ...aborts(intervals.flatMap(({ samples }) => samples)));
+  update(byId("hot-keys"), hotKeys(stats.flatMap((node) => node.hotKeys)));
+  // The list stands still while the user reads a timeline.
+  if (byId("slow").querySelector("[open]")) return;
+  const slow = stats.flatMap((node) => node.slowTransactions).sort((a, b) => b.startedMillis - a.startedMillis);
+  update(byId("slow"), ...(slow.length > 0 ? slow.slice(0, SLOW_MAX).map(timeline) : [html("p", "muted", "None.")]));
+}

@@ -1,0 +1,72 @@
+// The parts of the records in meridian.admin that the console reads.
+
+type Counts = Record<string, number>;
+type Bucket = { fromMicros: number; toMicros: number; count: number };
+type Problem = { severity: string; summary: string; remedy: string };
+type Peer = { node: string; region: string; connected: boolean; roundTripMicros?: number };
+type KeyLoad = { key: string; accesses: number; conflicts: number };
+type Step = { name: string; node: string; region: string; startMicros: number; durationMicros: number };
+type Rows = { columns: string[]; rows: string[][]; isTruncated: boolean; last?: string };
+
+interface Sample {
+  endMillis: number;
+  millis: number;
+  commits: number;
+  fastCommits: number;
+  reads: number;
+  unknownOutcomes: number;
+  aborts: Counts;
+  commitLatency: Bucket[];
+  readLatency: Bucket[];
+  syncs: number;
+  syncMicros: number;
+  load: Counts;
+}
+
+interface SlowTransaction {
+  kind: string;
+  outcome: string;
+  startedMillis: number;
+  durationMicros: number;
+  keys: string[];
+  timeline: Step[];
+}
+
+interface Server {
+  node: string;
+  region: string;
+  state: string;
+  up: boolean;
+  report?: {
+    version: string;
+    health: { fit: boolean };
+    stats: { peers: Peer[]; hotKeys: KeyLoad[]; slowTransactions: SlowTransaction[] };
+    recent?: Sample;
+    history: Sample[];
+  };
+}
+
+interface Shard {
+  shard: string;
+  keys: string;
+  members: string[];
+  leader?: string;
+  lag: Counts;
+  bytes: number;
+  load: number;
+  changes: string[];
+}
+
+interface Status {
+  cluster: string;
+  atMillis: number;
+  verdict: string;
+  problems: Problem[];
+  servers: Server[];
+  shards: Shard[];
+}
+
+/** The samples of all servers that end at one time. */
+type Interval = { endMillis: number; samples: Sample[] };
+
+type Page = (status: Status, intervals: Interval[]) => void | Promise<void>;
