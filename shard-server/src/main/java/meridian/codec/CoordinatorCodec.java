@@ -44,6 +44,8 @@ final class CoordinatorCodec {
       case ReadRefused refused -> out.message(54, refused, CoordinatorCodec::readRefused);
       case MapReply reply -> out.message(55, reply, CoordinatorCodec::mapReply);
       case ReadAtVote read -> out.message(57, read, CoordinatorCodec::readAtVote);
+      case CoordinatorMessage.ChangesReply m -> out.message(72, m, ChangesCodec::reply);
+      case CoordinatorMessage.ChangesRefused m -> out.message(73, m, ChangesCodec::refused);
       case ReadTooOld tooOld -> out.message(56, tooOld, CoordinatorCodec::readTooOld);
       case PromisedTo promised -> out.message(58, promised, CoordinatorCodec::promisedTo);
     }
@@ -62,6 +64,8 @@ final class CoordinatorCodec {
       case 56 -> in.message(56, CoordinatorCodec::readTooOld);
       case 57 -> in.message(57, CoordinatorCodec::readAtVote);
       case 58 -> in.message(58, CoordinatorCodec::promisedTo);
+      case 72 -> in.message(72, ChangesCodec::reply);
+      case 73 -> in.message(73, ChangesCodec::refused);
       default -> throw unknownCase(in);
     };
   }

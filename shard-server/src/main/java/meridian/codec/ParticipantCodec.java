@@ -52,6 +52,8 @@ final class ParticipantCodec {
       case WhoLeads question -> out.message(43, question, ParticipantCodec::whoLeads);
       case LoadReport report -> out.message(44, report, ParticipantCodec::loadReport);
       case PinLeader pin -> out.message(45, pin, ParticipantCodec::pinLeader);
+      case ParticipantMessage.ChangesRequest m -> out.message(70, m, ChangesCodec::request);
+      case ParticipantMessage.CloseWanted m -> out.message(71, m, ChangesCodec::closeWanted);
       case KeepPast keep -> out.message(46, keep, ParticipantCodec::keepPast);
       case CopyKeys copy -> out.message(47, copy, MigrationCodec::copyKeys);
       case KeysMigrated ceded -> out.message(48, ceded, MigrationCodec::keysMigrated);
@@ -75,6 +77,8 @@ final class ParticipantCodec {
       case 47 -> in.message(47, MigrationCodec::copyKeys);
       case 48 -> in.message(48, MigrationCodec::keysMigrated);
       case 49 -> in.message(49, MigrationCodec::targetReply);
+      case 70 -> in.message(70, ChangesCodec::request);
+      case 71 -> in.message(71, ChangesCodec::closeWanted);
       default -> throw unknownCase(in);
     };
   }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.log.Ballot;
 import meridian.log.Electorate;
 import meridian.model.AbortReason;
+import meridian.model.ChangePage;
 import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -30,6 +31,8 @@ public sealed interface CoordinatorMessage extends Message {
       case ReadRefused m -> false;
       case ReadAtVote m -> false;
       case ReadTooOld m -> false;
+      case ChangesReply m -> false;
+      case ChangesRefused m -> false;
       case MapReply m -> false;
     };
   }
@@ -159,6 +162,14 @@ public sealed interface CoordinatorMessage extends Message {
   /// No replica that has collected as much can answer: what was asked for is older than the
   /// horizon.
   record ReadTooOld(ShardId shard, long id, Timestamp horizon) implements CoordinatorMessage {}
+
+  /// Answers ChangesRequest.
+  record ChangesReply(ShardId shard, long id, ChangePage page) implements CoordinatorMessage {}
+
+  /// A replica cannot answer a ChangesRequest.
+  ///
+  /// @param horizon the replica's, if the cursor is too old; zero if another replica may answer
+  record ChangesRefused(ShardId shard, long id, Timestamp horizon) implements CoordinatorMessage {}
 
   /// A shard map: for who has asked the directory, or goes by a map that lacks a migration.
   record MapReply(ShardId shard, long id, ShardMap map) implements CoordinatorMessage {}

@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
+import meridian.model.ChangeCursor;
+import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -16,6 +18,7 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.model.WatchSpec;
 import meridian.txn.Reading;
 
 /// What a coordinator, or another participant, asks of a shard.
@@ -35,6 +38,8 @@ public sealed interface ParticipantMessage extends Message {
       case PinLeader m -> false;
       case WhoLeads m -> false;
       case KeepPast m -> false;
+      case ChangesRequest m -> false;
+      case CloseWanted m -> false;
       case Resolved m -> false;
       case MapRequest m -> false;
       case CopyKeys m -> false;
@@ -152,6 +157,26 @@ public sealed interface ParticipantMessage extends Message {
   ///
   /// @param shard the directory, for all
   record KeepPast(ShardId shard, Timestamp at) implements ParticipantMessage {}
+
+  /// Asks any replica for the changes after a cursor.
+  ///
+  /// @param id the same for all requests of one subscription; each replaces the previous one
+  /// @param until answer even without changes once this timestamp is resolved
+  /// @param waitMicros answer after this time in any case
+  record ChangesRequest(
+      ShardId shard,
+      long id,
+      WatchSpec spec,
+      ChangeCursor after,
+      Timestamp until,
+      long waitMicros,
+      int bytesMax)
+      implements ParticipantMessage {}
+
+  /// A replica tells its leader that a range is watched (rule W8).
+  ///
+  /// @param at a timestamp to close soon, or zero
+  record CloseWanted(ShardId shard, KeyRange range, Timestamp at) implements ParticipantMessage {}
 
   /// Another shard says that all its transactions that began up to here are settled (rule G3).
   ///

@@ -23,7 +23,11 @@ public record Greeting(
   /// Features that a coordinator need not know. It would refuse a server that names one of them.
   private static final Set<Feature> OPTIONAL_FOR_COORDINATORS =
       EnumSet.of(
-          Feature.COMPUTED_TUPLES, Feature.REBUILD_MARKS, Feature.EXPIRY, Feature.RANGE_DELETION);
+          Feature.COMPUTED_TUPLES,
+          Feature.REBUILD_MARKS,
+          Feature.EXPIRY,
+          Feature.WATCHES,
+          Feature.RANGE_DELETION);
 
   public Greeting {
     known = Collections.unmodifiableSortedSet(new TreeSet<>(known));

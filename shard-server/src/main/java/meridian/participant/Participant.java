@@ -48,6 +48,7 @@ public final class Participant {
   private final Forgetting forgetting;
   private final KeptInputs keptInputs;
   private final ClosedTimestamps closed;
+  private final QuickClosing quickClosing;
 
   /// Votes that this replica has accepted or cast, and will report with the next batch.
   private final Unreported unreported = new Unreported();
@@ -95,6 +96,7 @@ public final class Participant {
     this.forgetting = new Forgetting(shardState, other -> group.map().isDissolved(other));
     this.keptInputs = new KeptInputs(shard, shardState);
     this.closed = new ClosedTimestamps(group);
+    this.quickClosing = new QuickClosing(shardState);
   }
 
   public ShardState shardState() {
@@ -153,6 +155,12 @@ public final class Participant {
       // Where the leader stands is a matter of the replica.
       case ParticipantMessage.LoadReport m -> {}
       case ParticipantMessage.PinLeader m -> {}
+      case ParticipantMessage.ChangesRequest m -> {} // ChangeReads answers it.
+      case ParticipantMessage.CloseWanted m -> {
+        if (leadership.voter().isPresent()) {
+          quickClosing.on(m, !from.equals(group.self()), clock, now);
+        }
+      }
       case ParticipantMessage.KeepPast m -> horizon.keep(m.at(), now);
       case ParticipantMessage.TargetReply m -> resharding.ifPresent(leading -> leading.on(m, now));
       case ParticipantMessage.ToTarget m -> {
@@ -219,6 +227,7 @@ public final class Participant {
   /// is durable (rule C5).
   public void accepted(Ballot ballot, LogEntry entry, Effects out) {
     records.appended(entry);
+    quickClosing.appended(entry.command());
     Optional<CoordinatorMessage.Vote> vote = Votes.of(entry);
     if (vote.isPresent()) {
       elector.drop(vote.get().txn(), out);
@@ -382,6 +391,7 @@ public final class Participant {
 
   public void follow(Effects out) {
     leadership.follow();
+    quickClosing.clear();
     sweeper = Optional.empty();
     expirer = Optional.empty();
     resharding = Optional.empty();
@@ -479,10 +489,19 @@ public final class Participant {
         collector.confirmExpiry(leading, clock, out);
         limitTime(leading, clock, now, out);
       }
+      closeForWatches(leading, clock, now, out);
       reads.serveWaiting(leading, clock, now, out);
     }
     reads.snapshots().serveWaiting(now, out);
     unreported.report(shard, group, out);
+  }
+
+  private void closeForWatches(Voter leading, Timestamp clock, Now now, Effects out) {
+    Optional<Timestamp> due = quickClosing.takeDue(clock, leading.tail().closedTimestamp(), now);
+    if (due.isPresent() && group.mayPropose() && !isInDoubt()) {
+      collector.confirmExpiry(leading, clock, out); // Rule N14.
+      leading.append(new Command.ClosedTimestamp(due.get()), out);
+    }
   }
 
   /// Has those look again whose obstacle may have gone.

@@ -491,6 +491,11 @@ public final class ShardNode implements Node {
             new CoordinatorMessage.NotLeader(
                 m.shard(), Ballot.ZERO, Optional.of(m.part().txn()), 0));
       }
+      case ParticipantMessage.ChangesRequest m -> {
+        layout.tell(from, out);
+        out.send(from, new CoordinatorMessage.ChangesRefused(m.shard(), m.id(), Timestamp.ZERO));
+      }
+      case ParticipantMessage.CloseWanted m -> {}
       case ParticipantMessage.QueryOrFence m -> layout.tell(from, out);
       case ParticipantMessage.ToTarget m ->
           out.send(from, new ParticipantMessage.TargetReply(m.from(), m.id(), false, NodeId.NONE));

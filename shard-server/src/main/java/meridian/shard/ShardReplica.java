@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
+import meridian.changes.ChangeReads;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
 import meridian.log.Command;
@@ -58,6 +59,9 @@ public final class ShardReplica implements StateMachine {
   /// The same for the longer logs, since one slow server lags in all its shards at once (rule M7).
   private static final long WANTED_LOGS = 4;
 
+  /// The memory that the replicas of a node share for the indexes of watches (rule W11).
+  private static final long CHANGE_INDEX_BYTES = 64L * 1024 * 1024;
+
   /// What a flush brings to disk.
   private enum Cargo {
     /// What gathered in memory.
@@ -93,6 +97,7 @@ public final class ShardReplica implements StateMachine {
   private final LeaderMover mover;
   private VersionStore versions;
   private Participant participant;
+  private ChangeReads changes;
 
   /// What is on its way to the state store, which takes one flush of a shard at a time.
   private Optional<Flush> flushing = Optional.empty();
@@ -142,6 +147,7 @@ public final class ShardReplica implements StateMachine {
     this.versions = new VersionStore(owned.id(), state);
     this.tentatives = new Tentatives(owned.id(), recovered.tentatives());
     this.participant = newParticipant(flushedTables);
+    this.changes = newChangeReads();
     Acceptor acceptor = LogJoin.of(owned.id(), recovered, flushedTables, out);
     Optional<ShardMap> firstMap =
         owned.id().equals(ShardId.DIRECTORY) ? Optional.of(layout.first().map()) : Optional.empty();
@@ -184,6 +190,13 @@ public final class ShardReplica implements StateMachine {
   private Participant newParticipant(Tables tables) {
     ShardState shardState = new ShardState(owned.id(), versions, tables);
     return new Participant(owned.id(), tuning.settings(), group, shardState, tentatives, random);
+  }
+
+  private ChangeReads newChangeReads() {
+    return new ChangeReads(
+        group,
+        shardState(),
+        () -> CHANGE_INDEX_BYTES / Math.max(1, layout.replicasOn(group.self())));
   }
 
   /// With the keys that it has by the applied log.
@@ -328,6 +341,8 @@ public final class ShardReplica implements StateMachine {
     NodeId from = deliver.from();
     switch (message) {
       case ParticipantMessage.LoadReport m -> mover.reported(from, m, now);
+      case ParticipantMessage.ChangesRequest m ->
+          orRepair(() -> changes.on(m, from, now, out), now, out);
       case ParticipantMessage.PinLeader m -> mover.pin(m.leader());
       default -> {
         Timestamp clock = Timestamp.ofMicros(now.wallMicros());
@@ -364,6 +379,7 @@ public final class ShardReplica implements StateMachine {
     // A leader takes no piece, and a transfer would hold up its flushes (rule M5).
     transfer.tick(replica.leader().isPresent() ? Long.MAX_VALUE : replica.applied(), now, out);
     flushIfDue(now, out);
+    orRepair(() -> changes.tick(now, out), now, out);
     damage.scrub(now, out);
     mover.tick(participant.electorate(), now, out);
   }
@@ -438,6 +454,7 @@ public final class ShardReplica implements StateMachine {
   void finish(Now now, Effects out) {
     participant.finish(Timestamp.ofMicros(now.wallMicros()), now, out);
     replica.finish(now, out);
+    orRepair(() -> changes.finish(now, out), now, out);
   }
 
   // ---- the state on disk
@@ -570,6 +587,7 @@ public final class ShardReplica implements StateMachine {
     }
     freshEntryBytes = 0;
     participant = newParticipant(tables);
+    changes = newChangeReads();
     shareMap();
     replica.wholeFrom(tables.wholeFromSlot());
     replica.restored(tables.slot(), tables.origin(), out);
@@ -630,6 +648,7 @@ public final class ShardReplica implements StateMachine {
   @Override
   public boolean apply(LogEntry entry, Now now, Effects out) {
     try {
+      changes.applying(entry.command());
       participant.apply(entry, now, out);
       freshEntryBytes += entry.sizeBytes();
       if (entry.command() instanceof Command.Remap) {

@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.model.Key;
@@ -57,6 +58,8 @@ public final class VersionStore {
   private long writtenBytes;
 
   private long flushedBytes;
+
+  private BiConsumer<Key, Timestamp> observer = (key, ts) -> {};
 
   /// One generation of changes.
   private static final class Memtable {
@@ -177,6 +180,11 @@ public final class VersionStore {
     return flushing.isPresent();
   }
 
+  /// Sets who is told the key and timestamp of each version that a commit or an import adds.
+  public void observe(BiConsumer<Key, Timestamp> onVersion) {
+    observer = onVersion;
+  }
+
   /// Adds a version. It is not older than any other of its key.
   public void put(Key key, Version version) {
     fresh.put(key, version);
@@ -189,17 +197,22 @@ public final class VersionStore {
   /// @throws CorruptRecord if `versionOf` meets a damaged version
   <T> void putAll(List<T> items, Function<T, Key> keyOf, Function<T, Optional<Version>> versionOf) {
     List<Key> added = new ArrayList<>(items.size());
+    List<Timestamp> timestamps = new ArrayList<>(items.size());
     try {
       for (T item : items) {
         Optional<Version> version = versionOf.apply(item);
         if (version.isPresent()) {
           added.add(keyOf.apply(item));
+          timestamps.add(version.get().ts());
           put(added.getLast(), version.get());
         }
       }
     } catch (CorruptRecord damaged) {
       added.reversed().forEach(key -> count(key, fresh.takeBack(key), -1));
       throw damaged;
+    }
+    for (int i = 0; i < added.size(); i++) {
+      observer.accept(added.get(i), timestamps.get(i));
     }
   }
 
@@ -351,6 +364,21 @@ public final class VersionStore {
         Timestamp.MAX,
         (key, then, newest) ->
             visitor.visit(key, tombstones.mask(key, newest, Timestamp.MAX, visitor)));
+  }
+
+  /// Like [#scan] in key order, but may skip keys without a version at or after a timestamp. For a
+  /// recent timestamp it reads only memory.
+  public void scanSince(KeyRange range, Timestamp ts, Visitor visitor) {
+    if (!flushedTsMax.isBefore(ts) || !tombstones.isEmpty() || range.isPoint()) {
+      scan(range, false, visitor);
+    } else if (!range.isEmpty()) {
+      // What is being flushed counts towards flushedTsMax.
+      for (Map.Entry<Key, List<Version>> row : fresh.within(range).entrySet()) {
+        if (!visitor.visit(row.getKey(), row.getValue().getFirst())) {
+          return;
+        }
+      }
+    }
   }
 
   /// Visits each key of a range that has a version, in order or in reverse, until the visitor has

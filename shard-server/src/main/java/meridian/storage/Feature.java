@@ -56,6 +56,9 @@ public enum Feature {
   /// Range deletions and their tombstones. An earlier release cannot read them.
   RANGE_DELETION("range-deletion", true),
 
+  /// Watches. They store nothing, but an earlier release rejects their messages.
+  WATCHES("watches", true),
+
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true);
 

@@ -2,6 +2,7 @@ package meridian.coordinate;
 
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.SequencerMessage;
@@ -21,6 +22,7 @@ import meridian.node.Now;
 import meridian.rights.Gate;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
+import meridian.watch.Watches;
 
 /// Serves clients: reads for them, commits for them, finds out for them. Keeps nothing on disk;
 /// when it dies, another takes its place and the participants finish what it left.
@@ -37,12 +39,14 @@ public final class Coordinator implements Node {
   private final Commits commits;
   private final Programs programs;
   private final Fetches fetches;
+  private final Watches watches;
   private final LoadCount load;
   private final CommitWait commitWait;
   private final SnapshotKeeper keeper;
   private final Canvass canvass;
   private final Activity activity = new Activity();
   private ClockRule rule;
+  private LongSupplier clusterIdentity = () -> 0;
 
   /// Whether the time is more than this process' own opinion. Until then clients are not heard:
   /// they would go by the time that they are told, here and with other coordinators.
@@ -121,6 +125,10 @@ public final class Coordinator implements Node {
             commitWait,
             contention,
             isInUse);
+    this.watches =
+        new Watches(
+            new WatchServices(
+                router, hlc, gate, commitWait, isInUse, () -> clusterIdentity.getAsLong()));
     this.fetches =
         new Fetches(
             self,
@@ -134,6 +142,11 @@ public final class Coordinator implements Node {
             rule,
             commitWait,
             activity);
+  }
+
+  /// Sets the source of the cluster's identity, which watch tokens carry (rule W17).
+  public void followIdentity(LongSupplier identity) {
+    clusterIdentity = identity;
   }
 
   public Router router() {
@@ -202,6 +215,7 @@ public final class Coordinator implements Node {
         contention.tick(now);
         collector.tick(now, out);
         fetches.tick(now, out);
+        watches.tick(now, out);
         load.tick(now, out);
         keeper.tick(now, out);
         search.tick(now, out);
@@ -288,6 +302,7 @@ public final class Coordinator implements Node {
                   true,
                   true,
                   true,
+                  true,
                   true));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
@@ -304,6 +319,7 @@ public final class Coordinator implements Node {
           commits.on(m, client, now, out);
         }
       }
+      case ClientMessage.Poll m -> watches.on(m, client, now, out);
       case ClientMessage.KeepSnapshot m -> keeper.on(m, client, now, out);
       case ClientMessage.OfDirectory m ->
           procedures.apply(m, client).ifPresent(reply -> out.send(client, reply));
@@ -339,6 +355,8 @@ public final class Coordinator implements Node {
         fetches.on(m, now, out);
       }
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, now, out);
+      case CoordinatorMessage.ChangesReply m -> watches.on(m, from, now, out);
+      case CoordinatorMessage.ChangesRefused m -> watches.on(m, from, now, out);
       case CoordinatorMessage.MapReply m -> router.learn(m.map());
     }
   }

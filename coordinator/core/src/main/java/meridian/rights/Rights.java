@@ -1,6 +1,7 @@
 package meridian.rights;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.model.AccessChange;
@@ -8,6 +9,7 @@ import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.SqlSpace;
+import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.program.Footprint;
 import meridian.txn.ClientMessage;
@@ -35,6 +37,7 @@ public final class Rights {
     return switch (request) {
       case ClientMessage.Hello hello -> Optional.empty();
       case ClientMessage.Read m -> complaint(user, Right.READ, m.ranges(), Reading.Range::keys);
+      case ClientMessage.Poll m -> complaint(user, Right.READ, List.of(m.spec()), WatchSpec::range);
       case ClientMessage.Commit m ->
           complaint(user, Right.READ, m.reads(), read -> read.observed().range())
               .or(() -> complaint(user, Right.WRITE, m.writes(), Write::keys));

@@ -12,12 +12,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ChangeCursor;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.program.Program;
@@ -36,6 +38,13 @@ class EveryRequestTest {
   private static final List<Request> ALL =
       List.of(
           new ClientMessage.Hello(1),
+          new ClientMessage.Poll(
+              1,
+              new WatchSpec(KeyRange.point(KEY), false, true),
+              ClientMessage.Poll.Stage.START,
+              ChangeCursor.after(Timestamp.ZERO),
+              0,
+              1),
           new ClientMessage.Read(
               1, List.of(new Reading.Range(KeyRange.point(KEY), 0, false)), Reading.Mode.STRICT, 1),
           new ClientMessage.Commit(

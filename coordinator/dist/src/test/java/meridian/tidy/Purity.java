@@ -30,6 +30,8 @@ final class Purity {
           "meridian.sim",
           "meridian.coordinate",
           "meridian.rights",
+          "meridian.changes",
+          "meridian.watch",
           "meridian.sequence");
 
   /// The last name of a package that adapts a pure one to a library.

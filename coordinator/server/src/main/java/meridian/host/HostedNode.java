@@ -300,16 +300,19 @@ public final class HostedNode {
       Features features,
       DirectoryServices directory,
       MapKeeper map) {
-    return new Coordinator(
-        self,
-        config.region(),
-        hlc,
-        router(config),
-        config.patience(),
-        map.clocks().rule(),
-        features::isInUse,
-        directory.logins(),
-        directory::answer);
+    var coordinator =
+        new Coordinator(
+            self,
+            config.region(),
+            hlc,
+            router(config),
+            config.patience(),
+            map.clocks().rule(),
+            features::isInUse,
+            directory.logins(),
+            directory::answer);
+    coordinator.followIdentity(() -> features.greeting().identity().roster().cluster());
+    return coordinator;
   }
 
   private static NodeServer listen(

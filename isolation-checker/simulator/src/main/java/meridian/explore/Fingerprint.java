@@ -62,6 +62,12 @@ record Fingerprint(long high, long low) {
           "meridian.shard.Attention",
           // Matters only with megabytes of writes.
           "meridian.shard.WriteBuffer",
+          // No exploration watches.
+          "meridian.changes.ChangeReads",
+          "meridian.participant.QuickClosing",
+          "meridian.watch.Watches",
+          "meridian.state.VersionStore.observer",
+          "meridian.coordinate.Coordinator.clusterIdentity",
           // For people alone.
           "meridian.coordinate.Activity",
           "meridian.coordinate.Contention",

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import meridian.model.Limits;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.node.Stamp;
 import meridian.runtime.Authenticator;
 import meridian.runtime.Meter;
@@ -245,7 +246,8 @@ final class ClientSessions {
     /// Whether the answer to this is. A client that is far away, or busy, asks again before a long
     /// answer has arrived; each more would take as long, and hold up all that comes after it.
     private boolean isOnItsWay(ClientMessage message) {
-      return message instanceof ClientMessage.Read again
+      return message instanceof ClientMessage.Request again
+          && (again instanceof ClientMessage.Read || again instanceof ClientMessage.Poll)
           && answers.getOrDefault(again.id(), 0L) > stream.framesTaken();
     }
 
@@ -296,7 +298,10 @@ final class ClientSessions {
         meters.add(Meter.DROPPED_TOO_LARGE, 1);
         return;
       }
-      if (Backlog.isLarge(size) && message instanceof ClientMessage.ReadDone answer) {
+      if (Backlog.isLarge(size)
+          && message instanceof ClientMessage.Reply answer
+          && (answer instanceof ClientMessage.ReadDone
+              || answer instanceof ClientMessage.Changes)) {
         if (hasRoomFor(size)) {
           answers.put(answer.id(), stream.framesOffered() + 1);
         } else {
@@ -314,13 +319,13 @@ final class ClientSessions {
     }
 
     /// In place of an answer: a client that is told does not wait for it in vain.
-    private static ClientMessage askLater(ClientMessage.ReadDone answer) {
+    private static ClientMessage askLater(ClientMessage.Reply answer) {
       return new ClientMessage.Refused(
           answer.id(),
           ClientMessage.Code.RESOURCE_EXHAUSTED,
           "too many responses are queued for clients: try again later",
           RETRY_MICROS,
-          answer.clock());
+          answer instanceof ClientMessage.ReadDone read ? read.clock() : Timestamp.ZERO);
     }
 
     private void flush() {

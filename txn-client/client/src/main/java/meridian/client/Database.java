@@ -458,6 +458,32 @@ public final class Database implements AutoCloseable {
     }
   }
 
+  // --- watches ---
+
+  /// Starts to watch the committed changes of a range. The timeout applies only to the start.
+  ///
+  /// @throws RetriableException if the watch did not start within the timeout
+  /// @throws PermanentException if the starting point is too old or from another cluster, or the
+  ///   user may not read the range
+  public Watch watch(KeyRange range, From from) {
+    return Watch.open(driver, memory, range, from, micros(options.timeout()));
+  }
+
+  /// Runs [#watch] on a new virtual thread. Cancelling the future closes the watch once it has
+  /// started.
+  public CompletableFuture<Watch> watchAsync(KeyRange range, From from) {
+    CompletableFuture<Watch> started = async(() -> watch(range, from));
+    CompletableFuture<Watch> result = started.copy();
+    var unused =
+        result.whenComplete(
+            (watch, error) -> {
+              if (error != null) {
+                var unusedToo = started.thenAccept(Watch::close);
+              }
+            });
+    return result;
+  }
+
   // --- the connection ---
 
   /// Returns this client's estimate of the cluster's time. The estimate lags by the transit time of

@@ -99,13 +99,18 @@ final class Driver implements AutoCloseable {
   private <T> T answer(
       CompletableFuture<Answer<T>> waiting, Supplier<MeridianException> whenInterrupted) {
     try {
-      return switch (get(waiting)) {
-        case Answer.Ok<T>(T value) -> value;
-        case Answer.Failed<T>(RuntimeException why) -> throw translated(why);
-      };
+      return value(get(waiting));
     } catch (InterruptedException interrupted) {
       throw whenInterrupted.get();
     }
+  }
+
+  /// Returns the value of an answer, or throws its failure.
+  static <T> T value(Answer<T> answer) {
+    return switch (answer) {
+      case Answer.Ok<T>(T value) -> value;
+      case Answer.Failed<T>(RuntimeException why) -> throw translated(why);
+    };
   }
 
   /// The same for several operations at the same time.

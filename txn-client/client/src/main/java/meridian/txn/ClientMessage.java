@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ChangeCursor;
+import meridian.model.ChangePage;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Isolation;
@@ -17,6 +19,7 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.program.ProgramCall;
@@ -128,6 +131,28 @@ public sealed interface ClientMessage extends Message {
   /// The client is reading as of a timestamp, and of none before it: what there was then is to be
   /// kept for a while. Not answered; said again every few seconds.
   record KeepSnapshot(long id, Timestamp at) implements Request {}
+
+  /// Asks for the changes of a range after a cursor. Only a coordinator that has said so in its
+  /// Welcome knows this message.
+  ///
+  /// @param cluster the identity of the cluster that the cursor is from; 0 for any
+  /// @param waitMicros how long the coordinator may wait for changes
+  record Poll(
+      long id, WatchSpec spec, Stage stage, ChangeCursor after, long cluster, long waitMicros)
+      implements Request {
+    /// What answers a poll before its time is up.
+    public enum Stage {
+      /// Any progress beyond both the cursor and the coordinator's clock (rule W9).
+      START,
+      /// Any progress beyond the cursor.
+      RESUME,
+      /// A change.
+      CONTINUE
+    }
+  }
+
+  /// Answers Poll.
+  record Changes(long id, ChangePage page, long cluster, Timestamp clock) implements Reply {}
 
   /// Concerns what the directory keeps.
   sealed interface OfDirectory extends Request {
@@ -249,8 +274,33 @@ public sealed interface ClientMessage extends Message {
       boolean knowsProcedures,
       boolean knowsAccess,
       boolean knowsMetadata,
-      boolean knowsTuples)
+      boolean knowsTuples,
+      boolean knowsWatches)
       implements Reply {
+    /// Of a coordinator without watches.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures,
+        boolean knowsAccess,
+        boolean knowsMetadata,
+        boolean knowsTuples) {
+      this(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          knowsProcedures,
+          knowsAccess,
+          knowsMetadata,
+          knowsTuples,
+          false);
+    }
+
     /// Of a coordinator that cannot read computed tuples.
     public Welcome(
         long id,

@@ -48,6 +48,7 @@ final class Endpoints {
     private boolean knowsAccess;
     private boolean knowsMetadata;
     private boolean knowsTuples;
+    private boolean knowsWatches;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -133,6 +134,7 @@ final class Endpoints {
     endpoint.knowsAccess = welcome.knowsAccess();
     endpoint.knowsMetadata = welcome.knowsMetadata();
     endpoint.knowsTuples = welcome.knowsTuples();
+    endpoint.knowsWatches = welcome.knowsWatches();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
@@ -251,6 +253,7 @@ final class Endpoints {
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
       case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
       case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
+      case ClientMessage.Poll poll -> endpoints.get(index).knowsWatches;
       case ClientMessage.Hello hello -> true;
       case ClientMessage.Read read -> true;
       case ClientMessage.Commit commit -> true;

@@ -42,6 +42,11 @@ final class Exchange {
     /// @param inDoubt whether it may have been carried out, or may be yet
     void onExpired(boolean inDoubt);
 
+    /// How long a healthy coordinator may hold the request back.
+    default long waitMicros() {
+      return 0;
+    }
+
     /// Whether the request may be sent again while an earlier copy may have arrived.
     default boolean isRepeatable() {
       return true;
@@ -144,7 +149,7 @@ final class Exchange {
     long transitMicros = SendWindow.isLarge(bytes) ? bytes * MICROS_PER_BYTE : 0;
     workMicros = asker.isRepeatable() ? transitMicros : deadlineMicros - nowMicros;
     workUntilMicros = Long.MAX_VALUE;
-    patienceMicros = requests.patienceMicros(sends);
+    patienceMicros = requests.patienceMicros(sends) + asker.waitMicros();
     sends++;
     requests.send(sentTo.getAsInt(), request);
     if (workMicros > 0) {

@@ -1,9 +1,11 @@
 package meridian.txn;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
@@ -18,6 +20,7 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.model.WatchSpec;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
 
@@ -40,7 +43,7 @@ public final class Session {
   private static final long LOOK_MICROS = 5_000;
 
   /// Longer than anybody waits, and so short that no deadline overflows.
-  private static final long FOREVER_MICROS = Long.MAX_VALUE / 4;
+  static final long FOREVER_MICROS = Long.MAX_VALUE / 4;
 
   private final SessionConfig config;
   private final long incarnation;
@@ -50,6 +53,7 @@ public final class Session {
   private final Keeping keeping;
   private final Recent recent = new Recent();
   private final StoredProcedures procedures;
+  private final Set<Watcher> watchers = new LinkedHashSet<>();
   private List<Output> outputs = new ArrayList<>();
 
   /// Of everybody who has none of his own.
@@ -131,6 +135,7 @@ public final class Session {
       }
       case ClientMessage.Ended ended -> learn(ended, ended.clock());
       case ClientMessage.Refused refused -> learn(refused, refused.clock());
+      case ClientMessage.Changes changes -> learn(changes, changes.clock());
       case ClientMessage.ProcedureFound found -> {}
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
@@ -179,6 +184,20 @@ public final class Session {
   /// What the last answer to a read has said of its server.
   public boolean isServerQuiet() {
     return isServerQuiet;
+  }
+
+  /// Starts a watch.
+  ///
+  /// @param timeoutMicros how long the start may take
+  public Underway watch(
+      Memory memory,
+      WatchSpec spec,
+      WatchStart from,
+      long timeoutMicros,
+      Consumer<Answer<Watcher>> started) {
+    var watcher = new Watcher(this, memory, spec, from);
+    watcher.begin(timers.nowMicros() + Math.min(timeoutMicros, FOREVER_MICROS), started);
+    return watcher;
   }
 
   /// Changes what a user or a role may do.
@@ -344,6 +363,7 @@ public final class Session {
   /// Lets go of everything, for good.
   public void letGoOfAll() {
     keeping.endAll();
+    List.copyOf(watchers).forEach(Watcher::letGo);
   }
 
   /// The same for two sessions that have come to the same state by the same inputs.
@@ -394,6 +414,10 @@ public final class Session {
 
   Recent recent() {
     return recent;
+  }
+
+  Set<Watcher> watchers() {
+    return watchers;
   }
 
   Keeping keeping() {

@@ -68,6 +68,8 @@ public final class ClientCodec {
       case ReadMetadata read -> out.message(19, read, MetadataCodec::read);
       case RestoreMetadata restore -> out.message(20, restore, MetadataCodec::restore);
       case MetadataPage page -> out.message(21, page, MetadataCodec::page);
+      case ClientMessage.Poll poll -> out.message(30, poll, WatchCodec::poll);
+      case ClientMessage.Changes changes -> out.message(31, changes, WatchCodec::changes);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
       case ReadDone done -> out.message(6, done, ClientCodec::readDone);
       case Ended ended -> out.message(7, ended, ClientCodec::ended);
@@ -99,6 +101,8 @@ public final class ClientCodec {
       case 19 -> in.message(19, MetadataCodec::read);
       case 20 -> in.message(20, MetadataCodec::restore);
       case 21 -> in.message(21, MetadataCodec::page);
+      case 30 -> in.message(30, WatchCodec::poll);
+      case 31 -> in.message(31, WatchCodec::changes);
       default -> throw ModelCodec.unknownCase(in);
     };
   }
@@ -208,6 +212,7 @@ public final class ClientCodec {
     out.flag(7, welcome.knowsAccess());
     out.flag(8, welcome.knowsMetadata());
     out.flag(9, welcome.knowsTuples());
+    out.flag(12, welcome.knowsWatches());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -220,7 +225,8 @@ public final class ClientCodec {
         in.flag(6),
         in.flag(7),
         in.flag(8),
-        in.flag(9));
+        in.flag(9),
+        in.flag(12));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -1,0 +1,64 @@
+package meridian.coordinate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import meridian.model.Complaint;
+import meridian.model.Hlc;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.rights.Gate;
+import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
+import meridian.watch.WatchHost;
+
+/// Gives watches access to the parts of their coordinator.
+record WatchServices(
+    Router router,
+    Hlc hlc,
+    Gate gate,
+    CommitWait commitWait,
+    Predicate<Feature> isInUse,
+    LongSupplier identity)
+    implements WatchHost {
+  @Override
+  public ShardMap map() {
+    return router.map();
+  }
+
+  @Override
+  public List<NodeId> nearest(ShardId shard, Now now) {
+    return router.nearest(shard, now.monotonicMicros());
+  }
+
+  @Override
+  public Timestamp clock(Now now) {
+    return hlc.peek(now.wallMicros());
+  }
+
+  @Override
+  public long cluster() {
+    return identity.getAsLong();
+  }
+
+  @Override
+  public boolean isEnabled() {
+    return isInUse.test(Feature.WATCHES);
+  }
+
+  @Override
+  public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
+    return gate.refusal(client, request);
+  }
+
+  @Override
+  public void answer(
+      NodeId client, ClientMessage.Reply reply, Timestamp revealed, Now now, Effects out) {
+    commitWait.answer(client, reply, revealed, now, out);
+  }
+}

@@ -1,0 +1,42 @@
+package meridian.watch;
+
+import java.util.Optional;
+import meridian.model.ChangeCursor;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+
+/// The part of a stream's range that lies in one shard.
+final class Span {
+  final long id;
+  final ChangeStream stream;
+  final ShardId shard;
+  final KeyRange range;
+
+  /// All changes of the range up to here have been received.
+  ChangeCursor cursor;
+
+  /// The last change received. The span asks for no more until that has been merged.
+  ChangeCursor lastChange;
+
+  /// The replica in use, and when to return to the nearest one.
+  NodeId replica = NodeId.NONE;
+
+  long reselectMicros;
+
+  /// The timestamp that the unanswered request waits for.
+  Optional<Timestamp> requested = Optional.empty();
+
+  /// Refusals and timeouts since the last reply.
+  int failures;
+
+  Span(long id, ChangeStream stream, ShardId shard, KeyRange range, ChangeCursor cursor) {
+    this.id = id;
+    this.stream = stream;
+    this.shard = shard;
+    this.range = range;
+    this.cursor = cursor;
+    this.lastChange = stream.buffer.end();
+  }
+}

@@ -1,0 +1,166 @@
+package meridian.watch;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.changes.Deadlines;
+import meridian.commit.ParticipantMessage;
+import meridian.model.ChangeCursor;
+import meridian.model.Digest;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.WatchSpec;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Requests the changes of each span from the nearest replica that answers, and follows migrations.
+final class SpanReads {
+  /// A request's timeout detects a dead replica. It grows with the number of spans, so that idle
+  /// ones send about 1,000 requests per second together.
+  private static final long WAIT_MICROS_PER_SPAN = 1_000;
+
+  private static final long WAIT_MICROS_MIN = 1_000_000;
+  private static final long WAIT_MICROS_MAX = 8_000_000;
+  private static final long REPLY_MICROS = 1_000_000;
+  private static final long BACKOFF_MICROS = 10_000;
+  private static final int DOUBLINGS_MAX = 5;
+  private static final long RESELECT_MICROS = 60_000_000;
+
+  /// A wider stream gets smaller pages, and no quick closing: each commit would cost a log entry in
+  /// every shard.
+  private static final int PROMPT_SPANS_MAX = 16;
+
+  private final WatchHost host;
+  private final Map<Long, Span> spans = new LinkedHashMap<>();
+  private final Deadlines<Span> retries = new Deadlines<>();
+  private long lastId;
+
+  SpanReads(WatchHost host) {
+    this.host = host;
+  }
+
+  void open(ChangeStream stream, Now now) {
+    divide(stream, stream.spec.range(), stream.buffer.end(), now);
+  }
+
+  void close(ChangeStream stream) {
+    stream.spans.forEach(this::forget);
+  }
+
+  Optional<Span> find(long id) {
+    return Optional.ofNullable(spans.get(id));
+  }
+
+  /// Sends the requests that the stream's polls need. Without polls it reads nothing (rule W10).
+  void request(ChangeStream stream, Now now, Effects out) {
+    if (stream.polls.isEmpty()) {
+      return;
+    }
+    for (Span span : stream.spans) {
+      if (!stream.buffer.end().isBefore(span.lastChange)) {
+        Timestamp until = stream.awaited(span);
+        if (span.requested.map(until::isBefore).orElse(true)) {
+          send(span, until, now, out);
+        }
+      }
+    }
+  }
+
+  void answered(Span span, NodeId replica) {
+    span.replica = replica;
+    span.requested = Optional.empty();
+    span.failures = 0;
+    retries.remove(span);
+  }
+
+  void refused(Span span, NodeId replica, Now now) {
+    if (span.requested.isPresent() && span.replica.equals(replica)) {
+      span.requested = Optional.of(Timestamp.ZERO); // No request is more urgent than this.
+      retries.set(span, now.monotonicMicros() + backoffMicros(span));
+    }
+  }
+
+  void tick(Now now, Effects out) {
+    retries.expire(
+        now,
+        span -> {
+          reroute(span, now);
+          request(span.stream, now, out);
+        });
+  }
+
+  private void reroute(Span span, Now now) {
+    if (host.map().find(span.shard).filter(shard -> shard.owns(span.range)).isPresent()) {
+      List<NodeId> replicas = host.nearest(span.shard, now);
+      span.replica = replicas.get((replicas.indexOf(span.replica) + 1) % replicas.size());
+      span.reselectMicros = now.monotonicMicros() + RESELECT_MICROS;
+      span.requested = Optional.empty();
+      span.failures++;
+    } else {
+      forget(span);
+      span.stream.spans.remove(span);
+      divide(span.stream, span.range, span.cursor, now);
+    }
+  }
+
+  private void divide(ChangeStream stream, KeyRange range, ChangeCursor cursor, Now now) {
+    for (ShardMap.Shard shard : host.map().overlapping(range)) {
+      var span = new Span(nextId(now), stream, shard.id(), range.intersect(shard.range()), cursor);
+      stream.spans.add(span);
+      spans.put(span.id, span);
+    }
+  }
+
+  private void send(Span span, Timestamp until, Now now, Effects out) {
+    if (span.replica.equals(NodeId.NONE) || now.monotonicMicros() >= span.reselectMicros) {
+      // The shard may have been dissolved since. The timeout then finds the new owner.
+      span.replica =
+          host.nearest(span.shard, now).stream()
+              .findFirst()
+              .orElseGet(() -> host.map().owner(span.range.start()).replicas().getFirst());
+      span.reselectMicros = now.monotonicMicros() + RESELECT_MICROS;
+    }
+    long waitMicros =
+        until.equals(Timestamp.MAX)
+            ? Math.clamp(WAIT_MICROS_PER_SPAN * spans.size(), WAIT_MICROS_MIN, WAIT_MICROS_MAX)
+            : WAIT_MICROS_MIN;
+    int width = Math.max(PROMPT_SPANS_MAX, span.stream.spans.size());
+    WatchSpec whole = span.stream.spec;
+    var spec =
+        new WatchSpec(
+            span.range, whole.hasOldValues(), whole.isPrompt() && width == PROMPT_SPANS_MAX);
+    span.requested = Optional.of(until);
+    retries.set(span, now.monotonicMicros() + waitMicros + REPLY_MICROS);
+    out.send(
+        span.replica,
+        new ParticipantMessage.ChangesRequest(
+            span.shard,
+            span.id,
+            spec,
+            span.cursor,
+            until,
+            waitMicros,
+            PROMPT_SPANS_MAX * Limits.PAGE_BYTES_MAX / width));
+  }
+
+  private static long backoffMicros(Span span) {
+    return BACKOFF_MICROS << Math.min(span.failures, DOUBLINGS_MAX);
+  }
+
+  private void forget(Span span) {
+    spans.remove(span.id);
+    retries.remove(span);
+  }
+
+  /// Replicas may still have the subscriptions from before a restart of this node (rule C9).
+  private long nextId(Now now) {
+    if (lastId == 0) {
+      lastId = new Digest().add(host.clock(now).packed()).add(now.machineMicros()).value() >>> 2;
+    }
+    return ++lastId;
+  }
+}

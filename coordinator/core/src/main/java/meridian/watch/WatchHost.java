@@ -1,0 +1,34 @@
+package meridian.watch;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Complaint;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.txn.ClientMessage;
+
+/// What watches need from their coordinator.
+public interface WatchHost {
+  ShardMap map();
+
+  /// The replicas of a shard, the preferred one first.
+  List<NodeId> nearest(ShardId shard, Now now);
+
+  Timestamp clock(Now now);
+
+  /// The cluster's identity.
+  long cluster();
+
+  /// Whether all servers support watches.
+  boolean isEnabled();
+
+  /// Why a client may not make a request, if it may not.
+  Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
+
+  /// Sends a reply after the commit wait for the newest timestamp that it reveals (rule K5).
+  void answer(NodeId client, ClientMessage.Reply reply, Timestamp revealed, Now now, Effects out);
+}

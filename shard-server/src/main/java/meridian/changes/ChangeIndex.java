@@ -1,0 +1,184 @@
+package meridian.changes;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import meridian.model.ChangeCursor;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.state.VersionStore;
+import meridian.storage.Version;
+
+/// The positions of a range's versions after a cursor, in timestamp order (rule W11). Versions are
+/// stored by key, so a catch-up scan finds the existing ones, while new ones are added as they are
+/// applied. If memory runs out, the index drops its latest positions and scans again when the
+/// reader gets there.
+final class ChangeIndex {
+  private static final int POSITION_BYTES = 160;
+
+  /// Reading this much of a value counts as visiting one key.
+  private static final int BYTES_PER_VISIT = 1024;
+
+  /// The memory that the indexes of a replica share.
+  static final class Budget {
+    private final LongSupplier bytesMax;
+    private long limit;
+    private long bytes;
+    private int indexes;
+
+    Budget(LongSupplier bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+
+    /// An index within its fair share may grow even if a stalled reader holds all the rest.
+    private boolean isExceededBy(long ownBytes) {
+      return bytes > limit && ownBytes > limit / indexes;
+    }
+  }
+
+  private final KeyRange range;
+  private final VersionStore versions;
+  private final Budget budget;
+  private final NavigableSet<ChangeCursor> positions = new TreeSet<>();
+  private long bytes;
+  private ChangeCursor after;
+
+  /// Positions beyond this one have been dropped.
+  private ChangeCursor limit = ChangeCursor.MAX;
+
+  /// Keys whose versions from a timestamp on are still to be found.
+  ///
+  /// @param resumeAt the first key has been scanned below this timestamp
+  private record Scan(KeyRange keys, Timestamp from, Timestamp resumeAt) {}
+
+  private final Deque<Scan> scans = new ArrayDeque<>(1);
+
+  ChangeIndex(KeyRange range, ChangeCursor after, VersionStore versions, Budget budget) {
+    this.range = range;
+    this.after = after;
+    this.versions = versions;
+    this.budget = budget;
+    scanLater(range, after.timestamp());
+    budget.indexes++;
+    budget.limit = budget.bytesMax.getAsLong();
+  }
+
+  ChangeCursor after() {
+    return after;
+  }
+
+  boolean isScanning() {
+    return !scans.isEmpty();
+  }
+
+  /// The cursor up to which no applied version is missing.
+  ChangeCursor completeThrough() {
+    ChangeCursor through = limit;
+    for (Scan scan : scans) {
+      through =
+          ChangeCursor.min(
+              through, ChangeCursor.after(new Timestamp(Math.max(0, scan.from().packed() - 1))));
+    }
+    return through;
+  }
+
+  /// Some keys may have versions from a timestamp on that were not added.
+  void scanLater(KeyRange keys, Timestamp from) {
+    scans.add(new Scan(keys.intersect(range), from, from));
+  }
+
+  NavigableSet<ChangeCursor> positions() {
+    return positions;
+  }
+
+  void add(Key key, Timestamp ts) {
+    ChangeCursor position = ChangeCursor.after(ts, key);
+    if (after.isBefore(position) && position.isBefore(limit) && positions.add(position)) {
+      count(position, 1);
+      while (positions.size() > 1 && budget.isExceededBy(bytes)) {
+        count(positions.removeLast(), -1);
+        limit = positions.last();
+      }
+    }
+  }
+
+  /// The reader has received everything up to a cursor.
+  void advanceTo(ChangeCursor cursor) {
+    after = cursor;
+    while (!positions.isEmpty() && !after.isBefore(positions.first())) {
+      count(positions.removeFirst(), -1);
+    }
+    if (!after.isBefore(limit)) {
+      limit = ChangeCursor.MAX;
+      scans.clear();
+      scanLater(range, after.timestamp());
+    }
+  }
+
+  /// Continues the catch-up scan, and returns how many keys and versions it has visited.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version is damaged
+  int scan(int visitsMax) {
+    int visits = 0;
+    while (isScanning() && visits < visitsMax) {
+      Scan scan = scans.removeFirst();
+      var step = new ScanStep(scan, visitsMax - visits);
+      versions.scanSince(scan.keys(), scan.from(), step);
+      visits += 1 + step.visits;
+    }
+    return visits;
+  }
+
+  void close() {
+    budget.bytes -= bytes;
+    budget.indexes--;
+  }
+
+  private void count(ChangeCursor position, long times) {
+    long size = times * (POSITION_BYTES + position.key().orElseThrow().size());
+    bytes += size;
+    budget.bytes += size;
+  }
+
+  private final class ScanStep implements VersionStore.Visitor {
+    private final Scan scan;
+    private final int visitsMax;
+    private int visits;
+
+    ScanStep(Scan scan, int visitsMax) {
+      this.scan = scan;
+      this.visitsMax = visitsMax;
+    }
+
+    @Override
+    public void readHidden(int valueBytes) {
+      visits += valueBytes / BYTES_PER_VISIT;
+    }
+
+    @Override
+    public boolean visit(Key key, Version newest) {
+      Timestamp next = key.equals(scan.keys().start()) ? scan.resumeAt() : scan.from();
+      do {
+        boolean hasMore = !next.isAfter(Timestamp.min(newest.ts(), limit.timestamp()));
+        Optional<Version> version = hasMore ? versions.oldestSince(key, next) : Optional.empty();
+        visits += 1 + version.orElse(newest).value().map(Value::size).orElse(0) / BYTES_PER_VISIT;
+        if (version.isEmpty()) {
+          return visits < visitsMax || pauseAt(key.next(), scan.from());
+        }
+        add(key, version.get().ts());
+        next = version.get().ts().next();
+      } while (visits < visitsMax);
+      return pauseAt(key, next);
+    }
+
+    private boolean pauseAt(Key key, Timestamp ts) {
+      scans.addFirst(new Scan(new KeyRange(key, scan.keys().end()), scan.from(), ts));
+      return false;
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package meridian.changes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.commit.ParticipantMessage.ChangesRequest;
+import meridian.model.Change;
+import meridian.model.ChangeCursor;
+import meridian.model.ChangePage;
+import meridian.model.Invariant;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.state.ShardState;
+import meridian.storage.Tables;
+import meridian.storage.Version;
+
+/// One coordinator's interest in a range of a replica. It outlasts each request, so that the next
+/// one needs no scan.
+final class Subscription {
+  final NodeId coordinator;
+  final ChangeIndex index;
+
+  /// The latest request, and whether it is unanswered.
+  ChangesRequest request;
+
+  boolean isWaiting;
+
+  Subscription(NodeId coordinator, ChangesRequest request, ChangeIndex index) {
+    this.coordinator = coordinator;
+    this.request = request;
+    this.index = index;
+  }
+
+  KeyRange range() {
+    return request.spec().range();
+  }
+
+  /// The timestamp whose resolution ends the wait; the maximum while the range is idle.
+  Timestamp awaited() {
+    return index.positions().isEmpty()
+        ? request.until()
+        : Timestamp.min(request.until(), index.positions().first().timestamp());
+  }
+
+  /// The next changes up to the resolved timestamp.
+  ///
+  /// @throws meridian.storage.CorruptRecord if a version is damaged
+  ChangePage page(ShardState state) {
+    ChangeCursor through =
+        ChangeCursor.min(index.completeThrough(), ChangeCursor.after(resolved(state)));
+    List<Change> changes = new ArrayList<>();
+    long bytes = 0;
+    for (ChangeCursor position : index.positions().headSet(through, true)) {
+      if (!changes.isEmpty() && bytes >= Math.min(request.bytesMax(), Limits.PAGE_BYTES_MAX)) {
+        return new ChangePage(index.after(), changes, changes.getLast().cursor());
+      }
+      changes.add(read(position.key().orElseThrow(), position.timestamp(), state));
+      bytes += changes.getLast().sizeBytes();
+    }
+    return new ChangePage(index.after(), changes, ChangeCursor.max(index.after(), through));
+  }
+
+  /// No further version of the range can appear at or below this timestamp (rules W1, W2).
+  private Timestamp resolved(ShardState state) {
+    Timestamp resolved = state.closedTimestamp();
+    for (Tables.Prepared undecided : state.prepared().values()) {
+      if (!undecided.ts().isAfter(resolved)
+          && undecided.part().writes().stream().anyMatch(write -> range().overlaps(write.keys()))) {
+        resolved = before(undecided.ts());
+      }
+    }
+    return resolved;
+  }
+
+  private Change read(Key key, Timestamp ts, ShardState state) {
+    Version version =
+        Invariant.present(
+            state.versions().asOf(key, ts).filter(found -> found.ts().equals(ts)).orElse(null),
+            "%s: version %s of %s is missing above the horizon",
+            state.shard(),
+            ts,
+            key);
+    Optional<Value> old =
+        request.spec().hasOldValues()
+            ? state.versions().asOf(key, before(ts)).flatMap(Version::value)
+            : Optional.empty();
+    return new Change(key, ts, version.value(), old, version.lifetime());
+  }
+
+  private static Timestamp before(Timestamp ts) {
+    return new Timestamp(ts.packed() - 1);
+  }
+}
