@@ -75,6 +75,9 @@ final class Rows implements InvocationHandler, SqlSession.Cursor {
       case "unwrap" -> Proxies.unwrap(self, given[0]);
       case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
       case "getString", "getObject", "getBigDecimal", "getDate", "getTime", "getTimestamp" -> {
+        if (given[given.length - 1] == Value.class && rows instanceof JdbcResultSet result) {
+          yield stored(result, given[0]);
+        }
         Object value = plain(Proxies.pass(method, rows, given), rows, given[0]);
         yield LegacyTimes.inCallersZone((JdbcConnection) session.h2(), value, rows, given);
       }

@@ -5,7 +5,6 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.RetriableException;
@@ -45,7 +44,7 @@ final class KnownDefinitions {
   ///
   /// @param open the transaction whose view counts, if there is one
   /// @return whether that may have been anything new
-  boolean refresh(Optional<OpenTransaction> open) throws SQLException {
+  boolean refresh(Optional<Transaction> open) throws SQLException {
     try {
       long version = catalog().version();
       boolean wasUnconfirmed = unconfirmedBy.isPresent();
@@ -96,7 +95,7 @@ final class KnownDefinitions {
       }
     } catch (SQLException | RuntimeException unfit) {
       engine.install(before);
-      if (tx instanceof OpenTransaction) {
+      if (tx instanceof Transaction) {
         throw justChanged(Optional.of(unfit));
       }
       throw unfit; // the client validates the reads before it passes this on

@@ -4,13 +4,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
+import meridian.client.Transaction;
 import meridian.model.Isolation;
 import meridian.model.Limits;
 import meridian.model.Value;
@@ -21,6 +22,7 @@ import meridian.sql.dialect.Words;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastNumbers;
+import meridian.sql.h2.ParameterTypes;
 import meridian.sql.h2.Plan;
 import meridian.sql.h2.Plan.Kind;
 import org.h2.value.ValueNull;
@@ -101,6 +103,11 @@ public final class SqlSession implements AutoCloseable {
     listener.accept(engine.catalog());
   }
 
+  /// The definitions that the last statement has used, without a request to the store.
+  public Catalog knownCatalog() {
+    return engine.catalog();
+  }
+
   /// Learns what others have defined.
   ///
   /// @return whether that was anything
@@ -147,6 +154,16 @@ public final class SqlSession implements AutoCloseable {
 
   private static boolean isAboutSyntax(SQLException error) {
     return error.getSQLState() != null && error.getSQLState().startsWith("4260");
+  }
+
+  /// H2's names of the types that can be inferred for a plan's parameters, by their numbers.
+  public Map<Integer, String> parameterTypes(Plan plan) throws SQLException {
+    return ParameterTypes.of(engine, plan);
+  }
+
+  /// Follows PostgreSQL where the JDBC driver keeps H2's defaults.
+  public void usePostgresDefaults() throws SQLException {
+    engine.usePostgresDefaults();
   }
 
   /// Whether a plan still fits the definitions that there are.
@@ -230,7 +247,7 @@ public final class SqlSession implements AutoCloseable {
 
   private <T> T run(Plan plan, Duration timeout, Work<T> work) throws SQLException {
     try {
-      Optional<OpenTransaction> open = transaction.forStatement();
+      Optional<Transaction> open = transaction.forStatement();
       return open.isPresent()
           ? runWithin(open.get(), plan, work)
           : single(timeout).run(plan, work, cost);
@@ -256,7 +273,7 @@ public final class SqlSession implements AutoCloseable {
     return Errors.store(error).map(known::translated).orElseGet(() -> Errors.explained(error));
   }
 
-  private <T> T runWithin(OpenTransaction open, Plan plan, Work<T> work) throws SQLException {
+  private <T> T runWithin(Transaction open, Plan plan, Work<T> work) throws SQLException {
     if (plan.asOf().isPresent()) {
       throw new SQLException(
           "AS OF SYSTEM TIME is not allowed within a transaction: COMMIT or ROLLBACK first",
@@ -364,6 +381,11 @@ public final class SqlSession implements AutoCloseable {
     transaction.begin();
   }
 
+  /// Prepares to run the open transaction again. Call this before its first statement.
+  public Replay replay() {
+    return new Replay(engine, transaction);
+  }
+
   public void commit() throws SQLException {
     transaction.commit();
   }
@@ -434,7 +456,7 @@ public final class SqlSession implements AutoCloseable {
 
   /// Notes something under a name in the open transaction, or takes the note away.
   public void note(String name, Optional<String> text) throws SQLException {
-    OpenTransaction tx = transaction.open().orElseThrow();
+    Transaction tx = transaction.open().orElseThrow();
     try {
       text.ifPresentOrElse(
           some -> tx.put(Keys.note(name), Value.utf8(some)), () -> tx.delete(Keys.note(name)));

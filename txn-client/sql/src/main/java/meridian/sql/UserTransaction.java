@@ -22,11 +22,15 @@ import meridian.sql.h2.Engine;
 /// savepoints in it.
 final class UserTransaction implements AutoCloseable {
 
+  private static final Duration RETRIES_MAX = Duration.ofSeconds(20);
+
   private final Database kv;
   private final Engine engine;
   private final KnownDefinitions known;
 
-  private Optional<OpenTransaction> open = Optional.empty();
+  /// An [OpenTransaction], except within [#retrying].
+  private Optional<Transaction> open = Optional.empty();
+
   private long openedNanos;
   private boolean isAutoCommit = true;
 
@@ -58,12 +62,12 @@ final class UserTransaction implements AutoCloseable {
     return open.isPresent();
   }
 
-  Optional<OpenTransaction> open() {
+  Optional<Transaction> open() {
     return open;
   }
 
   /// The transaction that a statement runs in: without autocommit, the first one begins it.
-  Optional<OpenTransaction> forStatement() throws SQLException {
+  Optional<Transaction> forStatement() throws SQLException {
     if (!isAutoCommit && open.isEmpty()) {
       begin();
     }
@@ -151,7 +155,7 @@ final class UserTransaction implements AutoCloseable {
     if (open.isPresent()) {
       boolean isTooOld = isTooOld();
       boolean hasDefined = known.hasChanged();
-      OpenTransaction ending = leave();
+      var ending = (OpenTransaction) leave();
       try {
         known.finish(ending);
         known.areCommitted(ending.commit().txn());
@@ -168,9 +172,33 @@ final class UserTransaction implements AutoCloseable {
     }
   }
 
+  /// Runs statements in a transaction that the client commits, and retries after a conflict. Its
+  /// attempts keep their age, so it does not starve (rule L6).
+  <T> T retrying(SqlSession.Work<T> statements) throws SQLException {
+    Invariant.check(open.isEmpty(), "a transaction is already open");
+    openedNanos = System.nanoTime();
+    try {
+      var result =
+          kv.withTimeout(RETRIES_MAX).<T, SQLException>execute(tx -> attempt(tx, statements));
+      known.confirm(result.txn());
+      return result.value();
+    } catch (MeridianException failed) {
+      throw known.translated(failed);
+    }
+  }
+
+  private <T> T attempt(Transaction tx, SqlSession.Work<T> statements) throws SQLException {
+    open = Optional.of(tx);
+    try {
+      return statements.run();
+    } finally {
+      leave();
+    }
+  }
+
   void rollback() throws SQLException {
     if (open.isPresent()) {
-      OpenTransaction ending = leave();
+      var ending = (OpenTransaction) leave();
       try {
         ending.rollback();
       } catch (MeridianException failed) {
@@ -182,8 +210,8 @@ final class UserTransaction implements AutoCloseable {
   }
 
   /// Whatever becomes of it, the next statement is in another.
-  private OpenTransaction leave() {
-    OpenTransaction ending = open.orElseThrow();
+  private Transaction leave() {
+    Transaction ending = open.orElseThrow();
     open = Optional.empty();
     savepoints.clear();
     engine.time().end();
@@ -197,7 +225,7 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void rollbackTo(String name) throws SQLException {
-    OpenTransaction tx = open.orElseThrow(UserTransaction::noneIsOpen);
+    Transaction tx = open.orElseThrow(UserTransaction::noneIsOpen);
     List<String> later = from(name);
     Savepoint to = Invariant.present(savepoints.get(name), "there is no savepoint %s", name);
     tx.undoTo(to.mark());
@@ -246,6 +274,6 @@ final class UserTransaction implements AutoCloseable {
   /// Drops what is open. It writes nothing, so nothing has to be learnt again.
   @Override
   public void close() {
-    open.ifPresent(OpenTransaction::close);
+    open.map(OpenTransaction.class::cast).ifPresent(OpenTransaction::close);
   }
 }

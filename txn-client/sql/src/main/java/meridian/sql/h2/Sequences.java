@@ -40,6 +40,18 @@ public final class Sequences {
   /// their definitions: what came to nothing leaves no gap.
   private final NavigableMap<Long, Long> uncommitted = new TreeMap<>();
 
+  /// What the last statement has used.
+  private Map<Definition.Sequence, Block> drawn = Map.of();
+
+  /// Values of sequences that are reserved for this connection.
+  public static final class Numbers {
+    private final Map<Definition.Sequence, Block> blocks;
+
+    private Numbers(Map<Definition.Sequence, Block> blocks) {
+      this.blocks = Map.copyOf(blocks);
+    }
+  }
+
   /// Numbers to give out.
   private record Block(long first, long last) {}
 
@@ -157,6 +169,23 @@ public final class Sequences {
 
   // --- taking numbers ---
 
+  /// Returns the values that the last statement has used, and forgets them.
+  public Numbers takeDrawn() {
+    var numbers = new Numbers(drawn);
+    drawn = Map.of();
+    return numbers;
+  }
+
+  /// Replaces the values that the next statements get, and returns those that they would have got.
+  public Numbers exchange(Numbers next) {
+    left.putAll(remaining());
+    var unused = new Numbers(left);
+    left.clear();
+    left.putAll(next.blocks);
+    Map.copyOf(known).forEach(this::add);
+    return unused;
+  }
+
   /// Starts to keep account of the numbers that a statement uses.
   public Draw draw() {
     return new Draw();
@@ -263,6 +292,23 @@ public final class Sequences {
       if (isTrial()) {
         rewind(false);
       }
+      drawn = start.isEmpty() ? Map.of() : used();
+    }
+
+    private Map<Definition.Sequence, Block> used() {
+      var used = new HashMap<Definition.Sequence, Block>();
+      Map<Definition.Sequence, Block> unused = remaining();
+      unused.putAll(left);
+      start.forEach(
+          (is, block) -> {
+            Block rest = unused.get(is);
+            if (rest == null) {
+              used.put(is, block);
+            } else if (rest.first() != block.first()) {
+              used.put(is, new Block(block.first(), rest.first() - is.step()));
+            }
+          });
+      return used;
     }
   }
 

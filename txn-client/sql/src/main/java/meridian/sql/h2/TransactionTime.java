@@ -19,7 +19,15 @@ public final class TransactionTime {
   }
 
   public void begin() {
-    start = Optional.of(Instant.now());
+    begin(Instant.now());
+  }
+
+  public void begin(Instant at) {
+    start = Optional.of(at);
+  }
+
+  public Optional<Instant> start() {
+    return start;
   }
 
   public void end() {

@@ -1,0 +1,54 @@
+package meridian.sql;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.Optional;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.LastNumbers;
+import meridian.sql.h2.Sequences;
+
+/// Runs an aborted transaction again, with the same `now()` and the same sequence values.
+public final class Replay {
+  private final Engine engine;
+  private final UserTransaction transaction;
+  private final Instant start;
+  private final LastNumbers lastNumbers;
+
+  Replay(Engine engine, UserTransaction transaction) {
+    this.engine = engine;
+    this.transaction = transaction;
+    this.start = engine.time().start().orElseThrow();
+    this.lastNumbers = new LastNumbers(engine);
+  }
+
+  /// Makes later runs of one statement draw the sequence values of its first run.
+  public <T> SqlSession.Work<T> withSameNumbers(SqlSession.Work<T> statement) {
+    return new SqlSession.Work<>() {
+      private Optional<Sequences.Numbers> drawn = Optional.empty();
+
+      @Override
+      public T run() throws SQLException {
+        Sequences sequences = engine.sequences();
+        Optional<Sequences.Numbers> unused = drawn.map(sequences::exchange);
+        sequences.takeDrawn(); // those of an earlier statement
+        try {
+          return statement.run();
+        } finally {
+          unused.ifPresentOrElse(
+              sequences::exchange, () -> drawn = Optional.of(sequences.takeDrawn()));
+        }
+      }
+    };
+  }
+
+  /// Runs statements as one transaction, as often as it conflicts. They must not end the
+  /// transaction or change the schema. If they throw, nothing commits.
+  public <T> T commit(SqlSession.Work<T> statements) throws SQLException {
+    return transaction.retrying(
+        () -> {
+          engine.time().begin(start);
+          lastNumbers.restore();
+          return statements.run();
+        });
+  }
+}
