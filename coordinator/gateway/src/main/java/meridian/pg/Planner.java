@@ -1,0 +1,192 @@
+package meridian.pg;
+
+import java.sql.BatchUpdateException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import meridian.pg.command.Commands;
+import meridian.pg.dialect.ColumnNames;
+import meridian.pg.dialect.Node;
+import meridian.pg.dialect.PgDialect;
+import meridian.pg.dialect.SessionValues;
+import meridian.pg.dialect.Translation;
+import meridian.pg.dialect.Tree;
+import meridian.pg.wire.Column;
+import meridian.pg.wire.PgType;
+import meridian.sql.SqlSession;
+import meridian.sql.h2.Plan;
+import meridian.sql.h2.TypedParameters;
+import org.h2.value.Value;
+
+/// Translates statements, and has the SQL engine describe and run them.
+final class Planner implements AutoCloseable {
+  private static final int CACHED_MAX = 64;
+  private static final int CACHED_CHARS_MAX = 4_096;
+
+  private final Connection jdbc;
+  private final SqlSession sql;
+  private final SessionValues session;
+  private final Canceller canceller;
+  private final Consumer<String> warnings;
+
+  /// By text, the least recently used first.
+  private final LinkedHashMap<String, PreparedStatement> cache = new LinkedHashMap<>();
+
+  Planner(Connection jdbc, SessionValues session, Canceller canceller, Consumer<String> warnings)
+      throws SQLException {
+    this.jdbc = jdbc;
+    this.sql = jdbc.unwrap(SqlSession.class);
+    this.session = session;
+    this.canceller = canceller;
+    this.warnings = warnings;
+    sql.usePostgresDefaults();
+  }
+
+  /// The OIDs that can be inferred, by parameter number.
+  ///
+  /// @param given the client's OIDs, of which some are unspecified
+  Map<Integer, Integer> parameterTypes(List<Node> nodes, List<Integer> given) throws SQLException {
+    var types = new HashMap<Integer, Integer>();
+    if (isDescribable(nodes)) {
+      sql.parameterTypes(plan(nodes, Samples.of(given)))
+          .forEach((number, name) -> types.put(number, PgType.oidOf(name)));
+    }
+    return types;
+  }
+
+  /// The columns of a statement's result; none if it returns no rows.
+  List<Column> columns(List<Node> nodes, List<Integer> types) throws SQLException {
+    List<Value> samples = Samples.of(types);
+    if (nodes.getFirst().is("show") || nodes.getFirst().is("check")) {
+      try (Result report = job(nodes, samples).work().run()) {
+        return report.columns();
+      }
+    }
+    if (!isDescribable(nodes)) {
+      return List.of();
+    }
+    String text =
+        TypedParameters.sql(
+            plan(nodes, samples).spoken().text(), number -> samples.get(number - 1));
+    try (PreparedStatement h2 = sql.h2().prepareStatement(text)) {
+      ResultSetMetaData result = h2.getMetaData();
+      return result == null ? List.of() : columns(nodes, result);
+    }
+  }
+
+  private static List<Column> columns(List<Node> nodes, ResultSetMetaData result)
+      throws SQLException {
+    var labels = new ArrayList<String>();
+    for (int i = 1; i <= result.getColumnCount(); i++) {
+      labels.add(result.getColumnLabel(i));
+    }
+    var columns = new ArrayList<Column>();
+    for (String name : ColumnNames.of(nodes, labels)) {
+      int type = PgType.oidOf(result.getColumnTypeName(columns.size() + 1));
+      columns.add(new Column(name, type == PgType.UNSPECIFIED ? PgType.TEXT.oid() : type));
+    }
+    return columns;
+  }
+
+  private static boolean isDescribable(List<Node> nodes) {
+    return Commands.isDataStatement(nodes) || nodes.getFirst().is("explain");
+  }
+
+  private Plan plan(List<Node> nodes, List<Value> values) throws SQLException {
+    used(nodes, values);
+    return sql.plan(
+        PgDialect.translate(nodes, session).statements().getFirst(),
+        number -> values.get(number - 1));
+  }
+
+  private static List<Value> used(List<Node> nodes, List<Value> values) throws SQLException {
+    int count = Tree.parameterCount(nodes);
+    if (count > values.size()) {
+      throw new SQLException("there is no parameter $" + count, "42P02");
+    }
+    return values.subList(0, count);
+  }
+
+  Job job(List<Node> nodes, List<Value> given) throws SQLException {
+    List<Value> values = used(nodes, given);
+    Translation translation = PgDialect.translate(nodes, session);
+    translation.warnings().forEach(warnings);
+    String text = String.join("; ", translation.statements());
+    return new Job(
+        () ->
+            text.isEmpty() ? Result.of(Commands.tag(nodes)) : execute(nodes, prepare(text), values),
+        effect(nodes),
+        text.length() + Prepared.bytes(nodes) + Result.bytes(values));
+  }
+
+  private static Job.Effect effect(List<Node> nodes) {
+    if (!Commands.isDataStatement(nodes)) {
+      return Job.Effect.OTHER;
+    }
+    return Commands.tag(nodes).equals("SELECT") ? Job.Effect.READS : Job.Effect.CHANGES_ROWS;
+  }
+
+  private Result execute(List<Node> nodes, PreparedStatement statement, List<Value> values)
+      throws SQLException {
+    bind(statement, values);
+    canceller.watch(statement);
+    String tag = Commands.tag(nodes);
+    boolean countsRows = Commands.isDataStatement(nodes);
+    if (statement.execute()) {
+      ResultSet rows = statement.getResultSet();
+      return new Result(tag, countsRows, columns(nodes, rows.getMetaData()), rows);
+    }
+    return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
+  }
+
+  /// Runs a statement in the engine's dialect for each row, atomically.
+  Result batch(String text, List<List<Value>> rows) throws SQLException {
+    try (PreparedStatement statement = jdbc.prepareStatement(text)) {
+      for (List<Value> row : rows) {
+        bind(statement, row);
+        statement.addBatch();
+      }
+      canceller.watch(statement);
+      statement.executeBatch();
+      return Result.of("");
+    } catch (BatchUpdateException failure) {
+      throw failure.getNextException();
+    }
+  }
+
+  private static void bind(PreparedStatement statement, List<Value> values) throws SQLException {
+    for (int i = 0; i < values.size(); i++) {
+      statement.setObject(i + 1, values.get(i));
+    }
+  }
+
+  /// Statements hold only memory, so those outside the cache are left to the garbage collector.
+  private PreparedStatement prepare(String text) throws SQLException {
+    PreparedStatement statement = cache.get(text);
+    if (statement == null || statement.isClosed()) {
+      statement = jdbc.prepareStatement(text);
+    }
+    if (text.length() <= CACHED_CHARS_MAX) {
+      cache.putLast(text, statement);
+    }
+    if (cache.size() > CACHED_MAX) {
+      cache.pollFirstEntry();
+    }
+    return statement;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    for (PreparedStatement statement : cache.values()) {
+      statement.close();
+    }
+  }
+}

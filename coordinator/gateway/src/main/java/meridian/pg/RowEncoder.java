@@ -1,0 +1,21 @@
+package meridian.pg;
+
+import java.sql.SQLException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.pg.wire.Column;
+import meridian.pg.wire.Format;
+import org.h2.value.Value;
+
+/// Encodes the rows of a result for the client.
+record RowEncoder(List<Column> columns, List<Format> formats, ZoneId zone) {
+  List<Optional<byte[]>> encode(List<Value> row) throws SQLException {
+    var fields = new ArrayList<Optional<byte[]>>(row.size());
+    for (int i = 0; i < row.size(); i++) {
+      fields.add(formats.get(i).encode(row.get(i), columns.get(i).type(), zone));
+    }
+    return fields;
+  }
+}
