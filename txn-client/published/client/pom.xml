@@ -26,6 +26,17 @@
       <artifactId>meridian-client</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For the Javadoc of the adapters. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -55,6 +66,7 @@
         <configuration>
           <sourceFileIncludes>
             <include>meridian/client/*.java</include>
+            <include>meridian/client/telemetry/*.java</include>
             <include>meridian/history/*.java</include>
             <include>meridian/model/*.java</include>
             <include>meridian/program/*.java</include>

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.config.HealthToken;
 import meridian.config.Overlay;
+import meridian.config.TelemetryConfig;
 import meridian.config.TlsConfig;
 import picocli.CommandLine.Option;
 
@@ -58,6 +59,33 @@ final class Flags {
       description = "Emulate network latency between regions; on loopback only.")
   private boolean delays;
 
+  @Option(names = "--log-format", paramLabel = "FORMAT", description = "text (default) or json.")
+  private Optional<String> logFormat = Optional.empty();
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVEL",
+      description = "debug, info (default), warning or error.")
+  private Optional<String> logLevel = Optional.empty();
+
+  @Option(
+      names = "--slow-transaction",
+      paramLabel = "DURATION",
+      description = "Log commits and reads that take this long (default: 1s).")
+  private Optional<String> slow = Optional.empty();
+
+  @Option(
+      names = "--otlp-endpoint",
+      paramLabel = "URL",
+      description = "Export traces to this OTLP/HTTP collector.")
+  private Optional<String> otlpEndpoint = Optional.empty();
+
+  @Option(
+      names = "--trace-every",
+      paramLabel = "N",
+      description = "Trace one in N requests, besides those that clients sample.")
+  private Optional<String> traceEvery = Optional.empty();
+
   @Option(
       names = "--print-config",
       description = "Print the effective configuration with each value's source, and exit.")
@@ -76,6 +104,11 @@ final class Flags {
     health.ifPresent(text -> flags.put("health", text));
     tls.ifPresent(text -> flags.put(TlsConfig.FILES, text));
     healthToken.ifPresent(text -> flags.put(HealthToken.KEY, text));
+    logFormat.ifPresent(text -> flags.put(TelemetryConfig.LOG_FORMAT, text));
+    logLevel.ifPresent(text -> flags.put(TelemetryConfig.LOG_LEVEL, text));
+    slow.ifPresent(text -> flags.put(TelemetryConfig.SLOW, text));
+    otlpEndpoint.ifPresent(text -> flags.put(TelemetryConfig.ENDPOINT, text));
+    traceEvery.ifPresent(text -> flags.put(TelemetryConfig.TRACE_EVERY, text));
     if (healthTls) {
       flags.put(TlsConfig.HEALTH, "true");
     }

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The sources of this checkout.
-final class Sources {
+public final class Sources {
   private Sources() {}
 
   /// The main sources of every module, by package.
@@ -44,7 +44,7 @@ final class Sources {
   }
 
   /// The top of the checkout: where Maven's own folder is.
-  static Path root() {
+  public static Path root() {
     var folder = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(folder.resolve(".mvn"))) {
       var above = folder.getParent();

@@ -3,22 +3,21 @@ package meridian.server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.logging.ConsoleHandler;
 import java.util.logging.FileHandler;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
+import meridian.config.TelemetryConfig;
 
 /// Where log lines go.
 public final class Logging {
-  private static final String FORMAT_KEY = "java.util.logging.SimpleFormatter.format";
-
-  /// One line each: when, how bad, what.
-  private static final String FORMAT = "%1$tFT%1$tT.%1$tL %4$s %5$s%6$s%n";
-
   // Loggers are forgotten, with what they were told, when nobody holds them.
   private static final Logger ROOT = Logger.getLogger("");
+
+  /// The debug level applies only here: libraries would log the contents of messages.
+  private static final Logger OURS = Logger.getLogger("meridian");
 
   /// Warns of nothing but "Connection evicted" whenever a server was dialled in vain, which others
   /// say once and with a reason.
@@ -29,7 +28,18 @@ public final class Logging {
 
   /// To standard error.
   public static void toStandardError() {
-    System.setProperty(FORMAT_KEY, FORMAT);
+    toStandardError(TelemetryConfig.DEFAULT);
+  }
+
+  /// To standard error, with the configured format and level.
+  public static void toStandardError(TelemetryConfig config) {
+    for (Handler handler : ROOT.getHandlers()) {
+      if (handler instanceof ConsoleHandler) {
+        handler.setFormatter(new LogFormat(config.logsJson()));
+        handler.setLevel(config.logLevel());
+      }
+    }
+    OURS.setLevel(config.logLevel());
     DIALS.setLevel(Level.SEVERE);
   }
 
@@ -37,13 +47,13 @@ public final class Logging {
   ///
   /// @throws IOException if it cannot be written
   public static void toFile(Path file) throws IOException {
-    System.setProperty(FORMAT_KEY, FORMAT);
+
     if (file.getParent() != null) {
       Files.createDirectories(file.getParent());
     }
     LogManager.getLogManager().reset();
     Handler handler = new FileHandler(file.toString().replace("%", "%%"), true);
-    handler.setFormatter(new SimpleFormatter());
+    handler.setFormatter(new LogFormat(false));
     ROOT.addHandler(handler);
     ROOT.setLevel(Level.INFO);
     DIALS.setLevel(Level.SEVERE);

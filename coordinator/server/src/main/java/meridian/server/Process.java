@@ -52,7 +52,7 @@ public final class Process {
   /// @throws meridian.storage.StoreUnusable if the data directory cannot be used
   /// @throws Dismissal if the cluster does not admit this node; it has stopped then
   public void run() throws IOException, InterruptedException {
-    Logging.toStandardError();
+    Logging.toStandardError(config.telemetry());
     Vertx vertx = NodeServer.vertx(2);
     Wan wan = new Wan();
     config.delays().ifPresent(wan::emulate);

@@ -29,6 +29,7 @@ import meridian.tls.Certificates;
 import meridian.txn.ClientMessage;
 import meridian.wire.BadMessage;
 import meridian.wire.ClientFrame;
+import meridian.wire.TraceNote;
 import meridian.wire.WireWriter;
 
 /// The streams that clients have opened. A client is known by the number it drew; if it opens
@@ -159,12 +160,12 @@ final class ClientSessions {
   }
 
   /// Whether this client has a stream; then the message leaves on it at the next flush.
-  boolean send(NodeId to, ClientMessage message) {
+  boolean send(NodeId to, ClientMessage message, List<TraceNote> notes) {
     Session session = sessions.get(to);
     if (session == null) {
       return false;
     }
-    session.add(message);
+    session.add(message, notes);
     return true;
   }
 
@@ -238,7 +239,7 @@ final class ClientSessions {
       int each = bytes.length / Math.max(1, read.messages().size());
       for (ClientMessage message : read.messages()) {
         if (!isOnItsWay(message)) {
-          delivery.deliver(client.orElseThrow(), Stamp.NONE, message, each);
+          delivery.deliver(client.orElseThrow(), Stamp.NONE, read.traced(message), each);
         }
       }
     }
@@ -289,9 +290,9 @@ final class ClientSessions {
       client.filter(number -> sessions.remove(number, this)).ifPresent(login::ends);
     }
 
-    private void add(ClientMessage message) {
+    private void add(ClientMessage message, List<TraceNote> notes) {
       int before = frame.size();
-      ClientFrame.add(frame, message);
+      ClientFrame.add(frame, message, notes);
       int size = frame.size() - before;
       if (size > Limits.MESSAGE_BYTES_MAX) {
         frame.truncate(before);

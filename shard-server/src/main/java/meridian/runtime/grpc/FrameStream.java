@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import meridian.net.NetworkErrors;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.wire.BadMessage;
@@ -78,7 +79,7 @@ final class FrameStream {
     this.meters = meters;
     this.reader = reader;
     this.whenOver = whenOver;
-    out.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
+    out.exceptionHandler(broken -> over(NetworkErrors.describe(broken)));
     // The stream hears of it too. What nobody hears Vert.x logs as severe.
     connection.exceptionHandler(broken -> {});
   }
@@ -145,7 +146,7 @@ final class FrameStream {
               stream.listen(response);
               response.endHandler(ended -> stream.over(reasonOf(response)));
             })
-        .onFailure(broken -> stream.over(String.valueOf(broken.getMessage())));
+        .onFailure(broken -> stream.over(NetworkErrors.describe(broken)));
     return stream;
   }
 
@@ -190,7 +191,7 @@ final class FrameStream {
           .onComplete(leftOrLost -> taken(size));
     } catch (IllegalStateException broken) {
       taken(size);
-      over(String.valueOf(broken.getMessage()));
+      over(NetworkErrors.describe(broken));
     }
     return true;
   }
@@ -274,7 +275,7 @@ final class FrameStream {
                         + " bytes, the limit is "
                         + PeerFrame.BYTES_MAX
                     : String.valueOf(invalid.getMessage())));
-    stream.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
+    stream.exceptionHandler(broken -> over(NetworkErrors.describe(broken)));
     stream.errorHandler(error -> over("the other side has aborted it: " + error));
     if (!reading) {
       stream.pause();

@@ -49,6 +49,8 @@ import meridian.runtime.Wan;
 import meridian.storage.Feature;
 import meridian.tls.Certificates;
 import meridian.txn.ClientMessage;
+import meridian.wire.TraceNote;
+import meridian.wire.Traced;
 
 /// One running node: its driver, its port and its streams, on an event loop of its own.
 ///
@@ -435,18 +437,18 @@ public final class NodeServer {
     @Override
     public void send(NodeId to, Stamp stamp, Message message) {
       boolean sent =
-          message instanceof ClientMessage reply
-              ? toClient(to, reply)
+          Traced.unwrap(message) instanceof ClientMessage reply
+              ? toClient(to, reply, Traced.notesOf(message))
               : peers.send(to, stamp, message);
       if (!sent) {
         meters.add(Meter.DROPPED_NO_ROUTE, 1);
       }
     }
 
-    private boolean toClient(NodeId to, ClientMessage reply) {
+    private boolean toClient(NodeId to, ClientMessage reply, List<TraceNote> notes) {
       return to.equals(NodeId.DIRECTORY_CLIENT)
           ? directoryClient.answer(reply)
-          : clients.send(to, reply);
+          : clients.send(to, reply, notes);
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.SocketAddress;
@@ -15,6 +17,7 @@ import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +29,13 @@ import java.util.function.Supplier;
 import meridian.client.grpc.Dial;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.net.NetworkErrors;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.ClientMessage.Request;
 import meridian.wire.BadMessage;
 import meridian.wire.ClientFrame;
+import meridian.wire.TraceNote;
 import meridian.wire.WireWriter;
 
 /// The stream to one coordinator: at most one at a time, opened again whenever that is asked for.
@@ -59,6 +64,8 @@ final class CoordinatorStream {
   /// which a session takes a stream for dead, so that this came after the question.
   private static final long ARRIVING_NANOS = 1_000_000_000L;
 
+  private record Outgoing(Request request, List<TraceNote> notes) {}
+
   private final Supplier<Dial> dials;
   private final Context loop;
   private final int index;
@@ -68,12 +75,13 @@ final class CoordinatorStream {
   private final Map<String, String> headers;
   private final Transport.Events events;
 
-  private final ConcurrentLinkedQueue<Request> waiting = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Outgoing> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isFlushPlanned = new AtomicBoolean();
 
   /// The stream that counts; what an older one still says does not.
   private Optional<Open> current = Optional.empty();
 
+  private final List<Dial> connecting = new ArrayList<>();
   private boolean isClosed;
 
   CoordinatorStream(
@@ -99,20 +107,24 @@ final class CoordinatorStream {
     loop.runOnContext(now -> dial());
   }
 
-  void send(Request request) {
-    waiting.add(request);
+  void send(Request request, List<TraceNote> notes) {
+    waiting.add(new Outgoing(request, notes));
     if (isFlushPlanned.compareAndSet(false, true)) {
       loop.runOnContext(now -> flush());
     }
   }
 
-  void close() {
+  Future<Void> close() {
+    Promise<Void> closed = Promise.promise();
     loop.runOnContext(
         now -> {
           isClosed = true;
           current.ifPresent(Open::hangUp);
           current = Optional.empty();
+          List.copyOf(connecting).forEach(Dial::close);
+          closed.complete();
         });
+    return closed.future();
   }
 
   private void dial() {
@@ -126,12 +138,14 @@ final class CoordinatorStream {
       return;
     }
     Dial dial = dials.get();
+    connecting.add(dial);
     // The request says whom it is for by the same host, so that IPv6 wants its brackets.
     String host = endpoint.address().urlHost();
     Patience.within(
             CONNECT_MILLIS_MAX,
             loop.owner(),
             dial.client().request(SocketAddress.inetSocketAddress(endpoint.port(), host), METHOD))
+        .onComplete(result -> connecting.remove(dial))
         .onSuccess(request -> reached(dial, request))
         .onFailure(
             failure -> {
@@ -163,8 +177,8 @@ final class CoordinatorStream {
       return;
     }
     var frame = new WireWriter();
-    for (Request next = waiting.poll(); next != null; next = waiting.poll()) {
-      ClientFrame.add(frame, next);
+    for (Outgoing next = waiting.poll(); next != null; next = waiting.poll()) {
+      ClientFrame.add(frame, next.request, next.notes);
       if (frame.size() >= ClientFrame.BYTES_ENOUGH) {
         current.get().write(frame.toByteArray());
         frame.reset();
@@ -192,11 +206,11 @@ final class CoordinatorStream {
       this.request = request;
       ((ConnectionBase) request.connection()).channel().pipeline().addFirst(arrivals);
       request.connection().exceptionHandler(broken -> {}); // Vert.x would log it as severe
-      request.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
+      request.exceptionHandler(broken -> over(NetworkErrors.describe(broken)));
       request
           .response()
           .onSuccess(this::listen)
-          .onFailure(broken -> over(String.valueOf(broken.getMessage())));
+          .onFailure(broken -> over(NetworkErrors.describe(broken)));
     }
 
     void greet() {
@@ -216,7 +230,7 @@ final class CoordinatorStream {
                   tellWhetherHeldUp();
                 });
       } catch (IllegalStateException broken) {
-        over(String.valueOf(broken.getMessage()));
+        over(NetworkErrors.describe(broken));
       }
       tellWhetherHeldUp();
     }
@@ -290,16 +304,17 @@ final class CoordinatorStream {
             }
           });
       response.invalidMessageHandler(invalid -> over("unreadable frame: " + invalid.getMessage()));
-      response.exceptionHandler(broken -> over(String.valueOf(broken.getMessage())));
+      response.exceptionHandler(broken -> over(NetworkErrors.describe(broken)));
       response.errorHandler(error -> over("the coordinator aborted the stream: " + error));
       response.endHandler(ended -> ended(response));
     }
 
     private void read(byte[] bytes) {
       try {
-        List<Reply> replies =
-            ClientFrame.decode(bytes).messages().stream().map(Open::asReply).toList();
+        ClientFrame frame = ClientFrame.decode(bytes);
+        List<Reply> replies = frame.messages().stream().map(Open::asReply).toList();
         if (isCurrent() && !replies.isEmpty()) {
+          frame.notes().forEach((id, notes) -> events.onTimeline(id, notes.getFirst().spans()));
           events.onReplies(index, replies);
         }
       } catch (BadMessage | ClassCastException unreadable) {

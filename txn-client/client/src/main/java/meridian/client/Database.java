@@ -169,7 +169,7 @@ public final class Database implements AutoCloseable {
         how.reads() == Reads.SNAPSHOT
             ? plain.readingAsOf(how.moment())
             : plain.reading(how.reads());
-    return run(reading, work::run);
+    return reader(reading).<T, X>run(work::run);
   }
 
   /// Runs a program, which is a transaction that is sent in full and executed on the servers.
@@ -271,7 +271,7 @@ public final class Database implements AutoCloseable {
     long eachMicros = Math.min(micros(timeout), micros(options.timeout()));
     try {
       TxnOptions once = within(timeout).eachWithin(eachMicros).atMost(1);
-      return runner(once.readingAsOf(how.moment())).open();
+      return reader(once.readingAsOf(how.moment())).open();
     } catch (InvalidRequest wrong) {
       throw Driver.translated(wrong);
     }
@@ -486,6 +486,17 @@ public final class Database implements AutoCloseable {
 
   // --- the connection ---
 
+  /// Reports all transactions that start from now on to a listener. Listeners belong to the
+  /// connection, so its views and sessions share them.
+  public void addListener(ClientListener listener) {
+    driver.listeners().add(listener);
+  }
+
+  /// Stops reporting new transactions to a listener.
+  public void removeListener(ClientListener listener) {
+    driver.listeners().remove(listener);
+  }
+
   /// Returns this client's estimate of the cluster's time. The estimate lags by the transit time of
   /// the last response.
   public Timestamp now() {
@@ -559,6 +570,10 @@ public final class Database implements AutoCloseable {
   private <T extends @org.jspecify.annotations.Nullable Object, X extends Exception> Result<T> run(
       TxnOptions how, Work<T, X> work) throws X {
     return runner(how).run(work);
+  }
+
+  private Runner reader(TxnOptions how) {
+    return new Runner(driver, memory, how, recording, ClientListener.Kind.READ).start();
   }
 
   private Runner runner(TxnOptions how) {

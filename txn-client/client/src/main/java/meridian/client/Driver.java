@@ -2,8 +2,10 @@ package meridian.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,9 +23,31 @@ import meridian.txn.Underway;
 /// Lets the application's threads use a session, and wait for what it calls back.
 final class Driver implements AutoCloseable {
   private final SessionHost host;
+  private final List<ClientListener> listeners;
+  private final Optional<ClientTrace> trace;
 
   Driver(SessionHost host) {
+    this(host, new CopyOnWriteArrayList<>(), Optional.empty());
+  }
+
+  private Driver(SessionHost host, List<ClientListener> listeners, Optional<ClientTrace> trace) {
     this.host = host;
+    this.listeners = listeners;
+    this.trace = trace;
+  }
+
+  List<ClientListener> listeners() {
+    return listeners;
+  }
+
+  /// Tells the listeners that a transaction starts.
+  Observations observe(ClientListener.Kind kind) {
+    return listeners.isEmpty() ? Observations.NONE : new Observations(listeners, kind);
+  }
+
+  /// Returns a driver whose requests belong to the transaction's trace, if it has one.
+  Driver tracing(Observations transaction) {
+    return transaction.trace().isEmpty() ? this : new Driver(host, listeners, transaction.trace());
   }
 
   /// Does something with the session, and whatever that makes it want.
@@ -36,7 +60,11 @@ final class Driver implements AutoCloseable {
             if (host.isClosed()) {
               throw new PermanentException("the connection is closed: connect again");
             }
-            action.accept(session);
+            if (trace.isPresent() && host instanceof StreamHost streams) {
+              streams.runTraced(trace.get(), action);
+            } else {
+              action.accept(session);
+            }
           });
     } catch (InvalidRequest wrong) {
       throw translated(wrong);

@@ -1,6 +1,7 @@
 package meridian.client;
 
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -24,6 +25,7 @@ import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 import meridian.txn.ClientMessage.Request;
 import meridian.wire.ClientFrame;
+import meridian.wire.TraceNote;
 
 /// One stream to each coordinator that is turned to, all on one event loop.
 final class GrpcTransport implements Transport {
@@ -110,13 +112,19 @@ final class GrpcTransport implements Transport {
 
   @Override
   public void send(int endpoint, Request request) {
-    streams.get(endpoint).send(request);
+    streams.get(endpoint).send(request, List.of());
+  }
+
+  @Override
+  public void sendTraced(int endpoint, Request request, String traceparent) {
+    streams.get(endpoint).send(request, List.of(new TraceNote(traceparent, List.of())));
   }
 
   @Override
   public void close() {
-    streams.forEach(CoordinatorStream::close);
-    vertx.close();
+    // Netty logs an error for a connection that is closed after its event loops.
+    Future.join(streams.stream().map(CoordinatorStream::close).toList())
+        .onComplete(closed -> vertx.close());
   }
 
   private static VertxOptions vertxOptions() {

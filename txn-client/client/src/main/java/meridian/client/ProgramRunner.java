@@ -92,10 +92,21 @@ final class ProgramRunner {
 
   /// Waits as [Runner] does.
   private ProgramResult await(ProgramCall call) {
+    Observations observations = driver.observe(ClientListener.Kind.PROGRAM);
+    ProgramResult result = await(call, observations);
+    observations.finish(result);
+    return result;
+  }
+
+  private ProgramResult await(ProgramCall call, Observations observations) {
     var done = new CompletableFuture<ProgramResult>();
     boolean askedInterrupted = Thread.currentThread().isInterrupted();
     Underway underway =
-        driver.tell(session -> session.execute(memory, options, call, done::complete));
+        observations.submit(
+            () ->
+                driver
+                    .tracing(observations)
+                    .tell(session -> session.execute(memory, options, call, done::complete)));
     boolean wasInterrupted = askedInterrupted && Thread.interrupted();
     try {
       return driver.get(done);

@@ -28,6 +28,7 @@ final class Runner implements Body {
   }
 
   private final Driver driver;
+  private final Observations observations;
   private final Memory memory;
   private final TxnOptions options;
   private final Optional<Recording.Lease> lease;
@@ -49,7 +50,17 @@ final class Runner implements Body {
   private boolean isLetGo;
 
   Runner(Driver driver, Memory memory, TxnOptions options, Optional<Recording> recording) {
-    this.driver = driver;
+    this(driver, memory, options, recording, ClientListener.Kind.TRANSACTION);
+  }
+
+  Runner(
+      Driver driver,
+      Memory memory,
+      TxnOptions options,
+      Optional<Recording> recording,
+      ClientListener.Kind kind) {
+    this.observations = driver.observe(kind);
+    this.driver = driver.tracing(observations);
     this.memory = memory;
     this.options = options;
     this.lease = recording.map(Recording::lease);
@@ -68,6 +79,10 @@ final class Runner implements Body {
 
   /// Starts the transaction.
   Runner start() {
+    return observations.submit(this::submit);
+  }
+
+  private Runner submit() {
     ask(
         session ->
             underway =
@@ -157,6 +172,7 @@ final class Runner implements Body {
   }
 
   private void check(TxnResult result) {
+    observations.finish(result);
     if (!(result.end() instanceof TxnEnd.Unknown)) {
       lease.ifPresent(Recording.Lease::giveBack);
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import meridian.model.Span;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.Output;
 import meridian.txn.Session;
@@ -19,6 +20,7 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   private final Session session;
   private final Transport transport;
+  private final TracedRequests traces = new TracedRequests();
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Signalled when the timer thread must wake earlier than it meant to.
@@ -93,7 +95,29 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   @Override
   public void onReplies(int endpoint, List<Reply> replies) {
-    step(any -> replies.forEach(reply -> any.onReply(endpoint, reply)));
+    step(any -> replies.forEach(reply -> onReply(endpoint, reply)));
+  }
+
+  private void onReply(int endpoint, Reply reply) {
+    Optional<ClientTrace> trace = traces.of(reply.id());
+    if (trace.isEmpty()) {
+      session.onReply(endpoint, reply);
+    } else {
+      trace.get().answered(reply.id());
+      runTraced(trace.get(), any -> any.onReply(endpoint, reply));
+    }
+  }
+
+  @Override
+  public void onTimeline(long request, List<Span> spans) {
+    traces.of(request).ifPresent(trace -> trace.described(request, spans));
+  }
+
+  /// Attributes the requests that an action causes to a trace. Must be called within [#step].
+  void runTraced(ClientTrace trace, Consumer<Session> action) {
+    carryOut();
+    action.accept(session);
+    carryOut(Optional.of(trace));
   }
 
   /// Accepts nothing more. What is under way ends with its deadline.
@@ -135,19 +159,28 @@ final class StreamHost implements SessionHost, Transport.Events {
   }
 
   private void carryOut() {
+    carryOut(Optional.empty());
+  }
+
+  private void carryOut(Optional<ClientTrace> cause) {
     List<Output> outputs = session.takeOutputs();
     if (isClosed) {
       return; // and so is the transport, or about to be
     }
     for (Output output : outputs) {
-      isolated("a call of the transport", () -> carryOut(output));
+      isolated("a call of the transport", () -> carryOut(output, cause));
     }
   }
 
-  private void carryOut(Output output) {
+  private void carryOut(Output output, Optional<ClientTrace> cause) {
     switch (output) {
       case Output.Open(int endpoint) -> transport.open(endpoint);
-      case Output.Send(int endpoint, var request) -> transport.send(endpoint, request);
+      case Output.Send(int endpoint, var request) ->
+          traces
+              .sending(request, cause)
+              .ifPresentOrElse(
+                  trace -> transport.sendTraced(endpoint, request, trace.traceparent()),
+                  () -> transport.send(endpoint, request));
     }
   }
 

@@ -1,6 +1,7 @@
 package meridian.client;
 
 import java.util.List;
+import meridian.model.Span;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.ClientMessage.Request;
 
@@ -27,6 +28,9 @@ public interface Transport extends AutoCloseable {
     /// has no backlog.
     default void onHeldUp(int endpoint, boolean isHeldUp) {}
 
+    /// Called with the coordinator's timeline of a traced request, before its reply is delivered.
+    default void onTimeline(long request, List<Span> spans) {}
+
     /// Called when replies arrive.
     void onReplies(int endpoint, List<Reply> replies);
   }
@@ -44,6 +48,13 @@ public interface Transport extends AutoCloseable {
 
   /// Sends a request if the endpoint's stream is established; otherwise does nothing.
   void send(int endpoint, Request request);
+
+  /// Sends a request and asks for its timeline, if this transport supports tracing.
+  ///
+  /// @param traceparent the W3C trace context, or an empty string
+  default void sendTraced(int endpoint, Request request, String traceparent) {
+    send(endpoint, request);
+  }
 
   /// Closes all streams.
   @Override

@@ -1,8 +1,11 @@
 package meridian.wire;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import meridian.model.Limits;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.txn.ClientMessage;
@@ -10,7 +13,9 @@ import meridian.txn.ClientMessage;
 /// What one side of a client's stream had to say at one moment (`Store.Session` in `client.proto`).
 ///
 /// @param hello in the first frame of the client, and only there
-public record ClientFrame(Optional<Hello> hello, List<ClientMessage> messages) {
+/// @param notes the trace notes of its messages, by request number
+public record ClientFrame(
+    Optional<Hello> hello, List<ClientMessage> messages, Map<Long, List<TraceNote>> notes) {
   /// The service and its one method, as gRPC names them.
   public static final String SERVICE = "meridian.wire.Store";
 
@@ -38,6 +43,24 @@ public record ClientFrame(Optional<Hello> hello, List<ClientMessage> messages) {
     messages = List.copyOf(messages);
   }
 
+  public ClientFrame(Optional<Hello> hello, List<ClientMessage> messages) {
+    this(hello, messages, Map.of());
+  }
+
+  /// Returns a message of this frame together with its trace notes.
+  public Message traced(ClientMessage message) {
+    return notes.isEmpty()
+        ? message
+        : Traced.of(message, notes.getOrDefault(id(message), List.of()));
+  }
+
+  private static long id(ClientMessage message) {
+    return switch (message) {
+      case ClientMessage.Request request -> request.id();
+      case ClientMessage.Reply reply -> reply.id();
+    };
+  }
+
   /// Begins a client's first frame.
   public static void addHello(WireWriter frame, NodeId client, RegionId region) {
     frame.message(HELLO, new Hello(PROTOCOL, client, region), ClientFrame::hello);
@@ -48,12 +71,36 @@ public record ClientFrame(Optional<Hello> hello, List<ClientMessage> messages) {
     frame.message(MESSAGES, message, ClientCodec::write);
   }
 
+  /// Adds a message with trace notes.
+  public static void add(WireWriter frame, ClientMessage message, List<TraceNote> notes) {
+    frame.message(
+        MESSAGES,
+        message,
+        (out, same) -> {
+          ClientCodec.write(out, same);
+          TraceNote.write(out, notes);
+        });
+  }
+
   public static ClientFrame decode(byte[] bytes) throws BadMessage {
+    Map<Long, List<TraceNote>> notes = new TreeMap<>();
     return WireReader.readAll(
         bytes,
         in ->
             new ClientFrame(
-                in.optional(HELLO, ClientFrame::hello), in.list(MESSAGES, ClientCodec::read)));
+                in.optional(HELLO, ClientFrame::hello),
+                in.list(MESSAGES, each -> message(each, notes)),
+                notes));
+  }
+
+  private static ClientMessage message(WireReader in, Map<Long, List<TraceNote>> notes)
+      throws BadMessage {
+    ClientMessage message = ClientCodec.read(in);
+    List<TraceNote> attached = TraceNote.read(in);
+    if (!attached.isEmpty()) {
+      notes.put(id(message), attached);
+    }
+    return message;
   }
 
   private static void hello(WireWriter out, Hello hello) {

@@ -132,6 +132,11 @@ final class Help {
               "shows or hides what each transaction cost",
               List.of("\\timing off")),
           new Topic(
+              List.of("\\trace"),
+              "\\trace [on|off]",
+              "shows the timeline of each following transaction: which servers were asked, and what waited",
+              List.of("\\trace on")),
+          new Topic(
               List.of("\\help", "help", "\\h", "\\?"),
               "\\help [COMMAND]",
               "shows this",

@@ -62,6 +62,7 @@ final class Parser {
           case "help", "\\help", "\\h", "\\?" ->
               new Statement.Help(Optional.ofNullable(words.poll()).map(Word::text));
           case "\\timing" -> new Statement.Timing(onOrOff());
+          case "\\trace" -> new Statement.Trace(onOrOff());
           case "\\format" -> new Statement.UseFormat(format());
           case "\\isolation" -> new Statement.UseIsolation(level());
           case "\\snapshot" -> new Statement.UseSnapshot(age());

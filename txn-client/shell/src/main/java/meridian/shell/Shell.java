@@ -15,6 +15,7 @@ import meridian.model.Isolation;
 /// Reads commands and carries them out until there are no more, one at a time, on one thread.
 final class Shell implements AutoCloseable {
   private final Interpreter interpreter;
+  private final Tracing tracing;
   private final ClusterCommands cluster;
   private final PrintWriter out;
   private final PrintWriter err;
@@ -39,6 +40,7 @@ final class Shell implements AutoCloseable {
       PrintWriter err,
       PrintWriter costs) {
     this.interpreter = new Interpreter(database, format.text());
+    this.tracing = new Tracing(database);
     this.cluster = cluster;
     this.format = format;
     this.style = style;
@@ -141,6 +143,7 @@ final class Shell implements AutoCloseable {
 
   @Override
   public void close() {
+    tracing.stop();
     interpreter.close();
   }
 
@@ -168,6 +171,7 @@ final class Shell implements AutoCloseable {
     } catch (RuntimeException error) {
       return fail(error, where);
     } finally {
+      tracing.print(printer());
       out.flush();
       err.flush();
       worker = Optional.empty();
@@ -194,6 +198,7 @@ final class Shell implements AutoCloseable {
         isTiming = on.orElse(!isTiming);
         yield Reply.of("timing", Table.line("timing is " + (isTiming ? "on" : "off")));
       }
+      case Statement.Trace(Optional<Boolean> on) -> tracing.set(on);
       case Statement.UseFormat(Format wanted) -> {
         format = wanted;
         interpreter.show(format.text());

@@ -34,7 +34,7 @@ final class ShellCompleter implements Completer {
       case "get" -> Stream.of("nearest");
       case "create", "drop" -> Stream.of("procedure");
       case "batch" -> Stream.of("put", "delete", "add");
-      case "\\timing" -> Stream.of("on", "off");
+      case "\\timing", "\\trace" -> Stream.of("on", "off");
       case "\\format" ->
           Arrays.stream(Format.values()).map(format -> format.name().toLowerCase(Locale.ROOT));
       case "\\help", "help" -> commands();

@@ -66,6 +66,8 @@ sealed interface Statement {
 
   record Timing(Optional<Boolean> on) implements Statement {}
 
+  record Trace(Optional<Boolean> on) implements Statement {}
+
   record UseFormat(Format format) implements Statement {}
 
   /// Shows the level of transactions, or changes it.

@@ -476,4 +476,13 @@ class ShellTest {
     assertEquals(code, shell.run(commands, "", false), out.toString());
     assertTrue(err.toString().contains(part), err.toString());
   }
+
+  @Test
+  void printsTimelinesWhileTracingIsOn() {
+    shell.run("\\trace on; begin; get a; put a 1; commit; \\trace off; put a 2", "", false);
+    for (String step : List.of("read request", "commit request")) {
+      assertEquals(
+          1, out.toString().lines().filter(line -> line.contains(step)).count(), out::toString);
+    }
+  }
 }

@@ -9,6 +9,7 @@ import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.Optional;
 import java.util.Set;
+import meridian.net.NetworkErrors;
 import meridian.tls.Credentials;
 import meridian.tls.Handshakes;
 
@@ -63,7 +64,7 @@ public final class Dial {
                     .orElse(
                         "the peer closed the connection immediately: it may require TLS, and this side has no"
                             + " certificates")
-                : String.valueOf(failure.getMessage()));
+                : NetworkErrors.describe(failure));
   }
 
   /// Releases all resources of this attempt.
