@@ -47,6 +47,7 @@ final class ChangeIndex {
   private final NavigableSet<ChangeCursor> positions = new TreeSet<>();
   private long bytes;
   private ChangeCursor after;
+  private Timestamp refilledAt = Timestamp.ZERO;
 
   /// Positions beyond this one have been dropped.
   private ChangeCursor limit = ChangeCursor.MAX;
@@ -113,11 +114,23 @@ final class ChangeIndex {
     while (!positions.isEmpty() && !after.isBefore(positions.first())) {
       count(positions.removeFirst(), -1);
     }
-    if (!after.isBefore(limit)) {
-      limit = ChangeCursor.MAX;
-      scans.clear();
-      scanLater(range, after.timestamp());
+    if (endsAt(after)) {
+      refill();
     }
+  }
+
+  /// Whether later positions need another scan.
+  boolean endsAt(ChangeCursor cursor) {
+    return !cursor.isBefore(limit);
+  }
+
+  /// A revision that alone overflows the index is read in key order, which takes one pass in total.
+  private void refill() {
+    Optional<Key> withinRevision = after.key().filter(key -> after.timestamp().equals(refilledAt));
+    refilledAt = after.timestamp();
+    limit = withinRevision.isPresent() ? ChangeCursor.after(refilledAt) : ChangeCursor.MAX;
+    scans.clear();
+    scanLater(withinRevision.map(KeyRange::from).orElse(range), refilledAt);
   }
 
   /// Continues the catch-up scan, and returns how many keys and versions it has visited.
@@ -162,6 +175,9 @@ final class ChangeIndex {
 
     @Override
     public boolean visit(Key key, Version newest) {
+      if (endsAt(ChangeCursor.after(scan.from(), key))) {
+        return false;
+      }
       Timestamp next = key.equals(scan.keys().start()) ? scan.resumeAt() : scan.from();
       do {
         boolean hasMore = !next.isAfter(Timestamp.min(newest.ts(), limit.timestamp()));

@@ -199,7 +199,7 @@ public final class ChangeReads {
   }
 
   private int scan(Subscription subscription, int visitsMax, Effects out) {
-    int allowed = Math.min(visitsMax, group.closing().budgets().scanKeysMax());
+    int allowed = Math.min(visitsMax, keysMax());
     int visits = orDrop(subscription, () -> subscription.index.scan(allowed), out);
     if (subscription.index.isScanning()) {
       scanning.add(subscription);
@@ -216,14 +216,11 @@ public final class ChangeReads {
       drop(subscription, state.horizon(), out); // Rule W7.
       return;
     }
-    ChangePage page = orDrop(subscription, () -> subscription.page(state), out);
+    ChangePage page = orDrop(subscription, () -> subscription.page(state, keysMax()), out);
     boolean isStale = isStale(now) && !subscription.index.isScanning();
     if (isStale && !page.advances()) {
       drop(subscription, Timestamp.ZERO, out);
-    } else if (isDue
-        || isStale
-        || !page.changes().isEmpty()
-        || page.through().covers(request.until())) {
+    } else if (isDue || isStale || subscription.isAnsweredBy(page)) {
       subscription.isWaiting = false;
       active.remove(subscription);
       deadlines.set(subscription, now.monotonicMicros() + LINGER_MICROS);
@@ -233,6 +230,10 @@ public final class ChangeReads {
     } else if (subscription.awaited().isBefore(Timestamp.MAX)) {
       active.add(subscription);
     }
+  }
+
+  private int keysMax() {
+    return group.closing().budgets().scanKeysMax();
   }
 
   private boolean isStale(Now now) {

@@ -46,16 +46,23 @@ final class Subscription {
         : Timestamp.min(request.until(), index.positions().first().timestamp());
   }
 
+  boolean isAnsweredBy(ChangePage page) {
+    return !page.changes().isEmpty()
+        || page.through().covers(request.until())
+        || index.endsAt(page.through());
+  }
+
   /// The next changes up to the resolved timestamp.
   ///
   /// @throws meridian.storage.CorruptRecord if a version is damaged
-  ChangePage page(ShardState state) {
+  ChangePage page(ShardState state, int changesMax) {
     ChangeCursor through =
         ChangeCursor.min(index.completeThrough(), ChangeCursor.after(resolved(state)));
     List<Change> changes = new ArrayList<>();
     long bytes = 0;
     for (ChangeCursor position : index.positions().headSet(through, true)) {
-      if (!changes.isEmpty() && bytes >= Math.min(request.bytesMax(), Limits.PAGE_BYTES_MAX)) {
+      if (changes.size() >= changesMax
+          || bytes >= Math.clamp(request.bytesMax(), 1, Limits.PAGE_BYTES_MAX)) {
         return new ChangePage(index.after(), changes, changes.getLast().cursor());
       }
       changes.add(read(position.key().orElseThrow(), position.timestamp(), state));

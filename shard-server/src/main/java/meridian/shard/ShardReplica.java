@@ -59,8 +59,8 @@ public final class ShardReplica implements StateMachine {
   /// The same for the longer logs, since one slow server lags in all its shards at once (rule M7).
   private static final long WANTED_LOGS = 4;
 
-  /// The memory that the replicas of a node share for the indexes of watches (rule W11).
-  private static final long CHANGE_INDEX_BYTES = 64L * 1024 * 1024;
+  /// The indexes of watches on one node share as much memory as this many flushes (rule W11).
+  private static final long CHANGE_INDEX_FLUSHES = 8;
 
   /// What a flush brings to disk.
   private enum Cargo {
@@ -196,7 +196,10 @@ public final class ShardReplica implements StateMachine {
     return new ChangeReads(
         group,
         shardState(),
-        () -> CHANGE_INDEX_BYTES / Math.max(1, layout.replicasOn(group.self())));
+        () ->
+            CHANGE_INDEX_FLUSHES
+                * tuning.flushBytes()
+                / Math.max(1, layout.replicasOn(group.self())));
   }
 
   /// With the keys that it has by the applied log.

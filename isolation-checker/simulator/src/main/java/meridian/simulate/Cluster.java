@@ -80,6 +80,8 @@ final class Cluster extends Fleet {
   /// No record is damaged on two disks: they might hold its only copies.
   private final Set<ByteBuffer> rotten = new HashSet<>();
 
+  private int watchersPerClient;
+
   Cluster(long seed, Plan plan, List<Workload> workloads, Stage stage, Trace trace) {
     super(seed, plan, plan.mix(), trace);
     this.plan = plan;
@@ -112,6 +114,11 @@ final class Cluster extends Fleet {
     long driftMax = isBound ? bound / 2 : DRIFT_PPM_MAX;
     long offsetMax = isBound ? 200 * bound : OFFSET_MICROS_MAX;
     return new SimClock(clocks.between(-driftMax, driftMax), clocks.between(-offsetMax, offsetMax));
+  }
+
+  /// Gives each client two watchers, which may share a stream at their coordinator.
+  void addWatchers() {
+    watchersPerClient = 2;
   }
 
   void boot() {
@@ -240,6 +247,9 @@ final class Cluster extends Fleet {
                 plan.has(Ingredient.IMPATIENT_CLIENTS)),
             boot.chance().split("client"),
             number == 0);
+    for (int i = 0; i < watchersPerClient; i++) {
+      client.addWatcher(new SimWatcher(session, this, boot.chance().split("watcher " + i)));
+    }
     clients.put(boot.id(), client);
     return client;
   }

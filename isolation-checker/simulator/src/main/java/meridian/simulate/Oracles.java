@@ -35,6 +35,7 @@ final class Oracles {
   private final Versions versions = new Versions(losses);
   private final Conflicts conflicts = new Conflicts();
   private final Promises promises = new Promises(versions, losses);
+  private final WatchHistory watches = new WatchHistory(versions);
   private final Outcomes outcomes;
   private final ChosenLog chosenLog;
   private final Replicas replicas;
@@ -66,6 +67,7 @@ final class Oracles {
     // The directory's keys are not those of clients, although they may have the same bytes.
     if (!chosen.shard().equals(ShardId.DIRECTORY)) {
       versions.chosen(chosen.shard(), chosen.entry());
+      watches.chosen(chosen.entry().command());
     }
   }
 
@@ -139,6 +141,10 @@ final class Oracles {
     return outcomes;
   }
 
+  WatchHistory watches() {
+    return watches;
+  }
+
   Promises promises() {
     return promises;
   }
@@ -170,6 +176,7 @@ final class Oracles {
         .or(outcomes::repeated)
         .or(history::complaint)
         .or(promises::complaint)
+        .or(watches::complaint)
         .or(clocks::complaint);
   }
 

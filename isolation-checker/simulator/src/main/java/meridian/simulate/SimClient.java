@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,8 @@ final class SimClient implements Node {
   /// Whether it may read by a clock bound that an operator has set.
   private BooleanSupplier hasLiveBound = () -> false;
 
+  private final List<SimWatcher> watchers = new ArrayList<>();
+
   private boolean busy;
   private long commits;
   private long nowMicros;
@@ -149,6 +152,10 @@ final class SimClient implements Node {
     this.keeping = chance.split("keeping");
   }
 
+  void addWatcher(SimWatcher watcher) {
+    watchers.add(watcher);
+  }
+
   /// Reads by the clock whenever a bound is in force, although the cluster began without one.
   void followBound(BooleanSupplier isInForce) {
     hasLiveBound = isInForce;
@@ -168,6 +175,7 @@ final class SimClient implements Node {
       case Input.RoomLeft left -> {}
     }
     sql.proceed();
+    watchers.forEach(watcher -> watcher.step(setting.stage().act() == Stage.Act.WORK, nowMicros));
   }
 
   private void deliver(Input.Deliver deliver) {
@@ -227,7 +235,7 @@ final class SimClient implements Node {
 
   /// Whether it waits for nothing.
   boolean isIdle() {
-    return !busy;
+    return !busy && watchers.stream().allMatch(SimWatcher::isIdle);
   }
 
   /// The process is gone: nobody knows any more what becomes of what it had under way.

@@ -166,6 +166,9 @@ public final class Simulation {
     this.workloads = plan.isSwarm() ? List.of(oneOf(all, chance.split("workload"))) : all;
     this.stage = new Stage(workloads);
     this.cluster = new Cluster(options.seed(), plan, workloads, stage, trace);
+    if (options.workload().equals(SimWatcher.WORKLOAD)) {
+      cluster.addWatchers();
+    }
     this.world = cluster.world();
     this.oracles = cluster.oracles();
     world.observe(handovers);
@@ -204,7 +207,7 @@ public final class Simulation {
   public static List<String> workloadNames() {
     return Stream.concat(
             all().stream().map(Workload::name),
-            Stream.of(Queues.NAME, RangeDeletions.NAME, Tables.NAME))
+            Stream.of(Queues.NAME, SimWatcher.WORKLOAD, RangeDeletions.NAME, Tables.NAME))
         .toList();
   }
 
@@ -219,6 +222,13 @@ public final class Simulation {
     }
     if (name.equals(RangeDeletions.NAME)) {
       return List.of(new RangeDeletions());
+    }
+    if (name.equals(SimWatcher.WORKLOAD)) {
+      // Range deletions would remove the keys of other workloads, and a swarm run has only one.
+      return plan.isSwarm()
+          ? Stream.concat(all().stream(), Stream.of(new RangeDeletions(), Bank.ofPrograms()))
+              .toList()
+          : all();
     }
     if (name.equals(Queues.NAME)) {
       return List.of(new Queues());

@@ -1,6 +1,7 @@
 package meridian.simulate;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -22,7 +23,9 @@ public final class Swarm {
   /// Tests and mutants rely on the runs of the seeds up to this one.
   private static final long PINNED_SEEDS = 1_000;
 
-  private static final long RANGE_DELETIONS_REMAINDER = 13;
+  /// The workloads of later seeds, by their remainder.
+  private static final Map<Long, String> LATER_WORKLOADS =
+      Map.of(7L, SimWatcher.WORKLOAD, 13L, RangeDeletions.NAME);
 
   private static final int BUSY_PERCENT = 3;
   private static final int LITTLE_MEMORY_PERCENT = 25;
@@ -35,10 +38,10 @@ public final class Swarm {
   ///
   /// @throws SimulationFailed if anything was wrong
   public static Summary run(long seed, Optional<Consumer<String>> printer) {
-    if (seed > PINNED_SEEDS && seed % CONTROL_EVERY == RANGE_DELETIONS_REMAINDER) {
+    String workload = LATER_WORKLOADS.get(seed % CONTROL_EVERY);
+    if (seed > PINNED_SEEDS && workload != null) {
       return Simulation.run(
-          new Simulation.Options(
-              seed, RangeDeletions.NAME, Optional.empty(), Optional.empty(), false, true),
+          new Simulation.Options(seed, workload, Optional.empty(), Optional.empty(), false, true),
           printer);
     }
     return seed % CONTROL_EVERY == 0

@@ -1,5 +1,6 @@
 package meridian.simulate;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -11,15 +12,18 @@ import java.util.TreeSet;
 import meridian.log.Command;
 import meridian.log.Decision;
 import meridian.log.LogEntry;
+import meridian.model.Change;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
@@ -128,6 +132,27 @@ final class Versions {
         input,
         key,
         held);
+  }
+
+  Timestamp newest() {
+    return newest;
+  }
+
+  /// The changes after one timestamp and up to another, by key.
+  List<Change> changes(WatchSpec spec, Timestamp after, Timestamp through) {
+    List<Change> changes = new ArrayList<>();
+    for (var key : within(spec.range()).entrySet()) {
+      for (Timestamp ts : key.getValue().subMap(after, false, through, true).keySet()) {
+        Optional<Value> old =
+            asOf(key.getKey(), new Timestamp(ts.packed() - 1))
+                .filter(any -> spec.hasOldValues())
+                .map(Row::value);
+        changes.add(
+            new Change(
+                key.getKey(), ts, asOf(key.getKey(), ts).map(Row::value), old, Lifetime.none()));
+      }
+    }
+    return changes;
   }
 
   /// The rows of a range as of a timestamp.
