@@ -33,7 +33,7 @@ public final class PgDialect {
   public static Translation translate(List<Node> statement, SessionValues session)
       throws SQLException {
     Refusals.checkCommand(statement);
-    if (at(statement, 0).isAny(Set.of("vacuum", "analyze", "analyse"))) {
+    if (at(statement, 0).isAny(Set.of("vacuum", "analyze", "analyse", "unlisten"))) {
       return new Translation(List.of(), List.of());
     }
     boolean isDefinition = at(statement, 0).isAny(DEFINITIONS);

@@ -20,11 +20,11 @@ public final class Refusals {
       Tree.words(
           """
       ( select values table with insert update delete merge explain create alter drop truncate comment
-      grant revoke reindex check show set vacuum analyze analyse
+      grant revoke reindex check show set vacuum analyze analyse unlisten
       """);
   private static final Set<String> OTHER_COMMANDS =
       Tree.words(
-          "listen unlisten notify do call lock cluster checkpoint load refresh reassign security import");
+          "listen notify do call lock cluster checkpoint load refresh reassign security import");
   private static final Set<String> OTHER_OBJECTS =
       Tree.words(
           """

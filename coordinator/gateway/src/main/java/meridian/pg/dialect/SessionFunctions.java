@@ -17,7 +17,9 @@ final class SessionFunctions {
   private static final Set<String> KEYWORDS =
       Tree.words("user current_user session_user current_role current_catalog current_schema");
   private static final Set<String> FUNCTIONS =
-      Tree.words("version current_database current_schemas current_setting pg_backend_pid");
+      Tree.words(
+          "version current_database current_schemas current_setting pg_backend_pid"
+              + " pg_advisory_unlock_all");
 
   private SessionFunctions() {}
 
@@ -55,6 +57,7 @@ final class SessionFunctions {
               arguments);
       case "current_database", "current_catalog" -> string(session.database());
       case "pg_backend_pid" -> sql("(" + session.processId() + ")");
+      case "pg_advisory_unlock_all" -> string(""); // pools call it, and no session has a lock
       case "current_setting" -> setting(arguments, session);
       default -> string(session.user());
     };

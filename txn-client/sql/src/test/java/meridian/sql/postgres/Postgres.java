@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /// A throw-away PostgreSQL server on loopback, with its files in a temporary directory.
-final class Postgres implements AutoCloseable {
+public final class Postgres implements AutoCloseable {
   /// PostgreSQL refuses to run as root.
   private static final String UNPRIVILEGED = "nobody";
 
@@ -30,7 +30,7 @@ final class Postgres implements AutoCloseable {
   private final int port;
 
   /// The directory of `initdb`: `-Dpostgres.bin`, or where Debian puts version 15 or a later one.
-  static Optional<Path> programs() {
+  public static Optional<Path> programs() {
     Stream<String> debian =
         Stream.of(15, 16, 17, 18).map(version -> "/usr/lib/postgresql/" + version + "/bin");
     return Stream.concat(Stream.ofNullable(System.getProperty("postgres.bin")), debian)
@@ -44,7 +44,7 @@ final class Postgres implements AutoCloseable {
     return driver.getClass().getName().startsWith("org.postgresql");
   }
 
-  Postgres(Path programs) throws IOException {
+  public Postgres(Path programs) throws IOException {
     this.programs = programs;
     try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
@@ -79,8 +79,16 @@ final class Postgres implements AutoCloseable {
     }
   }
 
+  public int port() {
+    return port;
+  }
+
+  public String password() {
+    return password;
+  }
+
   /// A string parameter takes its type from its place, as in Meridian.
-  Connection connect() throws SQLException {
+  public Connection connect() throws SQLException {
     return connect("");
   }
 

@@ -1,0 +1,70 @@
+\set VERBOSITY sqlstate
+\d
+\dt
+\di
+\dv
+\ds
+\dn
+\df
+\l psql
+\d customer
+\d+ customer
+\d invoice
+\d regular
+\d invoice_total
+\d ticket
+\d missing
+\copy invoice(customer, number, total, details, scan) from stdin with (format csv)
+1,1,10.50,"{""a"": [1, 2]}",\x00ff
+2,1,,,
+\.
+insert into invoice values (1, 2, '3', '2024-02-29 12:00+01', '{"b": null}', '\x01') returning *;
+\copy (select * from invoice order by customer, number) to stdout with csv header
+
+-- NULL order, also where an index has the opposite one
+select total from invoice order by total;
+select total from invoice order by total desc limit 1;
+select number, rank() over (order by total) from invoice order by 2;
+select min(total), max(total), array_agg(total order by total) from invoice;
+
+-- column names and lexical rules
+select count(*), 1 + 1, max(id)::text, 1::bigint, cast(2 as int), date '2024-01-01', true, (select 1 as x) from customer;
+select case when id = 1 then 'a' end, case when id = 1 then 'a' else name end, c.*, -id, trim(name), id is null, id Alias from customer c order by id;
+values (1, 'a');
+select E'a\tb\'', $x$it's; $$ok$x$, U&'\00e9', 'one'
+  ' two', 1<-2, 2*-3 /* nested /* comment */ */ as "Quoted""Name";
+select n from generate_series(1, 2) n;
+select current_schema, current_database(), current_user, current_setting('server_encoding'), nextval('public.ticket'::regclass);
+select name from only public.customer where name operator(pg_catalog.~~) 'A%' collate "C";
+
+-- catalogs
+select 'customer'::regclass, to_regclass('missing'), 'int4'::regtype, pg_get_serial_sequence('customer', 'id');
+select indexrelid::regclass, indkey, indkey[0], indkey[7] from pg_index where indrelid = 'invoice'::regclass order by indisprimary;
+select count(*) from pg_policy;
+select * from pg_indexes where schemaname = 'public' order by indexname;
+select table_name, table_type from information_schema.tables where table_schema = 'public' order by 1;
+select column_name, data_type, is_nullable, column_default, character_maximum_length, numeric_precision, numeric_scale, is_identity
+  from information_schema.columns where table_schema = 'public' order by table_name, ordinal_position;
+select * from information_schema.key_column_usage where table_schema = 'public' order by constraint_name, ordinal_position;
+select * from information_schema.constraint_column_usage where table_schema = 'public' order by constraint_name, column_name;
+select * from information_schema.referential_constraints;
+begin;
+create table pg_rating(pg_score int);
+select pg_score from pg_rating;
+select tablename from pg_tables where schemaname = 'public' order by 1;
+rollback;
+select tablename from pg_tables where schemaname = 'public' order by 1;
+
+-- errors
+select * from missing;
+select missing from customer;
+select missing(1);
+select 'missing'::regclass;
+select 'x'::int;
+select id, count(*) from invoice, customer;
+select (select id from customer);
+create table customer(id int);
+drop table customer;
+selec 1;
+truncate invoice;
+vacuum analyze invoice;
