@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import meridian.pg.catalog.PgCatalog;
 import meridian.pg.command.Commands;
 import meridian.pg.dialect.ColumnNames;
 import meridian.pg.dialect.Node;
+import meridian.pg.dialect.ParameterHints;
 import meridian.pg.dialect.PgDialect;
 import meridian.pg.dialect.SessionValues;
 import meridian.pg.dialect.Translation;
@@ -34,6 +36,7 @@ final class Planner implements AutoCloseable {
   private final Connection jdbc;
   private final SqlSession sql;
   private final SessionValues session;
+  private final PgCatalog catalog;
   private final Canceller canceller;
   private final Consumer<String> warnings;
 
@@ -45,6 +48,7 @@ final class Planner implements AutoCloseable {
     this.jdbc = jdbc;
     this.sql = jdbc.unwrap(SqlSession.class);
     this.session = session;
+    this.catalog = new PgCatalog(sql, session);
     this.canceller = canceller;
     this.warnings = warnings;
     sql.usePostgresDefaults();
@@ -54,10 +58,13 @@ final class Planner implements AutoCloseable {
   ///
   /// @param given the client's OIDs, of which some are unspecified
   Map<Integer, Integer> parameterTypes(List<Node> nodes, List<Integer> given) throws SQLException {
-    var types = new HashMap<Integer, Integer>();
+    var types = new HashMap<>(ParameterHints.of(nodes));
     if (isDescribable(nodes)) {
-      sql.parameterTypes(plan(nodes, Samples.of(given)))
-          .forEach((number, name) -> types.put(number, PgType.oidOf(name)));
+      Map<Integer, String> inferred =
+          catalog.isQueried(nodes)
+              ? catalog.parameterTypes(nodes)
+              : sql.parameterTypes(plan(nodes, Samples.of(given)));
+      inferred.forEach((number, name) -> types.putIfAbsent(number, PgType.oidOf(name)));
     }
     return types;
   }
@@ -72,6 +79,11 @@ final class Planner implements AutoCloseable {
     }
     if (!isDescribable(nodes)) {
       return List.of();
+    }
+    if (catalog.isQueried(nodes)) {
+      try (PreparedStatement query = catalog.prepare(nodes)) {
+        return columns(nodes, query.getMetaData()).stream().map(PgCatalog::retyped).toList();
+      }
     }
     String text =
         TypedParameters.sql(
@@ -117,6 +129,12 @@ final class Planner implements AutoCloseable {
 
   Job job(List<Node> nodes, List<Value> given) throws SQLException {
     List<Value> values = used(nodes, given);
+    if (catalog.isQueried(nodes)) {
+      return new Job(
+          () -> queryCatalog(nodes, values),
+          Job.Effect.READS,
+          Prepared.bytes(nodes) + Result.bytes(values));
+    }
     Translation translation = PgDialect.translate(nodes, session);
     translation.warnings().forEach(warnings);
     String text = String.join("; ", translation.statements());
@@ -145,6 +163,18 @@ final class Planner implements AutoCloseable {
       return new Result(tag, countsRows, columns(nodes, rows.getMetaData()), rows);
     }
     return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
+  }
+
+  private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {
+    PreparedStatement query = catalog.prepare(nodes);
+    bind(query, values);
+    canceller.watch(query);
+    ResultSet rows = query.executeQuery();
+    return new Result(
+        "SELECT",
+        true,
+        columns(nodes, rows.getMetaData()).stream().map(PgCatalog::retyped).toList(),
+        rows);
   }
 
   /// Runs a statement in the engine's dialect for each row, atomically.

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -16,8 +17,10 @@ import meridian.pg.dialect.PgDialect;
 import meridian.pg.dialect.SessionValues;
 import meridian.pg.dialect.SqlStates;
 import meridian.pg.dialect.Tree;
+import meridian.pg.wire.Column;
 import meridian.pg.wire.PgType;
 import meridian.sql.SqlSession;
+import meridian.sql.h2.ParameterTypes;
 import org.h2.jdbc.JdbcException;
 
 /// The system catalogs as one connection sees them.
@@ -101,11 +104,23 @@ public final class PgCatalog {
     }
   }
 
-  /// The type of a result's column, given the one that follows from H2's type.
-  public static int typeOf(String column, int type) {
-    if (type == PgType.INT2.arrayOid() && SetFunctions.VECTORS.contains(column)) {
-      return PgType.INT2VECTOR.oid();
+  /// H2's names of the parameter types that can be inferred, by number.
+  public Map<Integer, String> parameterTypes(List<Node> statement) throws SQLException {
+    try (PreparedStatement query = prepare(statement)) {
+      return ParameterTypes.of(
+          query.getConnection(),
+          CatalogQuery.translate(PgDialect.normalize(statement, values), values),
+          Tree.parameterCount(statement));
     }
-    return type == PgType.INT8.oid() && column.equals("oid") ? PgType.OID.oid() : type;
+  }
+
+  /// Gives a result's column the type that H2 lacks.
+  public static Column retyped(Column column) {
+    if (column.type() == PgType.INT2.arrayOid() && SetFunctions.VECTORS.contains(column.name())) {
+      return new Column(column.name(), PgType.INT2VECTOR.oid());
+    }
+    return column.type() == PgType.INT8.oid() && column.name().equals("oid")
+        ? new Column(column.name(), PgType.OID.oid())
+        : column;
   }
 }

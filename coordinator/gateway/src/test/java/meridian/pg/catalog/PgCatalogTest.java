@@ -94,7 +94,7 @@ class PgCatalogTest {
   void randomQueriesAreTranslatedOrRefused() {
     String[] pieces =
         "select from where as , . * & :: regclass text[] [1] [] (a.b) () (select) unnest unnest(a) cast any '{a' a with ordinality information_schema pg_settings union pg_policy"
-            .split(" ");
+            .split(" ", -1);
     var random = new Random(Long.getLong("meridian.fuzz.seed", 1));
     for (int i = 0; i < 10_000; i++) {
       String text =

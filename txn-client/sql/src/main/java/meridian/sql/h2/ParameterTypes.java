@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +12,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.dialect.H2Text;
 import org.h2.command.query.Query;
+import org.h2.engine.SessionLocal;
 import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionList;
 import org.h2.expression.Parameter;
 import org.h2.expression.SearchedCase;
 import org.h2.expression.function.CastSpecification;
+import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.util.HasSQL;
 import org.h2.value.DataType;
@@ -31,6 +34,7 @@ public final class ParameterTypes {
       Pattern.compile(
           "Comparison|BetweenPredicate|ConditionIn(List)?|CoalesceFunction|NullIfFunction");
 
+  private static final Pattern LOGICAL = Pattern.compile("Condition(AndOrN?|Not)");
   private static final Pattern QUANTIFIED = Pattern.compile("ConditionIn(Array|Parameter)");
 
   private final H2Text text;
@@ -52,15 +56,24 @@ public final class ParameterTypes {
     var types = new TreeMap<Integer, String>();
     for (H2Text text : texts) {
       if (!text.parameters().isEmpty()) {
-        new ParameterTypes(text, types).infer(engine);
+        new ParameterTypes(text, types).infer(engine.session());
       }
     }
     return types.tailMap(1); // an upsert has negative numbers for the proposed row
   }
 
-  private void infer(Engine engine) throws SQLException {
+  /// The same for an untranslated statement of another H2 database.
+  public static Map<Integer, String> of(Connection h2, String sql, int count) throws SQLException {
+    var text =
+        new H2Text(sql, IntStream.rangeClosed(1, count).boxed().toList(), List.of(), List.of());
+    var types = new TreeMap<Integer, String>();
+    new ParameterTypes(text, types).infer((SessionLocal) ((JdbcConnection) h2).getSession());
+    return types;
+  }
+
+  private void infer(SessionLocal session) throws SQLException {
     try {
-      var statement = engine.session().prepare(text.sql());
+      var statement = session.prepare(text.sql());
       statement.getParameters().forEach(parameter -> assign(parameter, typeOf(parameter)));
       PlanTree.parts(statement, ConstructedRows::parsedParts).forEach(this::visit);
     } catch (DbException untyped) {
@@ -84,6 +97,8 @@ public final class ParameterTypes {
         boolean isCondition = i % 2 == 0 && i + 1 < operands.size();
         assign(operands.get(i), isCondition ? TypeInfo.TYPE_BOOLEAN : typeOf(expression));
       }
+    } else if (LOGICAL.matcher(kind).matches()) {
+      operands.forEach(operand -> assign(operand, TypeInfo.TYPE_BOOLEAN));
     } else if (part instanceof CastSpecification) {
       operands.forEach(operand -> assign(operand, typeOf(expression)));
     } else if (QUANTIFIED.matcher(kind).matches()) {
