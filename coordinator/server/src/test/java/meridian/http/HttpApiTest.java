@@ -28,13 +28,19 @@ import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
+import meridian.client.Database;
 import meridian.client.Login;
+import meridian.client.Meridian;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.host.HostedNode;
 import meridian.login.Audit;
 import meridian.login.Caller;
+import meridian.model.Key;
+import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.rights.Grant;
+import meridian.rights.Right;
 import meridian.rights.User;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
@@ -246,5 +252,30 @@ class HttpApiTest {
               server.listen(0, "127.0.0.1").await().actualPort(), "POST", "/upgrade/finish", ""));
     }
     assertEquals(List.of("change-unknown /upgrade/finish"), audited());
+  }
+
+  @Test
+  void statisticsShowKeysToTheirReadersAndNotToTheHealthToken() throws Exception {
+    Files.writeString(folder.resolve("token"), "for-prometheus-only");
+    int port = start("health-token-file: token\nslow-transaction: 1us");
+    try (Database db = Meridian.connect("127.0.0.1:" + node.server().port())) {
+      db.transact(
+          tx -> {
+            tx.put(Key.utf8("price/tea"), Value.utf8("1"));
+            tx.put(Key.utf8("salary/ada"), Value.utf8("1"));
+          });
+    }
+    node.addUser("root", "long enough", true, List.of());
+    node.addUser("jo", "long enough", false, List.of(new Grant(Right.READ, Key.utf8("price/"))));
+    String ofUser =
+        send(request(port, "GET", "/stats", "")
+                .header("authorization", new Login("jo", "long enough").authorization()))
+            .body();
+    assertTrue(ofUser.contains("price/tea") && !ofUser.contains("salary"), ofUser);
+    String ofToken =
+        send(request(port, "GET", "/stats", "")
+                .header("authorization", "Bearer for-prometheus-only"))
+            .body();
+    assertTrue(ofToken.contains("commit write") && !ofToken.contains("price"), ofToken);
   }
 }

@@ -1,6 +1,7 @@
 package meridian.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,8 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import meridian.client.fake.FakeServer;
@@ -23,6 +27,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.RegionId;
 import meridian.model.Value;
+import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Hello;
 import meridian.txn.ClientMessage.Reply;
 import org.junit.jupiter.api.Test;
@@ -202,6 +207,42 @@ class GrpcTransportTest {
   private int portOfNobody() {
     try (var server = new FakeServer(store, "oregon", 0)) {
       return server.port();
+    }
+  }
+
+  @Test
+  void closesAPendingConnectionBeforeItsEventLoops() throws Exception {
+    Logger netty = Logger.getLogger("io.netty.util.concurrent.DefaultPromise.rejectedExecution");
+    List<Thread> complainers = new CopyOnWriteArrayList<>();
+    netty.setFilter(_ -> complainers.add(Thread.currentThread()));
+    var loop = new CompletableFuture<Thread>();
+    try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      var transport =
+          new GrpcTransport(
+              List.of(new Endpoint("127.0.0.1", silent.getLocalPort())), new RegionId(""));
+      transport.start(
+          1L << 40,
+          new Transport.Events() {
+            @Override
+            public void onUp(int endpoint) {}
+
+            @Override
+            public void onDown(int endpoint, String why) {
+              loop.complete(Thread.currentThread());
+            }
+
+            @Override
+            public void onReplies(int endpoint, List<ClientMessage.Reply> replies) {}
+          });
+      transport.open(0);
+      try (var pending = silent.accept()) {
+        assertTrue(pending.getInputStream().read() >= 0);
+        transport.close();
+        assertTrue(loop.get(20, TimeUnit.SECONDS).join(Duration.ofSeconds(20)));
+      }
+      assertFalse(complainers.contains(loop.get()));
+    } finally {
+      netty.setFilter(null);
     }
   }
 }
