@@ -36,6 +36,7 @@ import meridian.log.Tentative;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Migrations;
 import meridian.model.Observed;
 import meridian.model.ShardId;
@@ -580,5 +581,42 @@ class MigrationTest {
             keys.stream().map(key -> new Observed(KeyRange.point(key), Observed.AT_VOTE)).toList(),
             keys.stream().map(Write.Computed::new).toArray(Write[]::new))
         .running(List.of(new BatchedProgram(program, shards, code)));
+  }
+
+  /// X3, X5: its deletion would come after the target has the key.
+  @Test
+  void aSourceCopiesADeadlineAndLeavesTheExpiryToTheTarget() {
+    Key key = Key.utf8("h");
+    var lifetime = new Lifetime.Deadline(bench.clock().plusMillis(1_000));
+    bench.prepare(
+        bench.part(
+            bench.txn(), List.of(SHARD), List.of(), new Write.Put(key, Value.EMPTY, lifetime)));
+    begin(PLANNED);
+    copy();
+    assertEquals(lifetime, copied.getFirst().lifetime());
+    bench.pass(2_000_000);
+    assertTrue(hasCeded());
+    assertTrue(bench.shardState().latest(key).orElseThrow().value().isPresent());
+  }
+
+  /// X3: the source may still renew the key.
+  @Test
+  void aTargetExpiresACopyOnlyOnceItOwnsTheKey() {
+    ShardMap planned = awaitKeys();
+    Key key = Key.utf8("a");
+    var row =
+        new Command.Import.Row(
+            key,
+            Timestamp.ofMillis(1),
+            Optional.of(Value.EMPTY),
+            new Lifetime.Deadline(bench.clock()));
+    bench.from(
+        PEER, new CopyKeys(SHARD, TARGET, 1, 0, new Command.Import(List.of(row), Timestamp.ZERO)));
+    pass(30);
+    assertTrue(bench.shardState().latest(key).orElseThrow().value().isPresent());
+    bench.from(
+        PEER, new KeysMigrated(SHARD, TARGET, 2, planned.ceded(Timestamp.ZERO), bench.clock()));
+    pass(30);
+    assertEquals(Optional.empty(), bench.shardState().latest(key).orElseThrow().value());
   }
 }

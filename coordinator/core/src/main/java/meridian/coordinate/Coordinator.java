@@ -12,6 +12,7 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.model.Write;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.node.ClusterClock;
@@ -283,7 +284,7 @@ public final class Coordinator implements Node {
   }
 
   private void onRequest(ClientMessage.Request request, NodeId client, Now now, Effects out) {
-    Optional<Complaint> refusal = gate.refusal(client, request);
+    Optional<Complaint> refusal = gate.refusal(client, request).or(() -> refusalOfExpiry(request));
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
       out.send(client, ClientMessage.Refused.of(request.id(), refusal.get(), 0, clock));
@@ -303,7 +304,9 @@ public final class Coordinator implements Node {
                   true,
                   true,
                   true,
-                  true));
+                  true,
+                  true,
+                  gate.userName(client)));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);
@@ -324,6 +327,24 @@ public final class Coordinator implements Node {
       case ClientMessage.OfDirectory m ->
           procedures.apply(m, client).ifPresent(reply -> out.send(client, reply));
     }
+  }
+
+  /// A server of an earlier release could not read a lifetime from its log (rule X5).
+  private Optional<Complaint> refusalOfExpiry(ClientMessage.Request request) {
+    return !isInUse.test(Feature.EXPIRY) && needsExpiry(request)
+        ? Optional.of(
+            Complaint.invalid(
+                "keys can expire only once the cluster's upgrade is finished: see `meridian admin upgrade finish`"))
+        : Optional.empty();
+  }
+
+  private static boolean needsExpiry(ClientMessage.Request request) {
+    return (request instanceof ClientMessage.Commit commit
+            && commit.writes().stream().anyMatch(Write::setsLifetime))
+        || (request instanceof ClientMessage.Execute execute
+            && execute.call().program().expiresKeys())
+        || (request instanceof ClientMessage.CreateProcedure create
+            && create.procedure().program().expiresKeys());
   }
 
   private void onShard(CoordinatorMessage message, NodeId from, Now now, Effects out) {

@@ -12,4 +12,9 @@ public interface Gate {
 
   /// Why a request is refused, if it is.
   Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
+
+  /// The user that a client is logged in as; empty in a cluster without users.
+  default String userName(NodeId client) {
+    return "";
+  }
 }

@@ -40,7 +40,8 @@ public final class Rights {
       case ClientMessage.Poll m -> complaint(user, Right.READ, List.of(m.spec()), WatchSpec::range);
       case ClientMessage.Commit m ->
           complaint(user, Right.READ, m.reads(), read -> read.observed().range())
-              .or(() -> complaint(user, Right.WRITE, m.writes(), Write::keys));
+              .or(() -> complaint(user, Right.WRITE, m.writes(), Write::keys))
+              .or(() -> LeaseRights.complaint(user, m.writes()));
       case ClientMessage.Execute m -> complaint(user, m.call().footprint());
       // Whoever has the id has begun the transaction, or was told by who has: nobody guesses it.
       case ClientMessage.Resolve m -> Optional.empty();
@@ -100,14 +101,15 @@ public final class Rights {
 
   private static Optional<String> complaint(User user, Footprint footprint) {
     return complaint(user, Right.READ, footprint.reads(), KeyRange::point)
-        .or(() -> complaint(user, Right.WRITE, footprint.writes(), KeyRange::point));
+        .or(() -> complaint(user, Right.WRITE, footprint.writes(), KeyRange::point))
+        .or(() -> LeaseRights.complaint(user, footprint));
   }
 
   private static <T> Optional<String> complaint(
       User user, Right right, Collection<T> asked, Function<T, KeyRange> keysOf) {
     for (T each : asked) {
       KeyRange keys = keysOf.apply(each);
-      if (!user.may(right, keys)) {
+      if (!user.may(right, keys) && !user.owns(keys)) {
         return Optional.of(
             "user %s may not %s %s: an administrator can allow it"
                 .formatted(user.name(), right.label(), keys));

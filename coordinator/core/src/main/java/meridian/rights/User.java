@@ -4,7 +4,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.model.KeyRange;
+import meridian.model.UserSpace;
 
 /// Somebody who uses a cluster.
 ///
@@ -53,6 +55,14 @@ public record User(
     return isAdmin
         || !grants.all().isEmpty()
         || roles.stream().anyMatch(role -> !role.grants().all().isEmpty());
+  }
+
+  /// Whether these keys are this user's own (rule X6). A user who may write nothing has none, and
+  /// so cannot fill disks.
+  boolean owns(KeyRange keys) {
+    return Stream.of(UserSpace.values()).anyMatch(space -> space.belongTo(name, keys))
+        && Stream.concat(Stream.of(grants), roles.stream().map(Role::grants))
+            .anyMatch(some -> some.cover(Right.WRITE, KeyRange.NONE));
   }
 
   public List<String> roleNames() {

@@ -26,6 +26,8 @@ import meridian.log.Decision;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.BatchedProgram;
+import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
@@ -33,6 +35,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
@@ -475,5 +478,20 @@ class ProgramBatchTest {
     bench.from(
         CLIENT, new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, timeoutMicros));
     assertTrue(bench.takeOne(ClientMessage.Refused.class).message().contains("upgrade finish"));
+  }
+
+  @Test
+  void lifetimesAreRefusedUntilAllServersCanReadThem() {
+    bench.unused.add(Feature.EXPIRY);
+    ProgramCall call = ProgramCall.of(Program.parse("expire \"a\" in 1s"), Map.of());
+    Write put = new Write.Put(Key.utf8("a"), Value.EMPTY, new Lifetime.Ttl(1));
+    for (ClientMessage.Request request :
+        List.of(
+            new ClientMessage.Execute(1, bench.txn(), call, Timestamp.ZERO, timeoutMicros),
+            new ClientMessage.Commit(
+                2, bench.txn(), List.of(), List.of(put), Timestamp.ZERO, timeoutMicros))) {
+      bench.from(CLIENT, request);
+      assertTrue(bench.takeOne(ClientMessage.Refused.class).message().contains("upgrade finish"));
+    }
   }
 }

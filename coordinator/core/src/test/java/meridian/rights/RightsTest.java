@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
 import meridian.model.Observed;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
@@ -148,5 +151,26 @@ class RightsTest {
     Users forbidden = allowed.forbid("ada", List.of(Key.utf8("b/")));
     assertEquals(List.of(read), List.copyOf(forbidden.find("ada").orElseThrow().grants().all()));
     assertThrows(Users.BadChange.class, () -> allowed.forbid("root", List.of(Key.EMPTY)));
+  }
+
+  @Test
+  void usersReachOnlyTheirOwnLeases() {
+    for (String owner : List.of("ada", "adam", "")) {
+      LeaseId lease = new LeaseId(owner, 7);
+      boolean isOwn = owner.equals("ada");
+      assertEquals(isOwn, reading(ADA, LeaseSpace.attachments(lease)).isEmpty());
+      for (Write write :
+          List.of(
+              new Write.Delete(LeaseSpace.keepAlive(lease)),
+              new Write.Put(Key.utf8("cart/1"), Value.EMPTY, new Lifetime.Leased(lease)))) {
+        assertEquals(isOwn, committing(ADA, List.of(), List.of(write)).isEmpty(), write::toString);
+      }
+    }
+    Key own = LeaseSpace.state(new LeaseId("ada", 7));
+    assertTrue(
+        committing(ADA, List.of(), List.of(new Write.Put(own, Value.wrap(new byte[5_000]))))
+            .isPresent());
+    assertTrue(
+        committing(user("ada", false), List.of(), List.of(new Write.Delete(own))).isPresent());
   }
 }

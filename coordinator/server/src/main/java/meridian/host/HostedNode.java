@@ -18,10 +18,12 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import meridian.commit.ParticipantMessage;
 import meridian.config.Leaders;
 import meridian.config.NodeConfig;
 import meridian.config.RoundTrips;
+import meridian.control.Chore;
 import meridian.coordinate.Coordinator;
 import meridian.coordinate.CoordinatorNode;
 import meridian.coordinate.Router;
@@ -108,8 +110,14 @@ public final class HostedNode {
     this.logDamages = logDamages;
     this.stored = stored;
     this.telemetry = new Telemetry(config, server, sources, this::shardBytes);
+    Chore reaping = new LeaseReaping(this::led, server::reaper).chore();
     this.choreThreads =
-        stored.map(disk -> new ChoreThreads(map.controller(disk, overseer.traffic())));
+        stored.map(
+            disk ->
+                new ChoreThreads(
+                    Stream.concat(
+                            map.controller(disk, overseer.traffic()).stream(), Stream.of(reaping))
+                        .toList()));
     choreThreads.ifPresent(ChoreThreads::start);
   }
 

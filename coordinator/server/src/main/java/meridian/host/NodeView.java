@@ -132,7 +132,8 @@ public record NodeView(
               serves ? replica.participant().reportedMap() : LoggedMaps.newest(replica),
               serves && replica.participant().isSpent(),
               replica.obstacleToLeading(),
-              lastParticipant(replica)));
+              lastParticipant(replica),
+              replica.shardState().hasLifetimes()));
     }
 
     private static ShardId lastParticipant(ShardReplica replica) {
@@ -160,7 +161,8 @@ public record NodeView(
       Optional<ShardMap> logged,
       boolean isSpent,
       Optional<String> obstacle,
-      ShardId lastParticipant) {
+      ShardId lastParticipant,
+      boolean hasLifetimes) {
     static final Changes NONE = new Changes(0, 0, new TreeMap<>(), Optional.empty(), false);
 
     /// Of a replica without undecided transactions.
@@ -171,7 +173,7 @@ public record NodeView(
         Optional<ShardMap> logged,
         boolean isSpent,
         Optional<String> obstacle) {
-      this(writtenBytes, flushedBytes, copies, logged, isSpent, obstacle, ShardId.DIRECTORY);
+      this(writtenBytes, flushedBytes, copies, logged, isSpent, obstacle, ShardId.DIRECTORY, false);
     }
 
     /// Of a replica that could lead.

@@ -91,7 +91,9 @@ public final class Logins implements Authenticator, Gate {
 
   @Override
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
-    if (!store.areThereUsers() || client.equals(NodeId.DIRECTORY_CLIENT)) {
+    if (!store.areThereUsers()
+        || client.equals(NodeId.DIRECTORY_CLIENT)
+        || client.equals(NodeId.REAPER_CLIENT)) {
       return Optional.empty();
     }
     if (isStale()) {
@@ -102,6 +104,12 @@ public final class Logins implements Authenticator, Gate {
       return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry().orElse("")));
     }
     return stream == null ? Rights.refusal(User.NOBODY, request) : stream.complaint(request);
+  }
+
+  @Override
+  public String userName(NodeId client) {
+    Stream stream = loggedIn.get(client);
+    return stream == null || !store.areThereUsers() ? "" : stream.caller.user().name();
   }
 
   /// Notes an event under the user of a client, even if that has gone by then.

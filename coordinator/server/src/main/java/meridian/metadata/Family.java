@@ -1,6 +1,7 @@
 package meridian.metadata;
 
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -122,10 +123,16 @@ record Family(Kind kind, String tag, String noun, Feature feature, Decoder decod
   /// What all servers must know before this row of the family is written (rule Q16).
   List<Feature> features(MetadataRow row) throws Refused {
     try {
-      return decoder.decode(row.value()) instanceof Procedure procedure
-              && procedure.program().computesTuples()
-          ? List.of(feature, Feature.COMPUTED_TUPLES)
-          : List.of(feature);
+      List<Feature> needed = new ArrayList<>(List.of(feature));
+      if (decoder.decode(row.value()) instanceof Procedure procedure) {
+        if (procedure.program().computesTuples()) {
+          needed.add(Feature.COMPUTED_TUPLES);
+        }
+        if (procedure.program().expiresKeys()) {
+          needed.add(Feature.EXPIRY);
+        }
+      }
+      return needed;
     } catch (BadMessage unreadable) {
       throw unknown(row);
     }

@@ -57,7 +57,7 @@ public final class ProcedureHandler implements AutoCloseable {
     Procedure found = store.find(request.name(), request.version());
     if (!canRead(request, found)) {
       throw new Refused(
-          "the procedure %s computes tuples, which this client cannot run: upgrade the client"
+          "the procedure %s computes tuples or expires keys, which this client cannot run: upgrade the client"
               .formatted(found.name()));
     }
     return found;
@@ -65,7 +65,8 @@ public final class ProcedureHandler implements AutoCloseable {
 
   /// An earlier client closes its stream on an instruction that it does not know (rule Q16).
   private static boolean canRead(FindProcedure request, Procedure procedure) {
-    return request.knowsTuples() || !procedure.program().computesTuples();
+    return (request.knowsTuples() || !procedure.program().computesTuples())
+        && (request.knowsExpiry() || !procedure.program().expiresKeys());
   }
 
   private Procedure create(Procedure procedure) throws Refused {

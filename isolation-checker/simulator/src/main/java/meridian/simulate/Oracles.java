@@ -133,6 +133,10 @@ final class Oracles {
     }
   }
 
+  Lifetimes lifetimes() {
+    return versions.lifetimes();
+  }
+
   History history() {
     return history;
   }

@@ -506,6 +506,7 @@ final class SimClient implements Node {
       switch (end) {
         case TxnEnd.Committed committed -> {
           script.committed();
+          committed.ts().ifPresent(script::committedAt);
           committed.ts().ifPresent(ts -> setting.outcomes().checkClient(attempt.txn(), true));
           record(trial, End.COMMITTED, committed.ts());
         }

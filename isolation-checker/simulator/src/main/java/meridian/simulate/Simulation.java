@@ -207,7 +207,13 @@ public final class Simulation {
   public static List<String> workloadNames() {
     return Stream.concat(
             all().stream().map(Workload::name),
-            Stream.of(Queues.NAME, SimWatcher.WORKLOAD, RangeDeletions.NAME, Tables.NAME))
+            Stream.of(
+                Expiry.NAME,
+                Locks.NAME,
+                Queues.NAME,
+                SimWatcher.WORKLOAD,
+                RangeDeletions.NAME,
+                Tables.NAME))
         .toList();
   }
 
@@ -229,6 +235,12 @@ public final class Simulation {
           ? Stream.concat(all().stream(), Stream.of(new RangeDeletions(), Bank.ofPrograms()))
               .toList()
           : all();
+    }
+    if (name.equals(Expiry.NAME)) {
+      return List.of(new Expiry());
+    }
+    if (name.equals(Locks.NAME)) {
+      return List.of(new Locks());
     }
     if (name.equals(Queues.NAME)) {
       return List.of(new Queues());
@@ -285,6 +297,7 @@ public final class Simulation {
     await(RECOVERY, new Availability(world, plan, cluster.map().shardMap())::unanswered);
     // A full write buffer could delay the last reads until the shards have forgotten them.
     await(RECOVERY, troubles::remaining);
+    await(RECOVERY, oracles.lifetimes()::unexpired);
     stage.finish(workloads);
     while (stage.act() != Act.OVER) {
       Optional<Workload.Script> read = stage.errand();

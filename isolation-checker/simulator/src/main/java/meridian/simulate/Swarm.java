@@ -25,7 +25,7 @@ public final class Swarm {
 
   /// The workloads of later seeds, by their remainder.
   private static final Map<Long, String> LATER_WORKLOADS =
-      Map.of(7L, SimWatcher.WORKLOAD, 13L, RangeDeletions.NAME);
+      Map.of(3L, Expiry.NAME, 9L, Locks.NAME, 7L, SimWatcher.WORKLOAD, 13L, RangeDeletions.NAME);
 
   private static final int BUSY_PERCENT = 3;
   private static final int LITTLE_MEMORY_PERCENT = 25;

@@ -25,6 +25,11 @@ final class Tx {
     this.attempt = attempt;
   }
 
+  /// For operations that the history is not told of.
+  Attempt attempt() {
+    return attempt;
+  }
+
   List<Op> ops() {
     return ops;
   }

@@ -38,6 +38,7 @@ final class Versions {
   private final SortedMap<ShardId, SortedMap<TxnId, TxnPart>> prepared = new TreeMap<>();
 
   private final Losses losses;
+  private final Lifetimes lifetimes = new Lifetimes();
 
   /// The newest timestamp of any version, lost ones too, and what that was at the last rebuild.
   private Timestamp newest = Timestamp.ZERO;
@@ -51,10 +52,15 @@ final class Versions {
     this.losses = losses;
   }
 
+  Lifetimes lifetimes() {
+    return lifetimes;
+  }
+
   /// Forgets all entries.
   void clear() {
     versions.clear();
     prepared.clear();
+    lifetimes.clear();
   }
 
   /// A shard was rebuilt, and may have lost any version so far.
@@ -98,6 +104,7 @@ final class Versions {
           versions.computeIfAbsent(write.key(), k -> new TreeMap<>());
       Optional<Value> before = all.isEmpty() ? Optional.empty() : all.lastEntry().getValue();
       all.put(ts, ShardState.result(write, before));
+      lifetimes.written(part, write, ts);
       newest = Timestamp.max(newest, ts);
       if (ts.isAfter(newestAtRebuild)
           && !(write instanceof Write.Add)
@@ -122,6 +129,7 @@ final class Versions {
   /// Programs are run on what their keys hold where they stand in the log (rule Q2). A rebuilt
   /// shard may repeat a lost decision long after a target has overwritten the key.
   private void checkInput(TxnPart part, Key key, Decision.Commit commit) {
+    lifetimes.checkInput(key, commit);
     Optional<Value> held =
         Optional.ofNullable(versions.get(key)).flatMap(all -> all.lastEntry().getValue());
     Optional<Optional<Value>> input = Optional.ofNullable(commit.inputs().values().get(key));
@@ -190,7 +198,11 @@ final class Versions {
         shardState
             .versions()
             .asOf(key, at)
-            .flatMap(version -> version.value().map(value -> new Row(key, value, version.ts())));
+            .flatMap(
+                version ->
+                    version
+                        .value()
+                        .map(value -> new Row(key, value, version.ts(), version.lifetime())));
     Optional<Row> written = asOf(key, at);
     Invariant.check(
         shown.equals(written) || isUnknown(key, at),
@@ -206,7 +218,11 @@ final class Versions {
   private Optional<Row> asOf(Key key, Timestamp at) {
     return Optional.ofNullable(versions.get(key))
         .map(all -> all.floorEntry(at))
-        .flatMap(newest -> newest.getValue().map(value -> new Row(key, value, newest.getKey())));
+        .flatMap(
+            newest ->
+                newest
+                    .getValue()
+                    .map(value -> new Row(key, value, newest.getKey(), lifetimes.asOf(key, at))));
   }
 
   private NavigableMap<Key, NavigableMap<Timestamp, Optional<Value>>> within(KeyRange range) {
@@ -217,9 +233,10 @@ final class Versions {
   /// Whether a key has ever been what a row says.
   boolean has(Row row) {
     return Optional.ofNullable(versions.get(row.key()))
-        .map(all -> all.get(row.version()))
-        .filter(Optional.of(row.value())::equals)
-        .isPresent();
+            .map(all -> all.get(row.version()))
+            .filter(Optional.of(row.value())::equals)
+            .isPresent()
+        && lifetimes.asOf(row.key(), row.version()).equals(row.lifetime());
   }
 
   /// The first time after one at which a key was written, if it was.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.program.Program;
 import meridian.program.ProgramEnd.Returning;
 import meridian.sim.Chance;
@@ -18,6 +19,9 @@ interface Workload {
 
     /// Told when an attempt has committed, and nothing it saw can have been wrong.
     default void committed() {}
+
+    /// Told after that, if the attempt has a commit timestamp.
+    default void committedAt(Timestamp ts) {}
 
     /// The weakest level at which all that is checked of it holds.
     default Isolation weakest() {

@@ -271,9 +271,9 @@ final class ClientSessions {
                     .formatted(ClientFrame.PROTOCOL, hello.protocol())
                 + "client library of the same release");
       }
-      if (Long.compareUnsigned(hello.client().number(), NodeId.DIRECTORY_CLIENT.number()) <= 0) {
+      if (Long.compareUnsigned(hello.client().number(), NodeId.REAPER_CLIENT.number()) <= 0) {
         return Optional.of(
-            "a client's number must be random and above " + NodeId.DIRECTORY_CLIENT.number());
+            "a client's number must be random and above " + NodeId.REAPER_CLIENT.number());
       }
       client = Optional.of(hello.client());
       login.begins(hello.client());

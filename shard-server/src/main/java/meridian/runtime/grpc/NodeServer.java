@@ -113,6 +113,7 @@ public final class NodeServer {
   private final ClientSessions clients;
   private final NodeDriver driver;
   private final LocalTransport directoryClient;
+  private final LocalTransport reaperClient;
   private final Optional<TlsPort> tls;
   private final HttpServer server;
   private volatile Predicate<HttpServerRequest> operators = request -> false;
@@ -220,6 +221,10 @@ public final class NodeServer {
         new LocalTransport(
             action -> loop.runOnContext(now -> action.run()),
             request -> driver.deliverFromClient(NodeId.DIRECTORY_CLIENT, request, 0));
+    reaperClient =
+        new LocalTransport(
+            action -> loop.runOnContext(now -> action.run()),
+            request -> driver.deliverFromClient(NodeId.REAPER_CLIENT, request, 0));
     driver.onCrowded(crowded -> clients.setReading(!crowded));
     GrpcServer grpc = GrpcServer.server(loop.owner(), Services.grpcServerOptions());
     grpc.callHandler(Services.PEER_SERVED, peers.acceptor()::accept);
@@ -362,6 +367,7 @@ public final class NodeServer {
   /// Stops at once, like a crash, and completes when the disk may be closed.
   public Future<Void> close() {
     directoryClient.closeDatabase();
+    reaperClient.closeDatabase();
     Future<Void> driverClosed = driver.close();
     return onLoop(
             loop,
@@ -384,6 +390,11 @@ public final class NodeServer {
   /// The directory's keys, for all in this process. The node closes it. Not for an event loop.
   public Database directory() {
     return directoryClient.database();
+  }
+
+  /// The keys of all users, for ending expired leases. The node closes it. Not for an event loop.
+  public Database reaper() {
+    return reaperClient.database();
   }
 
   /// The driver, to pause it.
@@ -446,6 +457,9 @@ public final class NodeServer {
     }
 
     private boolean toClient(NodeId to, ClientMessage reply, List<TraceNote> notes) {
+      if (to.equals(NodeId.REAPER_CLIENT)) {
+        return reaperClient.answer(reply);
+      }
       return to.equals(NodeId.DIRECTORY_CLIENT)
           ? directoryClient.answer(reply)
           : clients.send(to, reply, notes);

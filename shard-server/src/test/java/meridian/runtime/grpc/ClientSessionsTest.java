@@ -124,7 +124,7 @@ class ClientSessionsTest {
     var server = nodes.start(SERVER, probe);
     for (NodeId taken : List.of(new NodeId(2), NodeId.DIRECTORY_CLIENT)) {
       var client = RawStream.session(nodes.vertx, server.port(), taken);
-      assertEquals("a client's number must be random and above 65536", client.reasonOfEnd());
+      assertEquals("a client's number must be random and above 65537", client.reasonOfEnd());
     }
   }
 

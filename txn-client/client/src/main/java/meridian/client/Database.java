@@ -484,6 +484,51 @@ public final class Database implements AutoCloseable {
     return result;
   }
 
+  // --- leases and locks ---
+
+  /// Returns an object for granting and revoking leases.
+  public Leases leases() {
+    return new Leases(this, driver);
+  }
+
+  /// Sets the value of a key that is deleted when a lease ends; see
+  /// [Transaction#put(Key,Value,Lease)].
+  ///
+  /// @return the commit timestamp
+  public Timestamp put(Key key, Value value, Lease lease) {
+    Work<Boolean, RuntimeException> put =
+        tx -> {
+          tx.put(key, value, lease);
+          return true;
+        };
+    return run(within(options.timeout()), put).commitTimestamp().orElseThrow();
+  }
+
+  /// Waits for a lock without a time limit. Waiters get it in about the order of their calls.
+  ///
+  /// @throws PermanentException if the lease is lost (`NOT_FOUND`), or the thread is interrupted
+  /// @throws UnknownOutcomeException if the lock may have been taken; the lease is then left to
+  ///   expire
+  public Lock lock(Key key, Lease lease) {
+    return election(key).campaign(Value.EMPTY, lease);
+  }
+
+  /// Takes a lock if nobody holds it or waits for it; see [#lock].
+  public Optional<Lock> tryLock(Key key, Lease lease) {
+    return tryLock(key, lease, Duration.ZERO);
+  }
+
+  /// Waits for a lock for a limited time, which an outage can extend until the lease is lost; see
+  /// [#lock].
+  public Optional<Lock> tryLock(Key key, Lease lease, Duration wait) {
+    return election(key).campaign(Value.EMPTY, lease, wait);
+  }
+
+  /// Returns the leader election that a key stores.
+  public Election election(Key key) {
+    return new Election(this, key);
+  }
+
   // --- the connection ---
 
   /// Reports all transactions that start from now on to a listener. Listeners belong to the

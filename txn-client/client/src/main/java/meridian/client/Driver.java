@@ -80,6 +80,11 @@ final class Driver implements AutoCloseable {
     return answer.getFirst();
   }
 
+  /// Runs the session's due timers and then an action that sends nothing.
+  void enterEvenIfClosed(Consumer<Session> action) {
+    host.step(action);
+  }
+
   /// Lets go of a moment that was kept.
   void letGo(Timestamp at) {
     host.step(session -> session.letGo(at));

@@ -3,11 +3,15 @@ package meridian.client;
 import java.time.Duration;
 import java.util.Optional;
 import meridian.history.Op;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
+import meridian.model.LeaseId;
 import meridian.model.Lifetime;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Attempt;
+import meridian.txn.LeaseSteps;
+import meridian.txn.LockSteps;
 
 /// A transaction in progress. Its reads reflect its own writes, and its writes become visible
 /// atomically when it commits.
@@ -38,6 +42,39 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     write(key, value, Lifetime.of(ttl));
   }
 
+  /// Sets the value of a key, which is deleted when a lease ends unless it is overwritten first.
+  ///
+  /// @throws PermanentException if the lease has ended (`NOT_FOUND`), or the isolation level is
+  ///   below `SERIALIZABLE`
+  public void put(Key key, Value value, Lease lease) {
+    put(key, value, lease.id());
+  }
+
+  /// Equivalent to [#put(Key,Value,Lease)] for a lease of this user that any connection renews.
+  public void put(Key key, Value value, LeaseId lease) {
+    driver().<Boolean>await(then -> LeaseSteps.put(attempt(), key, value, lease, then));
+    recordPut(key, value);
+  }
+
+  /// Lets this transaction commit only while a lock is held.
+  ///
+  /// @throws PermanentException if the lock was lost or released (`NOT_FOUND`), or the isolation
+  ///   level is below `SERIALIZABLE`
+  public void require(Lock lock) {
+    requireLock(lock.key(), lock.token());
+  }
+
+  /// Equivalent to [#require(Lock)] for a fencing token from another process.
+  public void requireLock(Key key, long token) {
+    if (token < 0
+        || !driver()
+            .<Boolean>await(then -> LockSteps.isHeld(attempt(), key, new Timestamp(token), then))) {
+      throw new PermanentException(
+          ErrorReason.NOT_FOUND,
+          "lock " + key + " is not held with token " + token + ": take the lock again");
+    }
+  }
+
   /// Sets the value of a key, which expires at a deadline. That may be in the past.
   public void putUntil(Key key, Value value, Timestamp deadline) {
     write(key, value, new Lifetime.Deadline(deadline));
@@ -45,6 +82,10 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
 
   void write(Key key, Value value, Lifetime lifetime) {
     driver().enter(session -> attempt().put(key, value, lifetime));
+    recordPut(key, value);
+  }
+
+  private void recordPut(Key key, Value value) {
     if (isRecorded()) {
       record(new Op.Write(text(key), Optional.of(text(value))));
     }

@@ -14,6 +14,10 @@ public record NodeId(long number) implements Comparable<NodeId> {
   /// No stream may claim this identifier.
   public static final NodeId DIRECTORY_CLIENT = new NodeId(SERVER_MAX + 1);
 
+  /// The identifier of the client inside each server that ends expired leases. No stream may claim
+  /// it.
+  public static final NodeId REAPER_CLIENT = new NodeId(SERVER_MAX + 2);
+
   /// Returns whether this identifies a server, which hosts replicas and is listed in the cluster
   /// file.
   public boolean isServer() {

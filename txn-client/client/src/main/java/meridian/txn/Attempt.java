@@ -152,7 +152,19 @@ public final class Attempt {
   /// @throws InvalidRequest if something is beyond its limit
   public void put(Key key, Value value, Lifetime lifetime) {
     requireRunning();
+    if (!lifetime.isNone() && run.lacksExpiry()) {
+      throw new InvalidRequest(Endpoints.NO_EXPIRY);
+    }
     buffer.put(key, value, lifetime);
+  }
+
+  /// Refuses an operation that relies on a read which the commit would not validate (rule X10).
+  void requireValidatedReads(String operation) {
+    if (!run.isolation().validatesReads()) {
+      throw new InvalidRequest(
+          "%s cannot run at the level %s: use serializable or strict-serializable"
+              .formatted(operation, run.isolation().label()));
+    }
   }
 
   /// Takes a key away.

@@ -227,11 +227,17 @@ public sealed interface ClientMessage extends Message {
   ///
   /// @param version 0 for the newest
   /// @param knowsTuples whether the client can read programs with computed tuples
-  record FindProcedure(long id, String name, int version, boolean knowsTuples)
+  /// @param knowsExpiry whether it can read programs that expire keys
+  record FindProcedure(long id, String name, int version, boolean knowsTuples, boolean knowsExpiry)
       implements OfProcedures {
+    /// Of a client of an earlier release.
+    public FindProcedure(long id, String name, int version, boolean knowsTuples) {
+      this(id, name, version, knowsTuples, false);
+    }
+
     /// Of a client of this release.
     public FindProcedure(long id, String name, int version) {
-      this(id, name, version, true);
+      this(id, name, version, true, true);
     }
   }
 
@@ -265,6 +271,8 @@ public sealed interface ClientMessage extends Message {
   /// @param knowsAccess whether it knows ChangeAccess
   /// @param knowsMetadata whether it backs up and restores metadata
   /// @param knowsTuples whether it can read programs with computed tuples
+  /// @param knowsExpiry whether it can read lifetimes and programs that expire keys
+  /// @param user whom the stream is logged in as; empty in a cluster without users
   record Welcome(
       long id,
       Timestamp clock,
@@ -275,8 +283,37 @@ public sealed interface ClientMessage extends Message {
       boolean knowsAccess,
       boolean knowsMetadata,
       boolean knowsTuples,
-      boolean knowsWatches)
+      boolean knowsWatches,
+      boolean knowsExpiry,
+      String user)
       implements Reply {
+    /// Of a coordinator that cannot read lifetimes.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures,
+        boolean knowsAccess,
+        boolean knowsMetadata,
+        boolean knowsTuples,
+        boolean knowsWatches) {
+      this(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          knowsProcedures,
+          knowsAccess,
+          knowsMetadata,
+          knowsTuples,
+          knowsWatches,
+          false,
+          "");
+    }
+
     /// Of a coordinator without watches.
     public Welcome(
         long id,

@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import meridian.model.Digest;
 import meridian.model.RegionId;
+import meridian.model.Write;
 import meridian.program.Program;
 
 /// The coordinators a session can turn to, the nearest first, and which of them seem to live.
@@ -15,6 +16,9 @@ import meridian.program.Program;
 /// again whenever a request would rather go there; one whose stream stands but that says nothing is
 /// *suspect*, and used only if there is no other.
 final class Endpoints {
+  static final String NO_EXPIRY =
+      "the coordinator runs a release without expiry and leases: upgrade it";
+
   /// What is known of one endpoint.
   private static final class Endpoint {
     private Phase phase = Phase.CLOSED;
@@ -48,6 +52,7 @@ final class Endpoints {
     private boolean knowsAccess;
     private boolean knowsMetadata;
     private boolean knowsTuples;
+    private boolean knowsExpiry;
     private boolean knowsWatches;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
@@ -134,6 +139,7 @@ final class Endpoints {
     endpoint.knowsAccess = welcome.knowsAccess();
     endpoint.knowsMetadata = welcome.knowsMetadata();
     endpoint.knowsTuples = welcome.knowsTuples();
+    endpoint.knowsExpiry = welcome.knowsExpiry();
     endpoint.knowsWatches = welcome.knowsWatches();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
@@ -247,16 +253,22 @@ final class Endpoints {
   boolean knows(int index, ClientMessage.Request request) {
     return switch (request) {
       case ClientMessage.Execute execute ->
-          endpoints.get(index).runsPrograms && canRead(index, execute.call().program());
+          endpoints.get(index).runsPrograms
+              && canRead(index, execute.call().program())
+              && canExpire(index, execute.call().program());
       case ClientMessage.CreateProcedure create ->
-          endpoints.get(index).knowsProcedures && canRead(index, create.procedure().program());
+          endpoints.get(index).knowsProcedures
+              && canRead(index, create.procedure().program())
+              && canExpire(index, create.procedure().program());
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
       case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
       case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
       case ClientMessage.Poll poll -> endpoints.get(index).knowsWatches;
       case ClientMessage.Hello hello -> true;
       case ClientMessage.Read read -> true;
-      case ClientMessage.Commit commit -> true;
+      case ClientMessage.Commit commit ->
+          endpoints.get(index).knowsExpiry
+              || commit.writes().stream().noneMatch(Write::setsLifetime);
       case ClientMessage.Resolve resolve -> true;
       case ClientMessage.KeepSnapshot keep -> true;
     };
@@ -271,6 +283,15 @@ final class Endpoints {
   /// An earlier release closes the stream on an instruction that it does not know (rule Q16).
   private boolean canRead(int index, Program program) {
     return endpoints.get(index).knowsTuples || !program.computesTuples();
+  }
+
+  private boolean canExpire(int index, Program program) {
+    return endpoints.get(index).knowsExpiry || !program.expiresKeys();
+  }
+
+  /// Whether the endpoint that would be asked now, if there is one, cannot read lifetimes.
+  boolean lackExpiry(long nowMicros) {
+    return choose(nowMicros).stream().anyMatch(index -> !endpoints.get(index).knowsExpiry);
   }
 
   Optional<RegionId> region(int index) {

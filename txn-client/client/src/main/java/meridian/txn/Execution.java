@@ -65,6 +65,9 @@ final class Execution implements Underway {
           } else if (session.requests().endpoints().cannotRead(call.program(), nowMicros())) {
             String why = "the coordinator runs a release without computed tuples: upgrade it";
             finish(new TxnEnd.Aborted(AbortReason.of(Kind.INVALID, why)));
+          } else if (session.requests().endpoints().lackExpiry(nowMicros())
+              && call.program().expiresKeys()) {
+            finish(new TxnEnd.Aborted(AbortReason.of(Kind.INVALID, Endpoints.NO_EXPIRY)));
           } else if (call.mayStray()) {
             scout();
           } else {

@@ -129,6 +129,14 @@ final class Run implements Underway {
         && pages.stream().anyMatch(page -> session.recent().isMissingFrom(page, session.now()));
   }
 
+  boolean lacksExpiry() {
+    return requests.endpoints().lackExpiry(nowMicros());
+  }
+
+  Isolation isolation() {
+    return options.isolation();
+  }
+
   /// What whoever wants it has seen.
   Timestamp seen() {
     return memory.seen();

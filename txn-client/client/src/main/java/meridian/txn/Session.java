@@ -53,6 +53,8 @@ public final class Session {
   private final Keeping keeping;
   private final Recent recent = new Recent();
   private final StoredProcedures procedures;
+  private final KeepAlives keepAlives = new KeepAlives(this, timers);
+  private String user = "";
   private final Set<Watcher> watchers = new LinkedHashSet<>();
   private List<Output> outputs = new ArrayList<>();
 
@@ -127,6 +129,7 @@ public final class Session {
     switch (reply) {
       case ClientMessage.Welcome welcome -> {
         learn(welcome, welcome.clock());
+        user = welcome.user();
         onWelcome(endpoint, welcome);
       }
       case ClientMessage.ReadDone done -> {
@@ -222,6 +225,15 @@ public final class Session {
   /// The procedures that the cluster keeps. To call one is to find and to execute it.
   public StoredProcedures procedures() {
     return procedures;
+  }
+
+  public KeepAlives keepAlives() {
+    return keepAlives;
+  }
+
+  /// The user that this session is logged in as; empty in a cluster without users.
+  public String user() {
+    return user;
   }
 
   /// Reads or restores metadata.
@@ -363,6 +375,7 @@ public final class Session {
   /// Lets go of everything, for good.
   public void letGoOfAll() {
     keeping.endAll();
+    keepAlives.endAll();
     List.copyOf(watchers).forEach(Watcher::letGo);
   }
 

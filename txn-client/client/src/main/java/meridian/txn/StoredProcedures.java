@@ -22,6 +22,7 @@ public final class StoredProcedures {
 
   private final Questions questions;
   private final Questions questionsWithTuples;
+  private final Questions questionsWithExpiry;
   private final Requests requests;
 
   /// By what was asked for: a name, `@` and a version, 0 being the newest.
@@ -30,6 +31,7 @@ public final class StoredProcedures {
   StoredProcedures(Session session, Requests requests) {
     this.questions = new Questions(session, requests, "does not support stored procedures");
     this.questionsWithTuples = new Questions(session, requests, "has no computed tuples");
+    this.questionsWithExpiry = new Questions(session, requests, "has no expiry");
     this.requests = requests;
   }
 
@@ -57,6 +59,9 @@ public final class StoredProcedures {
   /// Has one kept. To do that again changes nothing.
   public void create(Procedure procedure, long timeoutMicros, Consumer<Answer<Procedure>> done) {
     Questions asking = procedure.program().computesTuples() ? questionsWithTuples : questions;
+    if (procedure.program().expiresKeys()) {
+      asking = questionsWithExpiry;
+    }
     asking.ask(
         id -> new ClientMessage.CreateProcedure(id, procedure),
         timeoutMicros,

@@ -213,6 +213,8 @@ public final class ClientCodec {
     out.flag(8, welcome.knowsMetadata());
     out.flag(9, welcome.knowsTuples());
     out.flag(12, welcome.knowsWatches());
+    out.flag(13, welcome.knowsExpiry());
+    out.text(14, welcome.user());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -226,7 +228,9 @@ public final class ClientCodec {
         in.flag(7),
         in.flag(8),
         in.flag(9),
-        in.flag(12));
+        in.flag(12),
+        in.flag(13),
+        in.text(14));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

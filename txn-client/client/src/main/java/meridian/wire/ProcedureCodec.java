@@ -76,10 +76,11 @@ public final class ProcedureCodec {
     out.text(2, find.name());
     out.number(3, find.version());
     out.flag(4, find.knowsTuples());
+    out.flag(5, find.knowsExpiry());
   }
 
   static FindProcedure find(WireReader in) throws BadMessage {
-    return new FindProcedure(in.number(1), in.text(2), in.smallNatural(3), in.flag(4));
+    return new FindProcedure(in.number(1), in.text(2), in.smallNatural(3), in.flag(4), in.flag(5));
   }
 
   static void list(WireWriter out, ListProcedures list) {

@@ -14,9 +14,13 @@ final class Help {
       List.of(
           new Topic(
               List.of("put"),
-              "put KEY VALUE",
-              "sets a value",
-              List.of("put alice 100", "put \"a key\" 'a \"value\"'", "put 0x00ff 0xcafe")),
+              "put KEY VALUE [expires TIME | lease [ID]]",
+              "sets a value, which may expire after a time or with a lease",
+              List.of(
+                  "put alice 100",
+                  "put session/7 alice expires 5m",
+                  "put \"a key\" 'a \"value\"'",
+                  "put 0x00ff 0xcafe")),
           new Topic(
               List.of("get"),
               "get KEY [now | nearest | session | stale AGE | max-staleness AGE | at TIMESTAMP]",
@@ -55,7 +59,7 @@ final class Help {
           new Topic(
               List.of("execute"),
               "execute { STEP; STEP; ... }",
-              "runs a program where the data is: put KEY VALUE, delete KEY, add KEY NUMBER, let NAME ="
+              "runs a program where the data is: put KEY VALUE, delete KEY, add KEY NUMBER, expire KEY in TIME, let NAME ="
                   + " VALUE, return NAME = VALUE, require CONDITION else REASON, if CONDITION { } else"
                   + " { }, for NAME in [VALUE, ...] { }; keys and texts are in quotes, get KEY is what"
                   + " a key holds",
@@ -88,6 +92,25 @@ final class Help {
               "drop procedure NAME[@VERSION]",
               "drops a procedure, with all versions if none is named",
               List.of("drop procedure pay@1", "drop procedure pay")),
+          new Topic(
+              List.of("ttl"), "ttl KEY", "shows when a key expires", List.of("ttl session/7")),
+          new Topic(
+              List.of("lease"),
+              "lease grant TIME | show [ID] | revoke [ID]",
+              "manages leases, which this shell renews until it ends; ID defaults to the last one granted",
+              List.of("lease grant 10s; put workers/1 up lease", "lease revoke")),
+          new Topic(
+              List.of("lock"),
+              "lock KEY [wait TIME]",
+              "takes a lock until unlock or the end of this shell, and shows its fencing token",
+              List.of("lock locks/report", "lock locks/report wait 1m")),
+          new Topic(
+              List.of("unlock"), "unlock KEY", "releases a lock", List.of("unlock locks/report")),
+          new Topic(
+              List.of("require"),
+              "require KEY",
+              "lets the open transaction commit only while this shell holds a lock",
+              List.of("begin; require locks/report; put report done; commit")),
           new Topic(
               List.of("begin"),
               "begin [LEVEL]",

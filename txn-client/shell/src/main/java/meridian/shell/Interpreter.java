@@ -7,6 +7,7 @@ import java.util.Optional;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
+import meridian.client.PermanentException;
 import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
@@ -56,9 +57,12 @@ final class Interpreter implements AutoCloseable {
   /// Whether a `cas` has met another value than it expected.
   private boolean hasMissed;
 
+  private final LeaseCommands leases;
+
   Interpreter(Database database, Text text) {
     this.database = database;
     this.text = text;
+    this.leases = new LeaseCommands(database);
   }
 
   void show(Text other) {
@@ -84,9 +88,16 @@ final class Interpreter implements AutoCloseable {
     return switch (statement) {
       case Statement.Get get -> read("get", get.how(), tx -> get(tx, get));
       case Statement.Scan scan -> read("scan", scan.how(), tx -> scan(tx, scan));
+      case Statement.Ttl(Key key) ->
+          read("ttl", Optional.empty(), tx -> leases.describe(tx.lifetime(key)));
+      case Statement.OfLeases any -> Reply.of(name(any), leases.carryOut(any));
       case Statement.Cas cas -> alone("cas", cas);
       case Statement.OfPrograms any -> new ProgramCommands(database, text).carryOut(any);
-      case Statement.Batch batch -> isOneAddition(batch) ? alone("add", batch) : atOnce(batch);
+      case Statement.Batch batch ->
+          isOneAddition(batch)
+                  || batch.changes().stream().anyMatch(Change.PutLeased.class::isInstance)
+              ? alone(isOneAddition(batch) ? "add" : batch.name(), batch)
+              : atOnce(batch);
     };
   }
 
@@ -170,11 +181,12 @@ final class Interpreter implements AutoCloseable {
     return Reply.of("outcome", table);
   }
 
-  /// Rolls back what is open.
+  /// Rolls back what is open, and revokes the leases.
   @Override
   public void close() {
     open.ifPresent(OpenTransaction::close);
     open = Optional.empty();
+    leases.close();
   }
 
   private Reply inTransaction(OpenTransaction transaction, Statement.Data statement) {
@@ -186,6 +198,10 @@ final class Interpreter implements AutoCloseable {
     } catch (RetriableException over) {
       hasFailed = true;
       throw over;
+    } catch (PermanentException | ShellError refused) {
+      // Without its lock, the transaction must not commit.
+      hasFailed = statement instanceof Statement.OfLeases.Require;
+      throw refused;
     }
   }
 
@@ -222,6 +238,9 @@ final class Interpreter implements AutoCloseable {
     for (Change change : statement.changes()) {
       switch (change) {
         case Change.Put(Key key, Value value) -> batch.put(key, value);
+        case Change.PutExpiring(Key key, Value value, Duration ttl) -> batch.put(key, value, ttl);
+        case Change.PutLeased put ->
+            throw new IllegalArgumentException("needs a transaction: " + put);
         case Change.Delete(Key key) -> batch.delete(key);
         case Change.Add(Key key, long delta) -> batch.add(key, delta);
       }
@@ -247,6 +266,8 @@ final class Interpreter implements AutoCloseable {
       case Statement.Get get -> get(tx, get);
       case Statement.Scan scan -> scan(tx, scan);
       case Statement.Batch batch -> changes(tx, batch);
+      case Statement.Ttl(Key key) -> leases.describe(tx.lifetime(key));
+      case Statement.OfLeases any -> leases.carryOut(any, tx);
       case Statement.Cas cas -> compareAndSet(tx, cas);
       case Statement.OfPrograms any ->
           throw new ShellError(
@@ -272,6 +293,8 @@ final class Interpreter implements AutoCloseable {
     for (Change change : batch.changes()) {
       switch (change) {
         case Change.Put(Key key, Value value) -> tx.put(key, value);
+        case Change.PutExpiring(Key key, Value value, Duration ttl) -> tx.put(key, value, ttl);
+        case Change.PutLeased put -> tx.put(put.key(), put.value(), leases.id(put.lease()));
         case Change.Delete(Key key) -> tx.delete(key);
         case Change.Add(Key key, long delta) ->
             sums.add(List.of(text.of(key), Long.toString(tx.add(key, delta))));
@@ -316,6 +339,8 @@ final class Interpreter implements AutoCloseable {
     return switch (statement) {
       case Statement.Get get -> "get";
       case Statement.Scan scan -> "scan";
+      case Statement.Ttl ttl -> "ttl";
+      case Statement.OfLeases any -> LeaseCommands.name(any);
       case Statement.Cas cas -> "cas";
       case Statement.OfPrograms any -> ProgramCommands.name(any);
       case Statement.Batch batch -> batch.name();

@@ -16,10 +16,12 @@ import meridian.client.Tokens;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseId;
 import meridian.model.Value;
 import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.shell.Statement.Change;
+import meridian.shell.Statement.OfLeases;
 import meridian.shell.Statement.OfPrograms;
 
 /// Understands commands. What it does not understand it answers with how the command is used.
@@ -47,6 +49,12 @@ final class Parser {
           case "put", "delete", "del", "add" -> new Statement.Batch(name, List.of(change(name)));
           case "get" -> new Statement.Get(key(), how());
           case "scan" -> scan();
+          case "ttl" -> new Statement.Ttl(key());
+          case "lease" -> lease();
+          case "lock" ->
+              new OfLeases.TakeLock(key(), takeKeyword("wait") ? next().duration() : Duration.ZERO);
+          case "unlock" -> new OfLeases.Unlock(key());
+          case "require" -> new OfLeases.Require(key());
           case "batch" -> batch();
           case "cas" -> new Statement.Cas(key(), next().valueOrNil(), next().valueOrNil());
           case "execute" -> new OfPrograms.Execute(program());
@@ -183,11 +191,40 @@ final class Parser {
 
   private Change change(String verb) {
     return switch (verb) {
-      case "put" -> new Change.Put(key(), next().value());
+      case "put" -> put(key(), next().value());
       case "delete", "del" -> new Change.Delete(key());
       case "add" -> new Change.Add(key(), next().number("the increment"));
       default -> throw ShellError.usage("'" + verb + "' is not allowed in a batch; " + usage());
     };
+  }
+
+  private Change put(Key key, Value value) {
+    if (takeKeyword("expires")) {
+      return new Change.PutExpiring(key, value, next().duration());
+    }
+    return takeKeyword("lease")
+        ? new Change.PutLeased(key, value, leaseId())
+        : new Change.Put(key, value);
+  }
+
+  private Statement lease() {
+    Word verb = next();
+    return switch (verb.text().toLowerCase(Locale.ROOT)) {
+      case "grant" -> new OfLeases.Grant(next().duration());
+      case "show" -> new OfLeases.Show(leaseId());
+      case "revoke" -> new OfLeases.Revoke(leaseId());
+      default -> throw ShellError.usage("there is no 'lease " + verb + "'; " + usage());
+    };
+  }
+
+  private Optional<LeaseId> leaseId() {
+    try {
+      return words.isEmpty() || words.getFirst().is(",")
+          ? Optional.empty()
+          : Optional.of(LeaseId.parse(next().text()));
+    } catch (IllegalArgumentException notAnId) {
+      throw ShellError.usage(String.valueOf(notAnId.getMessage()));
+    }
   }
 
   private Program program() {

@@ -8,6 +8,7 @@ import meridian.client.ReadOptions;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseId;
 import meridian.model.Outcome;
 import meridian.model.Value;
 import meridian.program.Procedure;
@@ -30,6 +31,25 @@ sealed interface Statement {
 
   /// Sets the value from one to another, where nothing is a value too.
   record Cas(Key key, Optional<Value> expected, Optional<Value> update) implements Data {}
+
+  /// Shows a key's deadline or lease.
+  record Ttl(Key key) implements Data {}
+
+  /// Concerns leases and locks.
+  sealed interface OfLeases extends Data {
+    record Grant(Duration ttl) implements OfLeases {}
+
+    record Show(Optional<LeaseId> lease) implements OfLeases {}
+
+    record Revoke(Optional<LeaseId> lease) implements OfLeases {}
+
+    record TakeLock(Key key, Duration waitMax) implements OfLeases {}
+
+    record Unlock(Key key) implements OfLeases {}
+
+    /// Makes the open transaction depend on a lock.
+    record Require(Key key) implements OfLeases {}
+  }
 
   /// Concerns programs, each of which is a transaction by itself, or procedures.
   sealed interface OfPrograms extends Data {
@@ -87,6 +107,11 @@ sealed interface Statement {
   /// One write.
   sealed interface Change {
     record Put(Key key, Value value) implements Change {}
+
+    record PutExpiring(Key key, Value value, Duration ttl) implements Change {}
+
+    /// @param lease nothing for the one that the shell was granted last
+    record PutLeased(Key key, Value value, Optional<LeaseId> lease) implements Change {}
 
     record Delete(Key key) implements Change {}
 

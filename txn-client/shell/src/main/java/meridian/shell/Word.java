@@ -18,7 +18,7 @@ import meridian.model.Value;
 /// @param tuple the key that it is where a key is wanted, if it is written as a tuple
 record Word(String text, byte[] bytes, boolean isQuoted, Optional<Key> tuple) {
   private static final String HEX = "0x";
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m)");
+  private static final Pattern DURATION = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
   private static final Pattern TIMESTAMP = Pattern.compile("([0-9]{1,14})\\.([0-9]{1,5})");
 
   /// A word without quotes; one that begins with 0x names the bytes themselves.
@@ -95,6 +95,8 @@ record Word(String text, byte[] bytes, boolean isQuoted, Optional<Key> tuple) {
     return switch (parts.group(2)) {
       case "ms" -> Duration.ofMillis(number);
       case "s" -> Duration.ofSeconds(number);
+      case "h" -> Duration.ofHours(number);
+      case "d" -> Duration.ofDays(number);
       default -> Duration.ofMinutes(number);
     };
   }

@@ -36,6 +36,8 @@ import java.util.stream.Stream;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
 import meridian.client.Database;
+import meridian.client.Lease;
+import meridian.client.Lock;
 import meridian.client.Login;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
@@ -48,6 +50,7 @@ import meridian.host.HostedNode;
 import meridian.http.HttpApi;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.rights.Users;
@@ -505,5 +508,20 @@ class AccessTest {
     SQLException error = assertThrows(SQLException.class, () -> sql(connection, text));
     String said = error.getSQLState() + " " + error.getMessage();
     assertTrue(said.startsWith(start), said);
+  }
+
+  @Test
+  void aLeaseNeedsNoGrantOfItsOwnAndIsReapedWithoutItsUser() throws Exception {
+    addUser("lea", "--write locks/");
+    Key key = Key.utf8("locks/1");
+    try (Database dead = connect("lea", "")) {
+      assertTrue(dead.tryLock(key, dead.leases().grant(Duration.ofSeconds(2))).isPresent());
+    }
+    try (Database next = connect("lea", "");
+        Lease lease = next.leases().grant(Duration.ofMinutes(1));
+        Lock lock = next.tryLock(key, lease, Duration.ofSeconds(30)).orElseThrow()) {
+      assertEquals("lea", lease.id().owner());
+      assertEquals(Optional.of(new Lifetime.Leased(lease.id())), next.lifetime(lock.key()));
+    }
   }
 }

@@ -42,6 +42,7 @@ public final class FakeCoordinator {
   /// How far ahead its clock is, in milliseconds.
   private long clockAheadMillis;
 
+  private boolean knowsExpiry;
   private boolean runsPrograms = true;
   private boolean knowsProcedures = true;
 
@@ -87,7 +88,18 @@ public final class FakeCoordinator {
     return switch (request) {
       case Hello hello ->
           new Welcome(
-              hello.id(), clock, region, store.map().epoch(), runsPrograms, knowsProcedures);
+              hello.id(),
+              clock,
+              region,
+              store.map().epoch(),
+              runsPrograms,
+              knowsProcedures,
+              false,
+              false,
+              false,
+              false,
+              knowsExpiry,
+              "");
       case Read read -> read(read, clock);
       case ClientMessage.Poll poll -> throw new AssertionError("watches were not announced");
       case KeepSnapshot keep -> new Welcome(keep.id(), clock, region, store.map().epoch());
@@ -140,5 +152,10 @@ public final class FakeCoordinator {
     }
     Outcome outcome = store.commit(commit, clock);
     return new Ended(commit.id(), commit.txn(), outcome, store.participants(commit), clock);
+  }
+
+  /// Takes writes with lifetimes from now on. Nothing expires.
+  public void acceptLifetimes() {
+    knowsExpiry = true;
   }
 }

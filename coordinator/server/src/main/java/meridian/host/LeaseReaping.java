@@ -1,0 +1,42 @@
+package meridian.host;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.control.Chore;
+
+/// The chore that ends the expired leases of the shards that a server leads (rule X7). A lease's
+/// row has a lifetime, so shards without lifetimes are never read.
+final class LeaseReaping {
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /// Each pass reads all leases, so passes get rarer as leases get more.
+  private static final int LEASES_PER_PAUSE = 2_500;
+
+  private final Supplier<List<NodeView.Replica>> led;
+  private final Supplier<Database> database;
+  private int pausesLeft;
+
+  LeaseReaping(Supplier<List<NodeView.Replica>> led, Supplier<Database> database) {
+    this.led = led;
+    this.database = database;
+  }
+
+  Chore chore() {
+    return new Chore("lease-reaper", PAUSE, this::run);
+  }
+
+  private void run() {
+    if (pausesLeft > 0) {
+      pausesLeft--;
+      return;
+    }
+    int leases =
+        led.get().stream()
+            .filter(replica -> replica.changes().hasLifetimes())
+            .mapToInt(replica -> database.get().leases().reap(replica.range()))
+            .sum();
+    pausesLeft = leases / LEASES_PER_PAUSE;
+  }
+}

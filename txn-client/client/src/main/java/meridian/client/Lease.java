@@ -1,0 +1,70 @@
+package meridian.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import meridian.model.LeaseId;
+
+/// A sign of life that the connection renews in the background. When the lease is closed, or its
+/// renewals stop for its time to live, the cluster deletes its keys and releases its locks.
+/// Instances are thread-safe.
+public final class Lease implements AutoCloseable {
+  private final Leases leases;
+  private final Driver driver;
+  private final LeaseId id;
+  private final Duration ttl;
+  private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
+
+  Lease(Leases leases, Driver driver, LeaseId id, Duration ttl) {
+    this.leases = leases;
+    this.driver = driver;
+    this.id = id;
+    this.ttl = ttl;
+  }
+
+  public LeaseId id() {
+    return id;
+  }
+
+  /// Returns how long the lease outlives its last renewal.
+  public Duration ttl() {
+    return ttl;
+  }
+
+  /// Returns `false` once the lease was closed, is known to be revoked, or has not been renewed for
+  /// nine tenths of its time to live. A process can pause right after this check: protect writes
+  /// with [Transaction#require(Lock)].
+  public boolean isAlive() {
+    // After a pause, the timer of the loss may not have run yet.
+    driver.enterEvenIfClosed(session -> {});
+    return !lost.isDone();
+  }
+
+  /// Returns a future that completes when the lease stops being alive. A lost lease stays lost.
+  public CompletableFuture<Void> whenLost() {
+    return lost.thenRunAsync(() -> {}, Thread::startVirtualThread);
+  }
+
+  /// Revokes the lease. If that fails, the lease expires after its time to live.
+  @Override
+  public void close() {
+    try {
+      leases.revoke(id);
+    } catch (MeridianException unreachable) {
+      abandon();
+    }
+  }
+
+  /// Lets the lease expire.
+  void abandon() {
+    driver.enterEvenIfClosed(session -> session.keepAlives().end(id));
+  }
+
+  void lose() {
+    lost.complete(true);
+  }
+
+  @Override
+  public String toString() {
+    return "lease " + id;
+  }
+}

@@ -1,0 +1,85 @@
+package meridian.client;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import meridian.model.Isolation;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Timestamp;
+import meridian.txn.LeaseSteps;
+import meridian.txn.LockSteps;
+import meridian.txn.Reaper;
+
+/// Grants, inspects and revokes leases. See [Lease].
+public final class Leases {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Database db;
+  private final Driver driver;
+
+  Leases(Database db, Driver driver) {
+    this.db = db.at(Isolation.STRICT_SERIALIZABLE);
+    this.driver = driver;
+  }
+
+  /// Creates a lease, which this connection renews until the lease or the connection is closed.
+  ///
+  /// @param ttl how long the lease outlives its last renewal: 2 seconds to 10 years
+  /// @throws UnknownOutcomeException if the lease may exist; it has no keys and expires, so a retry
+  ///   is safe
+  public Lease grant(Duration ttl) {
+    long millis = Lifetime.of(ttl).millis();
+    record Grant(LeaseId id, long beganMicros) {}
+    Grant grant =
+        db.transaction(
+            tx ->
+                driver.tell(
+                    session -> {
+                      LeaseId id = new LeaseId(session.user(), RANDOM.nextLong());
+                      LeaseSteps.grant(tx.attempt(), id, millis);
+                      return new Grant(id, session.keepAlives().nowMicros());
+                    }));
+    Lease lease = new Lease(this, driver, grant.id(), ttl);
+    driver.enter(
+        session ->
+            session.keepAlives().begin(grant.id(), millis, grant.beganMicros(), lease::lose));
+    return lease;
+  }
+
+  /// Returns the time at which a lease expires unless it is renewed, or empty if it has ended.
+  public Optional<Timestamp> deadline(LeaseId lease) {
+    return db.lifetime(LeaseSpace.keepAlive(lease)).flatMap(Lifetime::deadline);
+  }
+
+  /// Ends a lease of this user, if it exists, and deletes its keys. Administrators can revoke any
+  /// lease.
+  public void revoke(LeaseId lease) {
+    driver.enter(session -> session.keepAlives().end(lease));
+    boolean hasKeys = true;
+    while (hasKeys) {
+      hasKeys =
+          db.transaction(
+              tx ->
+                  driver.<Boolean>await(
+                      then -> LeaseSteps.end(tx.attempt(), lease, LeaseSteps.KEYS_PER_END, then)));
+    }
+  }
+
+  /// Internal: ends the expired leases whose rows lie in a range. Servers call this.
+  ///
+  /// @return the number of leases that it has examined
+  public int reap(KeyRange keys) {
+    return driver.<Integer>await(done -> driver.enter(session -> Reaper.pass(session, keys, done)));
+  }
+
+  Locker locker(Key key, Lease lease) {
+    return new Locker(
+        db,
+        driver.tell(session -> LockSteps.of(key, lease.id(), session.now(), RANDOM.nextLong())),
+        lease);
+  }
+}

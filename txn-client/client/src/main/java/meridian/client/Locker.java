@@ -1,0 +1,150 @@
+package meridian.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Outcome;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.txn.LeaseSteps;
+import meridian.txn.LockSteps;
+
+/// Takes and releases one lock. It never leaves a lock or a place in the queue behind under a live
+/// lease, since others would wait for it forever: where it cannot make sure, it lets the lease
+/// expire.
+final class Locker {
+  private static final Duration LOOK = Duration.ofMillis(200);
+
+  private final Database db;
+  private final LockSteps steps;
+  private final Lease lease;
+
+  private record Turn(Optional<Key> obstacle, Timestamp at) {}
+
+  Locker(Database db, LockSteps steps, Lease lease) {
+    this.db = db;
+    this.steps = steps;
+    this.lease = lease;
+  }
+
+  /// Waits for the lock until the time is up.
+  Optional<Lock> take(Value value, Duration wait) {
+    long beganNanos = System.nanoTime();
+    Supplier<Duration> left = () -> wait.minusNanos(System.nanoTime() - beganNanos);
+    Turn turn = turn(value, wait.isPositive());
+    try {
+      while (turn.obstacle().isPresent() && awaitChange(turn, left)) {
+        turn = turn(value, true);
+      }
+    } finally {
+      if (wait.isPositive() && turn.obstacle().isPresent()) {
+        cleanUp(tx -> tx.driver().enter(session -> steps.leaveQueue(tx.attempt())));
+      }
+    }
+    return turn.obstacle().isEmpty()
+        ? Optional.of(new Lock(this, steps.key(), turn.at()))
+        : Optional.empty();
+  }
+
+  void release(Timestamp token) {
+    cleanUp(tx -> tx.driver().<Boolean>await(then -> steps.release(tx.attempt(), token, then)));
+  }
+
+  /// Tries to take the lock. A caller that waits also waits for the end of an outage.
+  private Turn turn(Value value, boolean waits) {
+    List<Optional<Key>> obstacles = new ArrayList<>();
+    Work<Boolean, RuntimeException> work =
+        tx ->
+            obstacles.add(tx.driver().await(then -> steps.take(tx.attempt(), value, waits, then)));
+    while (true) {
+      requireWaiting();
+      try {
+        Timestamp at = db.execute(work).commitTimestamp().orElseThrow();
+        return new Turn(obstacles.getLast(), at);
+      } catch (UnknownOutcomeException unknown) {
+        if (resolve(unknown) instanceof Outcome.Committed(Timestamp at)) {
+          return new Turn(obstacles.getLast(), at);
+        }
+      } catch (RetriableException failed) {
+        if (!waits) {
+          throw failed;
+        }
+        pause();
+      }
+    }
+  }
+
+  private Outcome resolve(UnknownOutcomeException unknown) {
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      Outcome outcome = db.outcome(unknown.outcomeToken());
+      if (outcome instanceof Outcome.Unknown) {
+        lease.abandon();
+        throw unknown;
+      }
+      return outcome;
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Returns whether the obstacle may have gone before the time was up.
+  private boolean awaitChange(Turn turn, Supplier<Duration> left) {
+    if (!left.get().isPositive()) {
+      return false;
+    }
+    try (Watch watch =
+        db.watch(KeyRange.point(turn.obstacle().orElseThrow()), From.after(turn.at()))) {
+      for (Duration rest = left.get(); rest.isPositive(); rest = left.get()) {
+        requireWaiting();
+        Optional<Revision> next = watch.poll(rest.compareTo(LOOK) < 0 ? rest : LOOK);
+        if (next.isPresent() && !next.get().changes().isEmpty()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (MeridianException noWatch) {
+      // The watch only saves polling. The next turn reports an error that matters.
+      pause();
+      return true;
+    }
+  }
+
+  private void requireWaiting() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw Driver.interrupted();
+    }
+    if (!lease.isAlive()) {
+      throw new PermanentException(LeaseSteps.ended(lease.id()));
+    }
+  }
+
+  /// Repeats an idempotent transaction until it has committed or the lease is lost.
+  private void cleanUp(Action<RuntimeException> action) {
+    boolean wasInterrupted = Thread.interrupted();
+    while (lease.isAlive()) {
+      try {
+        db.transact(action);
+        break;
+      } catch (PermanentException hopeless) {
+        lease.abandon();
+      } catch (RetriableException | UnknownOutcomeException notYet) {
+        pause();
+      }
+    }
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void pause() {
+    LockSupport.parkNanos(LOOK.toNanos());
+  }
+}

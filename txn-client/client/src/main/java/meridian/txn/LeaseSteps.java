@@ -1,0 +1,197 @@
+package meridian.txn;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Limits;
+import meridian.model.Value;
+import meridian.model.Write;
+
+/// What transactions read and write for leases (rules X6, X7). See [LeaseSpace] for the rows.
+public final class LeaseSteps {
+  /// The most keys of an ended lease that one transaction deletes.
+  public static final int KEYS_PER_END = 1_000;
+
+  /// Keys are read with their values, which must stay within a transaction's limit.
+  private static final int KEYS_PER_READ = 50;
+
+  private static final long READ_BYTES_MAX = 8L * 1024 * 1024;
+  private static final Value ENDING = Value.number(0);
+
+  private LeaseSteps() {}
+
+  /// Creates a lease.
+  ///
+  /// @throws InvalidRequest if the time to live is out of range
+  public static void grant(Attempt attempt, LeaseId lease, long ttlMillis) {
+    if (!isInRange(ttlMillis)) {
+      throw new InvalidRequest(
+          ErrorReason.LIMIT_EXCEEDED,
+          "the lease's time to live is " + ttlMillis + " ms: use 2 s to 10 years");
+    }
+    attempt.put(LeaseSpace.state(lease), Value.number(ttlMillis), new Lifetime.Leased(lease));
+    attempt.put(LeaseSpace.keepAlive(lease), Value.EMPTY, new Lifetime.Ttl(ttlMillis));
+  }
+
+  private static boolean isInRange(long ttlMillis) {
+    return ttlMillis >= Limits.LEASE_MILLIS_MIN && ttlMillis <= Limits.TTL_MILLIS_MAX;
+  }
+
+  /// The time to live in a lease's row; empty if the lease has ended.
+  public static Optional<Long> ttlMillis(Optional<Entry> state) {
+    return state.map(row -> row.value().asNumber().orElse(0)).filter(LeaseSteps::isInRange);
+  }
+
+  /// Renews leases, and answers with those that have ended instead.
+  public static void renew(
+      Attempt attempt, List<LeaseId> leases, Consumer<Answer<Set<LeaseId>>> done) {
+    attempt.getAll(
+        leases.stream().map(LeaseSpace::state).toList(),
+        Steps.then(
+            done,
+            states -> {
+              Set<LeaseId> ended = new LinkedHashSet<>();
+              for (int i = 0; i < leases.size(); i++) {
+                LeaseId lease = leases.get(i);
+                ttlMillis(states.get(i))
+                    .ifPresentOrElse(
+                        ttl ->
+                            attempt.put(
+                                LeaseSpace.keepAlive(lease), Value.EMPTY, new Lifetime.Ttl(ttl)),
+                        () -> ended.add(lease));
+              }
+              done.accept(new Answer.Ok<>(ended));
+            }));
+  }
+
+  /// Writes a key with a lease. It fails with `NOT_FOUND` if the lease has ended.
+  public static void put(
+      Attempt attempt, Key key, Value value, LeaseId lease, Consumer<Answer<Boolean>> done) {
+    attempt.requireValidatedReads("a put with a lease");
+    attempt.get(
+        LeaseSpace.state(lease),
+        Steps.then(
+            done,
+            state -> {
+              if (ttlMillis(state).isEmpty()) {
+                throw ended(lease);
+              }
+              // First, so that a transaction that runs out of room has no key that the reaper
+              // misses.
+              attempt.put(LeaseSpace.attachment(lease, key), Value.wrap(key.unsafeBytes()));
+              attempt.put(key, value, new Lifetime.Leased(lease));
+              done.accept(new Answer.Ok<>(true));
+            }));
+  }
+
+  /// The error for a use of a lease that has ended.
+  public static InvalidRequest ended(LeaseId lease) {
+    return new InvalidRequest(
+        ErrorReason.NOT_FOUND, "lease " + lease + " has expired or was revoked: grant another");
+  }
+
+  /// Deletes a key that was written with a lease.
+  static void delete(Attempt attempt, Key key, LeaseId lease) {
+    attempt.delete(key);
+    attempt.delete(LeaseSpace.attachment(lease, key));
+  }
+
+  /// Does the same as [#end], unless the lease is kept alive.
+  public static void endIfExpired(
+      Attempt attempt, LeaseId lease, int keysMax, Consumer<Answer<Boolean>> done) {
+    attempt.get(
+        LeaseSpace.keepAlive(lease),
+        Steps.then(
+            done,
+            keepAlive -> {
+              if (keepAlive.isPresent()) {
+                done.accept(new Answer.Ok<>(false));
+              } else {
+                end(attempt, lease, keysMax, done);
+              }
+            }));
+  }
+
+  /// Ends a lease and deletes some of its keys, and answers whether keys are left. The lease's row
+  /// stays until none is, so that the reaper finishes what a client began.
+  public static void end(
+      Attempt attempt, LeaseId lease, int keysMax, Consumer<Answer<Boolean>> done) {
+    Scan scan = attempt.scan(LeaseSpace.attachments(lease), keysMax + 1, false);
+    attempt.rows(
+        scan,
+        Steps.then(
+            done,
+            rows -> {
+              List<Entry> some = rows.subList(0, Math.min(keysMax, rows.size()));
+              detach(
+                  attempt,
+                  lease,
+                  some,
+                  0,
+                  Steps.then(
+                      done,
+                      isAll -> {
+                        boolean hasMore = !isAll || rows.size() > keysMax;
+                        markEnded(attempt, lease, hasMore);
+                        done.accept(new Answer.Ok<>(hasMore));
+                      }));
+            }));
+  }
+
+  private static void markEnded(Attempt attempt, LeaseId lease, boolean hasKeys) {
+    attempt.delete(LeaseSpace.keepAlive(lease));
+    if (hasKeys) {
+      attempt.put(LeaseSpace.state(lease), ENDING, new Lifetime.Leased(lease));
+    } else {
+      attempt.delete(LeaseSpace.state(lease));
+    }
+  }
+
+  /// Deletes attachments, and their keys unless those were written again. Answers whether it has
+  /// come to all of them.
+  private static void detach(
+      Attempt attempt,
+      LeaseId lease,
+      List<Entry> rows,
+      long bytesRead,
+      Consumer<Answer<Boolean>> done) {
+    if (rows.isEmpty() || bytesRead > READ_BYTES_MAX) {
+      done.accept(new Answer.Ok<>(rows.isEmpty()));
+      return;
+    }
+    List<Entry> next = rows.subList(0, Math.min(KEYS_PER_READ, rows.size()));
+    // A user can write any value into these rows.
+    List<Key> keys =
+        next.stream()
+            .map(row -> Key.wrap(row.value().unsafeBytes()))
+            .filter(key -> Complaint.about(new Write.Delete(key)).isEmpty())
+            .toList();
+    attempt.getAll(
+        keys,
+        Steps.then(
+            done,
+            found -> {
+              for (Key key : keys) {
+                if (attempt.buffer().lifetime(key).equals(new Lifetime.Leased(lease))) {
+                  attempt.delete(key);
+                }
+              }
+              next.forEach(row -> attempt.delete(row.key()));
+              long bytes =
+                  found.stream()
+                      .flatMap(Optional::stream)
+                      .mapToLong(entry -> entry.value().size())
+                      .sum();
+              detach(
+                  attempt, lease, rows.subList(next.size(), rows.size()), bytesRead + bytes, done);
+            }));
+  }
+}

@@ -1,0 +1,137 @@
+package meridian.txn;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Limits;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+
+/// What transactions read and write for one claim of a lock (rules X9, X10).
+///
+/// @param key exists while the lock is held
+/// @param place the claim's key in the queue, which only makes waiting fair
+public record LockSteps(Key key, LeaseId lease, Key place) {
+  private static final byte QUEUE = (byte) 0xff;
+  private static final int KEY_BYTES_MAX = Limits.KEY_BYTES_MAX - 1 - 2 * Long.BYTES;
+
+  /// A claim that is queued by its time.
+  ///
+  /// @param random tells apart claims of the same time
+  /// @throws InvalidRequest if the key is too long
+  public static LockSteps of(Key key, LeaseId lease, Timestamp now, long random) {
+    if (key.size() > KEY_BYTES_MAX) {
+      throw new InvalidRequest(
+          ErrorReason.LIMIT_EXCEEDED,
+          "the lock's key has %d bytes, the limit is %d: use a shorter key"
+              .formatted(key.size(), KEY_BYTES_MAX));
+    }
+    return new LockSteps(key, lease, placeAt(key, now, random));
+  }
+
+  private static Key placeAt(Key key, Timestamp time, long random) {
+    return Key.wrap(
+        ByteBuffer.allocate(key.size() + 1 + 2 * Long.BYTES)
+            .put(key.unsafeBytes())
+            .put(QUEUE)
+            .putLong(time.packed())
+            .putLong(random)
+            .array());
+  }
+
+  /// Takes the lock, or answers with the key whose deletion to wait for. The commit timestamp is
+  /// the fencing token.
+  ///
+  /// @param waits whether to join the queue if the lock is not free
+  public void take(
+      Attempt attempt, Value value, boolean waits, Consumer<Answer<Optional<Key>>> done) {
+    attempt.getAll(
+        List.of(key, place, LeaseSpace.state(lease)),
+        Steps.then(
+            done,
+            found -> {
+              boolean isHeld = found.get(0).isPresent();
+              boolean isQueued = found.get(1).isPresent();
+              predecessor(
+                  attempt,
+                  place,
+                  Steps.then(
+                      done,
+                      predecessor -> {
+                        Optional<Key> obstacle =
+                            predecessor.isEmpty() && isHeld ? Optional.of(key) : predecessor;
+                        Consumer<Answer<Boolean>> written =
+                            Steps.then(done, any -> done.accept(new Answer.Ok<>(obstacle)));
+                        if (obstacle.isEmpty()) {
+                          if (isQueued) {
+                            leaveQueue(attempt);
+                          }
+                          LeaseSteps.put(attempt, key, value, lease, written);
+                        } else if (waits && !isQueued) {
+                          LeaseSteps.put(attempt, place, Value.EMPTY, lease, written);
+                        } else {
+                          done.accept(new Answer.Ok<>(obstacle));
+                        }
+                      }));
+            }));
+  }
+
+  /// Finds the last waiter before a key. It passes over other keys that happen to lie there.
+  private void predecessor(Attempt attempt, Key before, Consumer<Answer<Optional<Key>>> done) {
+    Scan scan = attempt.scan(KeyRange.of(placeAt(key, Timestamp.ZERO, 0), before), 1, true);
+    attempt.rows(
+        scan,
+        Steps.then(
+            done,
+            rows -> {
+              Optional<Key> last = rows.stream().map(Entry::key).findFirst();
+              if (last.isEmpty()
+                  || (last.get().size() == place.size()
+                      && attempt.buffer().lifetime(last.get()) instanceof Lifetime.Leased)) {
+                done.accept(new Answer.Ok<>(last));
+              } else {
+                predecessor(attempt, last.get(), done);
+              }
+            }));
+  }
+
+  public void leaveQueue(Attempt attempt) {
+    LeaseSteps.delete(attempt, place, lease);
+  }
+
+  /// Releases the lock if it still has the token, and answers whether it had.
+  public void release(Attempt attempt, Timestamp token, Consumer<Answer<Boolean>> done) {
+    isHeld(
+        attempt,
+        key,
+        token,
+        Steps.then(
+            done,
+            isOwn -> {
+              if (isOwn) {
+                LeaseSteps.delete(attempt, key, lease);
+              }
+              done.accept(new Answer.Ok<>(isOwn));
+            }));
+  }
+
+  /// Answers whether a lock has a token. The commit validates that answer.
+  public static void isHeld(
+      Attempt attempt, Key key, Timestamp token, Consumer<Answer<Boolean>> done) {
+    attempt.requireValidatedReads("a fenced transaction");
+    attempt.get(
+        key,
+        Steps.then(
+            done,
+            holder ->
+                done.accept(
+                    new Answer.Ok<>(holder.flatMap(Entry::version).equals(Optional.of(token))))));
+  }
+}

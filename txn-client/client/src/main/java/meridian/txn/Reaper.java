@@ -1,0 +1,120 @@
+package meridian.txn;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Limits;
+import meridian.model.UserSpace;
+
+/// One pass over the rows of leases, which ends those that are no longer kept alive (rule X7). Its
+/// search is only a hint, so any number of servers may run it at once. What fails is left to the
+/// next pass.
+public final class Reaper {
+  private static final TxnOptions ENDING = TxnOptions.within(30_000_000);
+  private static final TxnOptions SEARCHING =
+      TxnOptions.within(5_000_000).reading(TxnOptions.Reads.NEAREST);
+
+  /// Each may hold as many values as a transaction can read.
+  private static final int ENDS_AT_ONCE = 8;
+
+  private record Page(int leases, List<LeaseId> expired, KeyRange rest) {}
+
+  private final Session session;
+  private final Consumer<Answer<Integer>> done;
+  private final ArrayDeque<LeaseId> expired = new ArrayDeque<>();
+  private KeyRange unsearched;
+  private int leases;
+  private int ending;
+
+  private Reaper(Session session, KeyRange keys, Consumer<Answer<Integer>> done) {
+    this.session = session;
+    this.done = done;
+    this.unsearched = keys.intersect(KeyRange.prefix(UserSpace.LEASES.root()));
+  }
+
+  /// Passes over the leases whose rows lie in a range, and answers how many it has seen.
+  public static void pass(Session session, KeyRange keys, Consumer<Answer<Integer>> done) {
+    new Reaper(session, keys, done).search();
+  }
+
+  private void search() {
+    if (unsearched.isEmpty()) {
+      done.accept(new Answer.Ok<>(leases));
+      return;
+    }
+    Steps.<Page>transact(
+        session,
+        SEARCHING,
+        this::readPage,
+        page -> {
+          unsearched = page.map(Page::rest).orElse(KeyRange.NONE);
+          leases += page.map(Page::leases).orElse(0);
+          page.map(Page::expired).ifPresent(expired::addAll);
+          proceed();
+        });
+  }
+
+  private void readPage(Attempt attempt, Consumer<Answer<Page>> then) {
+    Scan scan = attempt.scan(unsearched, Limits.PAGE_ROWS_MAX, false);
+    attempt.step(
+        scan,
+        Steps.then(
+            then,
+            rows -> {
+              List<LeaseId> ids =
+                  rows.stream().flatMap(row -> lease(row.key(), attempt).stream()).toList();
+              attempt.getAll(
+                  ids.stream().map(LeaseSpace::keepAlive).toList(),
+                  Steps.then(
+                      then,
+                      keepAlives -> {
+                        List<LeaseId> found =
+                            IntStream.range(0, ids.size())
+                                .filter(i -> keepAlives.get(i).isEmpty())
+                                .mapToObj(ids::get)
+                                .toList();
+                        then.accept(new Answer.Ok<>(new Page(ids.size(), found, scan.left())));
+                      }));
+            }));
+  }
+
+  /// A lease's row has that lease as its lifetime. Other keys under the prefix are left alone.
+  private static Optional<LeaseId> lease(Key row, Attempt attempt) {
+    return attempt.buffer().lifetime(row) instanceof Lifetime.Leased(LeaseId id)
+            && LeaseSpace.state(id).equals(row)
+        ? Optional.of(id)
+        : Optional.empty();
+  }
+
+  private void proceed() {
+    if (ending == 0 && expired.isEmpty()) {
+      search();
+      return;
+    }
+    while (ending < ENDS_AT_ONCE && !expired.isEmpty()) {
+      ending++;
+      end(expired.removeFirst());
+    }
+  }
+
+  private void end(LeaseId lease) {
+    Steps.<Boolean>transact(
+        session,
+        ENDING,
+        (attempt, then) -> LeaseSteps.endIfExpired(attempt, lease, LeaseSteps.KEYS_PER_END, then),
+        hasMore -> {
+          ending--;
+          if (hasMore.orElse(false)) {
+            expired.addLast(lease);
+          }
+          proceed();
+        });
+  }
+}
