@@ -12,6 +12,9 @@ import meridian.pg.dialect.Tree;
 import meridian.pg.wire.Column;
 import meridian.pg.wire.PgType;
 import meridian.sql.SqlSession;
+import org.h2.value.Value;
+import org.h2.value.ValueArray;
+import org.h2.value.ValueNull;
 
 /// Finds the types of parameters and result columns without running a statement.
 final class Describer {
@@ -88,21 +91,63 @@ final class Describer {
   /// but a client keeps the first description of a statement.
   ///
   /// @param isSent whether the client is about to be told
-  List<Column> reconcile(Prepared statement, List<Column> actual, boolean isSent)
-      throws SQLException {
-    if (statement.description().isEmpty()
-        || !(statement.command() instanceof Command.Sql
-            || statement.command() instanceof Command.Execute)) {
-      return isSent ? remember(statement, actual) : actual;
+  List<Column> reconcile(Portal portal, List<Column> actual, boolean isSent) throws SQLException {
+    Prepared statement = portal.statement();
+    if (!isPinned(statement)) {
+      boolean lacksTypes =
+          !actual.isEmpty()
+              && statement.command() instanceof Command.Sql
+              && portal.values().stream().anyMatch(Describer::isUntyped);
+      List<Column> columns = lacksTypes ? typed(statement, actual) : actual;
+      return isSent ? remember(statement, columns) : columns;
     }
-    Prepared.Description known = statement.description().orElseThrow();
-    boolean mayHaveChanged =
-        known.schemaVersion() != sql.knownCatalog().version() && !actual.equals(known.columns());
-    if (actual.size() != known.columns().size()
-        || (mayHaveChanged && !columns(statement).equals(known.columns()))) {
+    revalidate(statement); // the execution may have found a newer schema
+    List<Column> known = statement.description().orElseThrow().columns();
+    if (actual.size() != known.size()) {
       throw new SQLException(Reports.STALE_PLAN, "0A000");
     }
-    return known.columns();
+    return known;
+  }
+
+  private static boolean isUntyped(Value value) {
+    return value instanceof ValueNull
+        || (value instanceof ValueArray array
+            && array.getComponentType().getValueType() == Value.NULL);
+  }
+
+  /// The columns for parameters that are not NULL.
+  private List<Column> typed(Prepared statement, List<Column> actual) {
+    try {
+      List<Column> columns = columns(statement);
+      return columns.size() == actual.size() ? columns : actual;
+    } catch (SQLException onlyValidForNull) {
+      return actual;
+    }
+  }
+
+  /// Fails if a schema change has altered the columns that the client expects.
+  void revalidate(Prepared statement) throws SQLException {
+    if (!isPinned(statement)) {
+      return;
+    }
+    Prepared.Description known = statement.description().orElseThrow();
+    if (!known.columns().isEmpty() && known.schemaVersion() != sql.knownCatalog().version()) {
+      if (!types(columns(statement)).equals(types(known.columns()))) {
+        throw new SQLException(Reports.STALE_PLAN, "0A000");
+      }
+      remember(statement, known.columns());
+    }
+  }
+
+  private static boolean isPinned(Prepared statement) throws SQLException {
+    return statement.description().isPresent()
+        && (statement.command() instanceof Command.Sql
+            || statement.command() instanceof Command.Execute);
+  }
+
+  /// Without the modifiers, which may depend on the values of parameters.
+  private static List<Column> types(List<Column> columns) {
+    return columns.stream().map(column -> new Column(column.name(), column.type())).toList();
   }
 
   private List<Column> columns(Prepared statement) throws SQLException {

@@ -236,7 +236,9 @@ final class PgSession implements AutoCloseable {
     for (List<Node> type : prepare.types()) {
       types.add(planner.columns(Tree.sql("select null::$1", type), List.of()).getFirst().type());
     }
-    names.add(prepare.name(), prepare(prepare.statement(), types));
+    Prepared statement = prepare(prepare.statement(), types);
+    describer.describe(statement); // reports its errors now
+    names.add(prepare.name(), statement);
   }
 
   private Result execute(Command.Execute execute, boolean isLast) throws SQLException {

@@ -1,9 +1,13 @@
 package meridian.pg;
 
+import java.lang.ref.WeakReference;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import meridian.pg.command.Command;
+import meridian.pg.command.Commands;
 import meridian.pg.dialect.Node;
+import meridian.pg.dialect.Tree;
 import meridian.pg.wire.Column;
 
 /// A prepared statement.
@@ -13,18 +17,26 @@ final class Prepared {
   /// The columns that the client expects, and the version of the schema that they came from.
   record Description(List<Column> columns, long schemaVersion) {}
 
-  private final Command command;
+  private final String text;
   private final List<Integer> types;
-  private final long bytes;
+
+  /// A tree takes twenty times the memory of its text, and pools keep thousands of statements.
+  private WeakReference<Command> parsed;
+
   private Optional<Description> description = Optional.empty();
 
   Prepared(Command command, List<Integer> types, List<Node> source) {
-    this.command = command;
+    this.text = Tree.text(source);
     this.types = types;
-    this.bytes = bytes(source) + 20L * types.size();
+    this.parsed = new WeakReference<>(command);
   }
 
-  Command command() {
+  Command command() throws SQLException {
+    Command command = parsed.get();
+    if (command == null) {
+      command = Commands.parse(Tree.parse(text).stream().findFirst().orElse(List.of()));
+      parsed = new WeakReference<>(command);
+    }
     return command;
   }
 
@@ -34,7 +46,7 @@ final class Prepared {
   }
 
   long bytes() {
-    return bytes;
+    return text.length() + 20L * types.size();
   }
 
   static long bytes(List<Node> nodes) {

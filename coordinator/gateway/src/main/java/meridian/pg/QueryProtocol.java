@@ -230,12 +230,15 @@ final class QueryProtocol {
       throws SQLException {
     Prepared statement = portal.statement();
     boolean isFirst = portal.result().isEmpty();
+    if (isFirst) {
+      describer.revalidate(statement);
+    }
     try (Result result =
         isFirst
             ? session.run(statement.command(), portal.values(), isLast)
             : portal.result().orElseThrow()) {
       if (isFirst) {
-        portal.started(result, describer.reconcile(statement, result.columns(), describes));
+        portal.started(result, describer.reconcile(portal, result.columns(), describes));
       }
       if (describes) {
         sendColumns(portal.columns(), portal.formats());

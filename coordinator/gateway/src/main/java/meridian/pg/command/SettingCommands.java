@@ -68,9 +68,6 @@ final class SettingCommands {
     while (in.accept(",")) {
       value.append(", ").append(in.value());
     }
-    while (name.equals("meridian.reads") && in.remaining() > 0) {
-      value.append(in.peek().isName() || in.peek().is("-") ? "" : " ").append(in.value());
-    }
     return value.toString();
   }
 

@@ -33,7 +33,7 @@ final class BinaryInput {
     try {
       Value value =
           element.isPresent()
-              ? array(in, element.get(), zone)
+              ? array(in, element.get(), 1, zone)
               : scalar(in, PgType.of(oid).orElseThrow(() -> PgType.unsupported(oid)), zone);
       in.end();
       return value;
@@ -74,7 +74,7 @@ final class BinaryInput {
         int days = in.int32();
         yield new Interval(in.int32(), days, micros).toValue();
       }
-      case INT2VECTOR -> array(in, PgType.INT2, zone);
+      case INT2VECTOR -> array(in, PgType.INT2, 0, zone);
     };
   }
 
@@ -93,7 +93,8 @@ final class BinaryInput {
     return value;
   }
 
-  private static Value array(Input in, PgType type, ZoneId zone) throws SQLException {
+  private static Value array(Input in, PgType type, int firstIndex, ZoneId zone)
+      throws SQLException {
     int dimensions = in.int32();
     in.int32(); // whether it has NULLs
     int element = in.int32();
@@ -101,7 +102,7 @@ final class BinaryInput {
     if (element != type.oid() || count < 0) {
       throw in.malformed("not an array of " + type.sqlName());
     }
-    if (dimensions != 0 && (dimensions != 1 || in.int32() != 1)) {
+    if (dimensions != 0 && (dimensions != 1 || in.int32() != firstIndex)) {
       throw ArrayText.multidimensional();
     }
     ArrayText.checkSize(count);

@@ -93,7 +93,7 @@ public final class Postgres implements AutoCloseable {
   }
 
   /// @param options further parameters of the URL, each after an ampersand
-  Connection connect(String options) throws SQLException {
+  public Connection connect(String options) throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://127.0.0.1:"
             + port

@@ -1,0 +1,139 @@
+package meridian.pg;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import meridian.gateway.access.Callers;
+import meridian.sql.Local;
+import meridian.sql.SqlSession;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ReplayTest {
+  private static final String INCREMENT = "update counter set n = n + 1";
+  private static final String COMMITTED = "C COMMIT, Z I";
+  private static final String ABORTED = "E 40001, Z I";
+
+  private final Local store = new Local(1_000);
+  private final TestGateway gateway = new TestGateway(new Callers((_, _) -> store.database()));
+  private final WireClient client = WireClient.login(gateway);
+  private final Connection other = store.connect();
+
+  ReplayTest() throws Exception {
+    Local.each(
+        other,
+        "create table counter(id int primary key, n int)",
+        "insert into counter values (1, 0)",
+        "create table log(id serial primary key, note text)");
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    client.close();
+    other.close();
+    gateway.close();
+  }
+
+  private String commitAfterConflict() throws Exception {
+    Local.each(other, "update counter set n = n + 10");
+    return client.ask("commit");
+  }
+
+  private String counter() throws SQLException {
+    return Local.rows(other, "select n from counter");
+  }
+
+  @Test
+  void aTransactionWithTheSameAnswersCommitsOnce() throws Exception {
+    client.ask("begin; " + INCREMENT);
+    client.ask("> Q copy log(note) from stdin | d a\\n | c");
+    assertEquals(COMMITTED, commitAfterConflict());
+    assertEquals("11", counter());
+    assertEquals("1 a", Local.rows(other, "select * from log"));
+  }
+
+  @Test
+  void aChangedRowOrCountAborts() throws Exception {
+    for (String read :
+        List.of(
+            "update counter set n = 0 where n = 0",
+            "select n from counter",
+            "copy counter to stdout",
+            "declare c cursor for select n from counter")) {
+      client.ask("begin; " + read + "; " + INCREMENT);
+      assertEquals(ABORTED, commitAfterConflict(), read);
+    }
+    assertEquals("40", counter());
+  }
+
+  @Test
+  void anErrorIsAnAnswer() throws Exception {
+    client.ask("begin; savepoint s; select 1 / n from counter");
+    client.ask("rollback to s; " + INCREMENT);
+    assertEquals(ABORTED, commitAfterConflict());
+    client.ask(
+        "begin; savepoint s; insert into log(note) values ('undone'); insert into counter values (1, 0)");
+    client.ask("rollback to s; " + INCREMENT);
+    assertEquals(COMMITTED, commitAfterConflict());
+    assertEquals("21", counter());
+    assertEquals("", Local.rows(other, "select * from log"));
+  }
+
+  @Test
+  void sequencesAndTheTimeRepeat() throws Exception {
+    client.ask("insert into log(note) values ('before')");
+    client.ask("begin; select now(), lastval(); " + INCREMENT);
+    for (int i = 0; i < 10; i++) {
+      client.ask("insert into log(note) values ('a'), ('b'), ('c') returning id");
+    }
+    assertEquals(COMMITTED, commitAfterConflict());
+    assertEquals(
+        "D 32, C INSERT 0 1, Z I",
+        client.ask("insert into log(note) values ('after') returning id"));
+    assertEquals("32", Local.rows(other, "select count(*) from log"));
+  }
+
+  @Test
+  void someTransactionsAreNotReplayed() throws Exception {
+    for (String statement :
+        List.of(
+            "set local meridian.replay = off",
+            "create table more(a int)",
+            "set time zone 'Asia/Tokyo'",
+            "select length('" + "x".repeat(1 << 20) + "')")) {
+      client.ask("begin; " + INCREMENT + "; " + statement);
+      assertTrue(commitAfterConflict().startsWith("E 40001"));
+    }
+    assertEquals("40", counter());
+  }
+
+  @Test
+  void anUnknownOutcomeIsNeverReplayed() throws Exception {
+    SqlSession session = other.unwrap(SqlSession.class);
+    session.begin();
+    var journal = new Journal(session.replay());
+    journal.run(
+        () -> {
+          Local.each(other, INCREMENT);
+          return Result.of("UPDATE 1");
+        },
+        0);
+    session.commit();
+    var unknown = new SQLException("no answer", "08007");
+    assertEquals(unknown, assertThrows(SQLException.class, () -> journal.recover(unknown)));
+    assertEquals("1", counter());
+  }
+
+  @Test
+  void aCommittedStatementIsNotReportedAsFailed() throws Exception {
+    client.ask("> P p " + INCREMENT + " returning * | D S p | S");
+    Local.each(other, "alter table counter add more int");
+    assertEquals("2, E 08007, Z I", client.ask("> B - p | E - 0 | S"));
+    assertEquals("2, E 0A000, Z I", client.ask("> B - p | E - 0 | S"));
+    assertEquals("1", counter());
+  }
+}
