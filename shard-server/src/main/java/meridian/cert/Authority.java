@@ -283,8 +283,21 @@ public final class Authority {
   public void signNode(
       String name, String region, Optional<Long> number, List<String> hosts, Validity validity)
       throws IOException {
-    List<GeneralName> names = new ArrayList<>();
-    names.add(name(new Identity.OfNode(cluster, region, number)));
+    signServer(name, new Identity.OfNode(cluster, region, number), hosts, validity);
+  }
+
+  /// Signs a certificate for a gateway.
+  ///
+  /// @param vouches whether its key may act as any user; see [Identity.OfGateway]
+  /// @throws FileAlreadyExistsException if there are files of that name
+  public void signGateway(String name, List<String> hosts, boolean vouches, Validity validity)
+      throws IOException {
+    signServer(name, new Identity.OfGateway(cluster, name, vouches), hosts, validity);
+  }
+
+  private void signServer(String name, Identity holder, List<String> hosts, Validity validity)
+      throws IOException {
+    List<GeneralName> names = new ArrayList<>(List.of(name(holder)));
     Set<String> all = new LinkedHashSet<>(hosts);
     all.addAll(LOCAL);
     for (String host : all) {
@@ -339,6 +352,7 @@ public final class Authority {
     Use use =
         switch (holder) {
           case Identity.OfNode node -> Use.NODE;
+          case Identity.OfGateway gateway -> Use.NODE;
           case Identity.OfClient client -> Use.CLIENT;
           case Identity.OfUser user -> Use.CLIENT;
           case Identity.OfAuthority authority ->

@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import meridian.model.NodeId;
+import meridian.tls.ForwardedCaller;
 
 /// Finds out who the clients of a node are.
 public interface Authenticator {
@@ -20,6 +21,15 @@ public interface Authenticator {
   ///   cannot be told now
   Future<Login> authenticate(
       Optional<String> authorization, Optional<X509Certificate> certificate, String address);
+
+  /// Authenticates a stream whose client claims to be a gateway. By default the claim is ignored.
+  default Future<Login> authenticate(
+      Optional<String> authorization,
+      Optional<X509Certificate> certificate,
+      String address,
+      ForwardedCaller forwarded) {
+    return authenticate(authorization, certificate, address);
+  }
 
   /// Why a client is not let in, for people.
   final class NotLetIn extends Exception {

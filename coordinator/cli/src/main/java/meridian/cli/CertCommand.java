@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
       "  meridian cert ca --cluster cluster.yaml",
       "  meridian cert node --cluster cluster.yaml",
       "  meridian cert node --region oregon --host 10.0.0.9 edge",
+      "  meridian cert gateway --host db.example.com gateway1",
       "  meridian cert client ana",
       "  meridian cert user ada --days 30",
       "  meridian cert renew node1",
@@ -66,7 +67,8 @@ public final class CertCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "missing subcommand: ca, node, client, user, renew, revoke or rotate");
+        spec.commandLine(),
+        "missing subcommand: ca, node, gateway, client, user, renew, revoke or rotate");
   }
 
   /// `meridian cert ca`.
@@ -146,13 +148,7 @@ public final class CertCommand implements Runnable {
           spec.commandLine(),
           "--node expects a number from 1 to " + NodeId.SERVER_MAX + ", --region and a NAME");
     }
-    for (String host : named) {
-      HostPort.complaintAbout(host)
-          .ifPresent(
-              what -> {
-                throw new ParameterException(spec.commandLine(), "--host: " + what);
-              });
-    }
+    checkHosts(named);
     return make(
         () -> {
           Authority authority = Authority.open(folder);
@@ -170,6 +166,16 @@ public final class CertCommand implements Runnable {
           }
           signAll(authority, nodes, named, days);
         });
+  }
+
+  private void checkHosts(List<String> named) {
+    for (String host : named) {
+      HostPort.complaintAbout(host)
+          .ifPresent(
+              what -> {
+                throw new ParameterException(spec.commandLine(), "--host: " + what);
+              });
+    }
   }
 
   /// Whoever renews some of them has put only those aside.
@@ -191,6 +197,42 @@ public final class CertCommand implements Runnable {
     if (made == 0 && there.isPresent()) {
       throw there.get();
     }
+  }
+
+  /// `meridian cert gateway`.
+  @Command(
+      name = "gateway",
+      description = "Creates a certificate for a gateway. It grants no rights of its own.",
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int gateway(
+      @Option(
+              names = "--host",
+              split = ",",
+              paramLabel = "HOST",
+              description =
+                  "Host names or addresses that clients use, comma-separated. Loopback is always included.")
+          List<String> hosts,
+      @Option(
+              names = "--vouches",
+              description =
+                  "Let the gateway log users in by their certificates. Its key can then act as any user.")
+          boolean vouches,
+      @Option(
+              names = "--days",
+              paramLabel = "N",
+              description = "Validity in days (${DEFAULT-VALUE}).",
+              defaultValue = DAYS)
+          int days,
+      @Parameters(paramLabel = "NAME", description = "The gateway's name, also used for the files.")
+          String name) {
+    List<String> named = hosts == null ? List.of() : hosts;
+    checkHosts(named);
+    return make(
+        () -> {
+          Authority.open(folder).signGateway(name, named, vouches, Validity.ofDays(days));
+          say(name, "the gateway " + name + (vouches ? ", which can act as any user" : ""));
+        });
   }
 
   /// `meridian cert client`.

@@ -29,6 +29,7 @@ import meridian.rights.Rights;
 import meridian.rights.User;
 import meridian.rights.Users;
 import meridian.runtime.Authenticator;
+import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
 import meridian.txn.ClientMessage;
 
@@ -132,12 +133,43 @@ public final class Logins implements Authenticator, Gate {
     return caller(authorization, certificate, address).map(caller -> new Stream(caller, address));
   }
 
+  /// Only a gateway's certificate makes the report count. Any other client could use it to evade
+  /// the delay after wrong passwords.
+  @Override
+  public Future<Login> authenticate(
+      Optional<String> authorization,
+      Optional<X509Certificate> certificate,
+      String address,
+      ForwardedCaller forwarded) {
+    if (!(certificate.flatMap(Identity::of).orElse(null) instanceof Identity.OfGateway gateway)) {
+      return authenticate(authorization, certificate, address);
+    }
+    Optional<Identity> shown =
+        forwarded.identity().filter(identity -> identity.cluster().equals(gateway.cluster()));
+    if (shown.isEmpty() && !store.areThereUsers()) {
+      // Certificates are this cluster's only protection, and a gateway must not remove it.
+      return notLetIn("this cluster has no users: present a client certificate, or create users");
+    }
+    return caller(
+            authorization, certificate, shown.filter(_ -> gateway.vouches()), forwarded.address())
+        .map(caller -> new Stream(caller, forwarded.address()));
+  }
+
   /// Who somebody is. A name with a password or token wins over a certificate.
   ///
   /// @param certificate known to be of this cluster
   /// @return fails with a message for people if that cannot be told
   public Future<Caller> caller(
       Optional<String> authorization, Optional<X509Certificate> certificate, String address) {
+    return caller(authorization, certificate, certificate.flatMap(Identity::of), address);
+  }
+
+  /// @param identity that of the certificate, or the one that its holder vouches for
+  private Future<Caller> caller(
+      Optional<String> authorization,
+      Optional<X509Certificate> certificate,
+      Optional<Identity> identity,
+      String address) {
     if (!store.areThereUsers()) {
       return Future.succeededFuture(Caller.of(User.ANYBODY));
     }
@@ -156,7 +188,6 @@ public final class Logins implements Authenticator, Gate {
               "token " + holder.get().token().orElseThrow().id())
           : noted(byPassword(said, address).map(Caller::of), said.name(), address, "password");
     }
-    Optional<Identity> identity = certificate.flatMap(Identity::of);
     if (identity.isPresent() && identity.get() instanceof Identity.OfUser holder) {
       return noted(
           byCertificate(holder.name(), certificate.orElseThrow()),

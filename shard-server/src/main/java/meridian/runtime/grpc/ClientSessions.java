@@ -26,6 +26,7 @@ import meridian.runtime.Authenticator;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.tls.Certificates;
+import meridian.tls.ForwardedCaller;
 import meridian.txn.ClientMessage;
 import meridian.wire.BadMessage;
 import meridian.wire.ClientFrame;
@@ -119,7 +120,10 @@ final class ClientSessions {
             ours ->
                 TlsPort.shownOn(request.connection())
                     .filter(its -> ours.membership().complaintAboutClient(its).isEmpty()));
-    Future<Authenticator.Login> login = authenticator.authenticate(authorization, shown, address);
+    Future<Authenticator.Login> login =
+        ForwardedCaller.from(name -> Optional.ofNullable(request.headers().get(name)))
+            .map(forwarded -> authenticator.authenticate(authorization, shown, address, forwarded))
+            .orElseGet(() -> authenticator.authenticate(authorization, shown, address));
     if (login.succeeded()) {
       new Session(request, login.result());
       return;

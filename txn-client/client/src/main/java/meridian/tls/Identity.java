@@ -41,6 +41,18 @@ public sealed interface Identity {
     }
   }
 
+  /// A gateway, which is a client to the nodes and a server to its callers:
+  /// `meridian:shop/gateway/edge`.
+  ///
+  /// @param vouches whether it may log users in by the certificates that it has verified:
+  ///   `meridian:shop/vouching-gateway/edge`
+  record OfGateway(String cluster, String name, boolean vouches) implements Identity {
+    @Override
+    public String toString() {
+      return uri(cluster, vouches ? "vouching-gateway" : "gateway", name);
+    }
+  }
+
   /// Whoever signs the others: `meridian:shop/authority`.
   record OfAuthority(String cluster) implements Identity {
     @Override
@@ -93,6 +105,8 @@ public sealed interface Identity {
         case "authority2" -> Optional.of(new OfAuthority(parts.get(0)));
         case "client3" -> Optional.of(new OfClient(parts.get(0), parts.get(2)));
         case "user3" -> Optional.of(new OfUser(parts.get(0), parts.get(2)));
+        case "gateway3" -> Optional.of(new OfGateway(parts.get(0), parts.get(2), false));
+        case "vouching-gateway3" -> Optional.of(new OfGateway(parts.get(0), parts.get(2), true));
         case "node3" -> Optional.of(new OfNode(parts.get(0), parts.get(2), Optional.empty()));
         case "node4" ->
             Optional.of(

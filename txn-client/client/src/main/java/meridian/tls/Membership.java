@@ -34,6 +34,9 @@ public final class Membership {
                       client + " is a client certificate, but a node certificate is required");
               case Identity.OfUser user ->
                   Optional.of(user + " is a user certificate, but a node certificate is required");
+              case Identity.OfGateway gateway ->
+                  Optional.of(
+                      gateway + " is a gateway certificate, but a node certificate is required");
               case Identity.OfAuthority authority ->
                   Optional.of(
                       authority + " is a CA certificate, but a node certificate is required");
