@@ -84,7 +84,7 @@
     <!-- One javac argument, on one line because javac takes line breaks literally. Off: a record
          here may hold a byte[], for it copies it in and brings its own equals. The excluded fields are filled in by
          picocli and JUnit before any code of ours reads them. -->
-    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:JdkObsolete:OFF -Xep:LongDoubleConversion:OFF -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=meridian -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,org.junit.jupiter.api.io.TempDir</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:JdkObsolete:OFF -Xep:LongDoubleConversion:OFF -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=meridian -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,org.junit.jupiter.api.io.TempDir</errorprone.plugin>
     <!-- Bounded, so that the whole build fits a small CI machine. -->
     <meridian.test.heap>-Xmx1g</meridian.test.heap>
   </properties>

@@ -56,6 +56,14 @@
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/coordinator/gateway/src/main/protobuf</directory>
+      <outputDirectory>proto</outputDirectory>
+      <includes>
+        <include>**/*.proto</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
     <!-- Prepared by the execution release-contents. -->
     <fileSet>
       <directory>${project.build.directory}/release</directory>

@@ -9,6 +9,7 @@ import meridian.backup.ImportCommand;
 import meridian.backup.RestoreCommand;
 import meridian.cli.CertCommand;
 import meridian.cli.CoordinatorCommand;
+import meridian.cli.GatewayCommand;
 import meridian.cli.ServerCommand;
 import meridian.cli.admin.AdminCommand;
 import meridian.cli.admin.InitUsersCommand;
@@ -43,6 +44,7 @@ public final class Main implements Runnable {
           DevCommand.class,
           ServerCommand.class,
           CoordinatorCommand.class,
+          GatewayCommand.class,
           AdminCommand.class,
           CertCommand.class,
           InitUsersCommand.class,

@@ -54,6 +54,7 @@ class ReleaseArchiveIT {
               "examples",
               "lib",
               "meridian",
+              "proto",
               "terraform"),
           names);
     }

@@ -4,10 +4,12 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import meridian.config.GatewayConfig;
 import meridian.config.HealthToken;
 import meridian.config.Overlay;
 import meridian.config.TelemetryConfig;
 import meridian.config.TlsConfig;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The flags that a server and a coordinator of its own share.
@@ -91,6 +93,20 @@ final class Flags {
       description = "Print the effective configuration with each value's source, and exit.")
   private boolean printConfig;
 
+  @Mixin private GatewayFlags gateway;
+
+  @Option(
+      names = "--gateway-tls",
+      paramLabel = "FILES",
+      description = "The certificates of the gateway process that serves --postgres and --http.")
+  private Optional<String> gatewayTls = Optional.empty();
+
+  @Option(
+      names = "--gateway-heap",
+      paramLabel = "SIZE",
+      description = "The heap of the gateway process (default: 512MiB).")
+  private Optional<String> gatewayHeap = Optional.empty();
+
   boolean printConfig() {
     return printConfig;
   }
@@ -109,6 +125,9 @@ final class Flags {
     slow.ifPresent(text -> flags.put(TelemetryConfig.SLOW, text));
     otlpEndpoint.ifPresent(text -> flags.put(TelemetryConfig.ENDPOINT, text));
     traceEvery.ifPresent(text -> flags.put(TelemetryConfig.TRACE_EVERY, text));
+    gateway.addTo(flags);
+    gatewayTls.ifPresent(text -> flags.put(GatewayConfig.CHILD_TLS, text));
+    gatewayHeap.ifPresent(text -> flags.put(GatewayConfig.CHILD_HEAP, text));
     if (healthTls) {
       flags.put(TlsConfig.HEALTH, "true");
     }

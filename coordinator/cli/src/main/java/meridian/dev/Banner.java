@@ -14,7 +14,7 @@ import meridian.table.TableLayout;
 final class Banner {
   private Banner() {}
 
-  static String of(DevCluster cluster, String console, long millis) {
+  static String of(DevCluster cluster, String console, DevGateways gateways, long millis) {
     StringBuilder text = new StringBuilder();
     Tables tables = new Tables(cluster);
     List<Cluster.Member> members = cluster.members();
@@ -38,6 +38,7 @@ final class Banner {
     }
     text.append("\n  Shards: ").append(ranges(shards)).append("\n");
     text.append("  Round trips: ").append(roundTrips(cluster)).append("\n");
+    text.append(gateways.banner());
     text.append("  Console: ").append(console).append("\n");
     text.append("  Other clients: meridian shell --connect ")
         .append(endpoints(cluster))

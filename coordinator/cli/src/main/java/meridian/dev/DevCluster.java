@@ -159,6 +159,7 @@ public final class DevCluster implements AutoCloseable {
             CoordinatorLimits.DEFAULT,
             HEADROOM_BYTES,
             TelemetryConfig.DEFAULT,
+            Optional.empty(),
             "");
     List<Service> services = List.of(RemoteCommands.of(this));
     HostedNode node = Nodes.start(vertx, config, wan, services, why -> stopped(member.id(), why));

@@ -79,6 +79,7 @@ public final class DevCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
   @Mixin private DevOptions options;
+  @Mixin private DevGatewayOptions gatewayOptions;
   @Mixin private ShellOptions shell;
 
   @Option(names = "--headless", description = "Only serve; no shell.")
@@ -133,7 +134,9 @@ public final class DevCommand implements Callable<Integer> {
       DevPlan plan = options.plan(script);
       Optional<PrintWriter> out =
           script ? Optional.empty() : Optional.of(spec.commandLine().getOut());
-      try (Stay stay = new Stay(plan.data(), options.isDataNew(), options.keepsData(script), out)) {
+      try (Stay stay = new Stay(plan.data(), options.isDataNew(), options.keepsData(script), out);
+          var gateways = new DevGateways()) {
+        gatewayOptions.check(plan.cluster().nodes().size());
         // Who only serves is ended by a signal, and not as if something were wrong.
         stay.endOnSignal(headless ? () -> Runtime.getRuntime().halt(ExitCode.OK) : () -> {});
         Logging.toFile(plan.data().resolve("dev.log"));
@@ -145,6 +148,9 @@ public final class DevCommand implements Callable<Integer> {
           Files.writeString(
               plan.data().resolve(DevOptions.CLUSTER_FILE), cluster.clusterFile().toYaml());
         }
+        if (gatewayOptions.isEnabled(script)) {
+          gateways.start(cluster, gatewayOptions); // while the first elections run
+        }
         cluster.awaitLeaders(LEADERS_MILLIS_MAX);
         Optional<Security> security = Security.of(plan.data());
         if (security.isPresent()) {
@@ -152,7 +158,7 @@ public final class DevCommand implements Callable<Integer> {
         }
         try (var console = new DevConsole(cluster, script ? 0 : DevConsole.DEFAULT_PORT)) {
           String banner =
-              Banner.of(cluster, console.url(), (System.nanoTime() - begun) / 1_000_000);
+              Banner.of(cluster, console.url(), gateways, (System.nanoTime() - begun) / 1_000_000);
           return headless ? serve(banner) : openShell(cluster, banner);
         }
       }

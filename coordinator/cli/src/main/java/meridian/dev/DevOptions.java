@@ -228,7 +228,7 @@ final class DevOptions {
     return within("--port", port.orElse(PORT_USUAL), 1, 65_536 - count, complaints);
   }
 
-  private static int within(String name, int value, int least, int most, List<String> complaints) {
+  static int within(String name, int value, int least, int most, List<String> complaints) {
     if (value < least || value > most) {
       complaints.add(name + ": expected " + least + " to " + most + ", not " + value);
       return least;

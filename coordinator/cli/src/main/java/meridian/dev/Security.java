@@ -100,6 +100,15 @@ final class Security {
     }
   }
 
+  /// The certificate of the gateways, which is created on first use.
+  TlsFiles gatewayFiles() throws IOException {
+    TlsFiles files = files("gateway");
+    if (files.cert().filter(Files::exists).isEmpty()) {
+      Authority.open(folder).signGateway("gateway", List.of(), false, Validity.ofDays(DAYS));
+    }
+    return files;
+  }
+
   /// How the port of a node is protected.
   TlsConfig tls(NodeId node) {
     Certificates own = Certificates.open(files("node" + node.number()));

@@ -58,6 +58,12 @@ class ConfigurationPageTest {
       slow-transaction | commits and reads that take this long are logged
       otlp-endpoint | OTLP/HTTP collector for traces: `http://localhost:4318`
       trace-every | also trace one in this many requests; 0 leaves sampling to clients
+      postgres | `HOST:PORT` of the [gateway](../operate/gateways.md) for the PostgreSQL protocol
+      postgres-connections | limit of PostgreSQL connections
+      http | `HOST:PORT` of the gateway for the key-value API
+      http-origin | web origins that may call the key-value API: `[https://app.example.com]`
+      gateway-tls | the gateway's certificates, written like `tls`
+      gateway-heap | heap of the gateway process
       insecure | allow remote connections without TLS
       delays | emulate latency between regions; loopback only
       rtt | override emulated round trips: `[oregon-taiwan=80ms]`

@@ -18,8 +18,8 @@ import meridian.harness.cluster.Processes;
 
 /// Runs the commands of a [Page] with `sh`, in one directory. Only the ports are changed.
 ///
-/// Servers and coordinators run in the background, under the name of their data directory or
-/// command. Like processes in another terminal, they do not see exported variables.
+/// Servers, coordinators and gateways run in the background, under the name of their data directory
+/// or command. Like processes in another terminal, they do not see exported variables.
 final class PageRunner {
   static final long TIMEOUT_SECONDS = 90;
 
@@ -27,7 +27,7 @@ final class PageRunner {
       Pattern.compile("(?<=127\\.0\\.0\\.1:|localhost:|port: )\\d+");
   private static final Pattern EXPORT = Pattern.compile("export (\\w+)=(?:\\$\\((.*)\\)|(.*))");
   private static final Pattern NODE =
-      Pattern.compile("\\./meridian (?:server.* --data \\./(\\w+)|coordinator).*");
+      Pattern.compile("\\./meridian (?:server.* --data \\./(\\w+)|(coordinator|gateway)).*");
 
   private final Path folder;
   private final Processes processes;
@@ -91,7 +91,7 @@ final class PageRunner {
       String source = export.group(2) == null ? "printf %s " + export.group(3) : export.group(2);
       exported.put(export.group(1), output(source).replaceFirst("\n+$", ""));
     } else if (node.matches()) {
-      String name = node.group(1) == null ? "coordinator" : node.group(1);
+      String name = node.group(1) == null ? node.group(2) : node.group(1);
       Files.deleteIfExists(processes.log(name));
       start(name, Map.of(), line);
       starting.add(name);

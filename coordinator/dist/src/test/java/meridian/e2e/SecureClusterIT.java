@@ -66,6 +66,9 @@ class SecureClusterIT {
   void theCommandsOfTheOperationsPagesWork() throws Exception {
     deploy(page("deploy"));
     secure(page("security"));
+    runner.run(page("gateways").takeRest());
+    processes.terminate("gateway");
+    assertEquals(0, processes.exitCode("gateway"));
     monitor(page("monitoring")); // It names n2, which the next page retires.
     scale(page("scaling"));
     backUp(page("backup"));

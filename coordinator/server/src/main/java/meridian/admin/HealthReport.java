@@ -17,7 +17,8 @@ public record HealthReport(
     Optional<List<String>> featuresInUse,
     Optional<Integer> inFlight,
     Optional<List<ReplicaStatus>> shards,
-    Optional<List<Peer>> peers) {
+    Optional<List<Peer>> peers,
+    Optional<GatewayStatus> gateway) {
   /// The loaded certificates, which show an operator the progress of a rotation.
   public record Tls(
       Optional<String> signedBy,

@@ -68,6 +68,7 @@ public record NodeConfig(
     CoordinatorLimits patience,
     long headroomBytes,
     TelemetryConfig telemetry,
+    Optional<GatewayConfig.Child> gateway,
     String effective) {
   private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
@@ -116,6 +117,7 @@ public record NodeConfig(
       throws BadConfig {
     List<String> keys = new ArrayList<>(SHARED);
     keys.addAll(TelemetryConfig.KEYS);
+    keys.addAll(GatewayConfig.NODE_KEYS);
     keys.addAll(
         isServer
             ? List.of(
@@ -147,6 +149,16 @@ public record NodeConfig(
             .self(reading.configuredCluster(data.flatMap(DataDirectory::cluster)))
             .filter(self -> reading.replacesItself(self.id()))
             .isPresent();
+  }
+
+  /// @param protection the key that would give it TLS
+  static void requireLoopback(Section top, String key, HostPort address, String protection) {
+    if (!address.isLoopback()) {
+      top.complain(
+          key,
+          "%s can be reached from other machines, and has no TLS: use --%s, listen on 127.0.0.1, or use --insecure on a trusted network"
+              .formatted(address, protection));
+    }
   }
 
   /// One walk through the keys.
@@ -182,6 +194,7 @@ public record NodeConfig(
       Optional<Path> clockFault = isServer ? clockFault(listen) : Optional.empty();
       RightsConfig rights = RightsConfig.read(top);
       TelemetryConfig telemetry = TelemetryConfig.read(top);
+      Optional<GatewayConfig.Child> gateway = GatewayConfig.ofNode(top);
       Section pace = top.below("tuning");
       Tuning tuning = tuning(pace);
       CoordinatorLimits patience = patience(pace, tuning);
@@ -209,6 +222,7 @@ public record NodeConfig(
               patience,
               headroom,
               telemetry,
+              gateway,
               effective.toString()));
     }
 
@@ -320,20 +334,10 @@ public record NodeConfig(
     private void protect(HostPort listen, Optional<HostPort> health) {
       boolean insecure = top.flag("insecure", false);
       if (!insecure && !top.has(TlsConfig.FILES)) {
-        protect("listen", listen, TlsConfig.FILES);
+        requireLoopback(top, "listen", listen, TlsConfig.FILES);
       }
       if (!insecure && health.isPresent() && !top.flag(TlsConfig.HEALTH, false)) {
-        protect("health", health.get(), TlsConfig.HEALTH);
-      }
-    }
-
-    /// @param protection the key that would give it TLS
-    private void protect(String key, HostPort address, String protection) {
-      if (!address.isLoopback()) {
-        top.complain(
-            key,
-            "%s can be reached from other machines, and has no TLS: use --%s, listen on 127.0.0.1, or use --insecure on a trusted network"
-                .formatted(address, protection));
+        requireLoopback(top, "health", health.get(), TlsConfig.HEALTH);
       }
     }
 

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import meridian.admin.GatewayStatus;
 import meridian.commit.ParticipantMessage;
 import meridian.config.Leaders;
 import meridian.config.NodeConfig;
@@ -84,6 +85,7 @@ public final class HostedNode {
   private final SampleHistory history = new SampleHistory();
   private volatile List<Cluster.Member> joined = List.of();
   private volatile boolean isStopped;
+  private volatile Optional<GatewayStatus> gateway = Optional.empty();
 
   private HostedNode(
       Vertx vertx,
@@ -428,6 +430,15 @@ public final class HostedNode {
 
   public boolean isStopped() {
     return isStopped;
+  }
+
+  /// The state of this node's gateway process, if it has one.
+  public Optional<GatewayStatus> gateway() {
+    return gateway;
+  }
+
+  public void reportGateway(GatewayStatus status) {
+    gateway = Optional.of(status);
   }
 
   public NodeConfig config() {

@@ -88,7 +88,8 @@ public final class HealthRoutes {
         Optional.of(List.copyOf(node.featuresInUse())),
         Optional.of(view.inFlight()),
         Optional.of(replicas),
-        Optional.of(peers.values().stream().map(HealthRoutes::peer).toList()));
+        Optional.of(peers.values().stream().map(HealthRoutes::peer).toList()),
+        node.gateway());
   }
 
   private static Optional<String> diskTrouble(HostedNode node, boolean isStalled) {

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import meridian.config.GatewayConfig;
 import meridian.config.NodeConfig;
 import meridian.console.Console;
 import meridian.console.Controls;
@@ -40,6 +41,8 @@ public final class Process {
   private final NodeConfig config;
   private final PrintWriter out;
   private final BlockingQueue<Dismissal> dismissals = new LinkedBlockingQueue<>();
+
+  private volatile Optional<GatewaySupervisor> gateway = Optional.empty();
 
   public Process(NodeConfig config, PrintWriter out) {
     this.config = config;
@@ -78,6 +81,7 @@ public final class Process {
     Thread hook = new Thread(() -> stop(node), "meridian-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     announce(node, health);
+    gateway = config.gateway().map(child -> startGateway(child, node));
     Dismissal dismissal = awaitDismissal(node);
     if (dismissal.reason() == Dismissal.Reason.RETIRED) {
       TimeUnit.MILLISECONDS.sleep(LAST_ANSWER_MILLIS);
@@ -87,9 +91,15 @@ public final class Process {
     } catch (IllegalStateException signalled) {
       hook.join(); // it ends the process
     }
+    gateway.ifPresent(GatewaySupervisor::close);
     node.crash();
     vertx.close().await();
     throw dismissal;
+  }
+
+  private static GatewaySupervisor startGateway(GatewayConfig.Child child, HostedNode node) {
+    return new GatewaySupervisor(
+        GatewayCommandLine.of(child, node), System.err::println, node::reportGateway);
   }
 
   private void fatal(Throwable why) {
@@ -176,6 +186,7 @@ public final class Process {
 
   /// Clients wait least if somebody else leads before this node goes.
   private void stop(HostedNode node) {
+    gateway.ifPresent(GatewaySupervisor::close);
     try {
       handOver(node);
     } catch (InterruptedException hurried) {

@@ -2,13 +2,11 @@ package meridian.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import meridian.history.Op;
@@ -244,29 +242,8 @@ final class ProgramRunner {
 
   /// Runs it here, where every read and write is written down as it is made.
   private Result<Returned> asTransaction(ProgramCall call) {
-    return new Runner(driver, memory, options, recording).start().run(tx -> run(call, tx));
-  }
-
-  private static Returned run(ProgramCall call, Transaction tx) {
-    ProgramCall known = call;
-    Map<Key, Optional<Value>> held = new HashMap<>();
-    while (true) {
-      var missing = new TreeSet<>(known.footprint().reads());
-      missing.removeAll(held.keySet());
-      Map<Key, Value> found = tx.getAll(List.copyOf(missing));
-      missing.forEach(key -> held.put(key, Optional.ofNullable(found.get(key))));
-      ProgramBatch batch = ProgramBatch.run(List.of(known), held);
-      switch (batch.ends().getFirst()) {
-        case ProgramEnd.Strayed strayed -> known = known.touching(known.footprint().with(strayed));
-        case ProgramEnd.GaveUp(String reason) -> throw new GaveUpException(reason);
-        case ProgramEnd.Returned(List<Returning> values) -> {
-          batch
-              .written()
-              .forEach(
-                  (key, value) -> value.ifPresentOrElse(v -> tx.put(key, v), () -> tx.delete(key)));
-          return Returned.of(call.program(), values, 0, Optional.empty());
-        }
-      }
-    }
+    return new Runner(driver, memory, options, recording)
+        .start()
+        .run(tx -> LocalPrograms.run(tx, call, key -> {}));
   }
 }

@@ -16,6 +16,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.txn.Answer;
@@ -87,6 +88,11 @@ public abstract sealed class ReadTransaction permits Transaction {
   public RangeScan scan(KeyRange range) {
     return new RangeScan(
         range, this::rows, (keys, limit, reverse, onProgress) -> pages(keys, limit, reverse));
+  }
+
+  /// Internal: returns the timestamp of the snapshot that this transaction reads, if it reads one.
+  public Optional<Timestamp> snapshot() {
+    return Optional.of(driver.tell(session -> attempt.snapshot())).filter(Timestamp.ZERO::isBefore);
   }
 
   /// Internal: prefetches ranges for [#known], in a single round of requests where limits allow.

@@ -99,10 +99,11 @@ public final class Callers implements AutoCloseable {
     return lease(claim, address);
   }
 
-  /// Any user may look up a procedure. If there is no answer, the servers still check each request.
+  /// Any user may look up a procedure, and the coordinator itself answers for an invalid name. If
+  /// there is no answer, the servers still check each request.
   private static boolean isRevoked(Database database) {
     try {
-      database.withTimeout(PROBE_TIMEOUT).procedures().find("meridian_login_probe");
+      database.withTimeout(PROBE_TIMEOUT).procedures().find("login probe");
       return false;
     } catch (MeridianException failure) {
       return failure.errorReason() == ErrorReason.UNAUTHENTICATED;
@@ -180,6 +181,10 @@ public final class Callers implements AutoCloseable {
       throw new LoginFailure(
           isRejected ? ErrorReason.UNAUTHENTICATED : ErrorReason.UNAVAILABLE,
           String.valueOf(failure.getMessage()));
+    } catch (IllegalArgumentException unusable) {
+      throw new LoginFailure(
+          ErrorReason.UNAVAILABLE,
+          "the gateway cannot use its certificate: " + unusable.getMessage());
     }
   }
 

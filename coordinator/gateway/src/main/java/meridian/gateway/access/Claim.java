@@ -31,7 +31,8 @@ public record Claim(Optional<Login> login, List<X509Certificate> chain) {
     return new Claim(Optional.of(new Login(user, secret)), chain);
   }
 
-  Optional<Identity> identity() {
+  /// The holder of the client certificate.
+  public Optional<Identity> identity() {
     return chain.stream().findFirst().flatMap(Identity::of);
   }
 

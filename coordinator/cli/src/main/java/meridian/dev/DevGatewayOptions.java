@@ -1,0 +1,65 @@
+package meridian.dev;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.config.BadConfig;
+import meridian.config.GatewayConfig;
+import meridian.net.HostPort;
+import picocli.CommandLine.Option;
+
+/// The options of `dev` for its gateways.
+final class DevGatewayOptions {
+  @Option(
+      names = "--postgres-port",
+      paramLabel = "N",
+      description =
+          "The first PostgreSQL port, the others follow (default: 5101, or any if that is taken).")
+  Optional<Integer> postgresPort = Optional.empty();
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "N",
+      description =
+          "The first HTTP and gRPC port, the others follow (default: 6101, or any if that is taken).")
+  Optional<Integer> httpPort = Optional.empty();
+
+  @Option(
+      names = "--http-origin",
+      split = ",",
+      paramLabel = "ORIGIN",
+      description = "Let web pages of this origin call the key-value API; may be repeated.")
+  List<String> origins = List.of();
+
+  @Option(
+      names = "--no-gateways",
+      description =
+          "Open no PostgreSQL and HTTP ports. This is the default with -e or standard input.")
+  private boolean disabled;
+
+  boolean isEnabled(boolean isScript) {
+    return !disabled && (!isScript || isConfigured());
+  }
+
+  private boolean isConfigured() {
+    return postgresPort.isPresent() || httpPort.isPresent() || !origins.isEmpty();
+  }
+
+  void check(int nodes) throws BadConfig {
+    List<String> complaints = new ArrayList<>();
+    if (disabled && isConfigured()) {
+      complaints.add(
+          "--no-gateways cannot be combined with options for gateways: omit one of them");
+    }
+    int last = HostPort.PORT_MAX + 1 - nodes;
+    postgresPort.ifPresent(port -> DevOptions.within("--postgres-port", port, 1, last, complaints));
+    httpPort.ifPresent(port -> DevOptions.within("--http-port", port, 1, last, complaints));
+    origins.forEach(
+        origin ->
+            GatewayConfig.complaintAboutOrigin(origin)
+                .ifPresent(what -> complaints.add("--http-origin: " + what)));
+    if (!complaints.isEmpty()) {
+      throw new BadConfig(complaints);
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package meridian.dev;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.BindException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import meridian.client.Endpoint;
+import meridian.config.BadConfig;
+import meridian.config.GatewayConfig;
+import meridian.gateway.Gateway;
+import meridian.net.HostPort;
+import meridian.runtime.Cluster;
+import meridian.runtime.grpc.NodeServer;
+import meridian.tls.TlsFiles;
+
+/// A gateway for each initial node of `dev`, in this process. It prefers its own node, and fails
+/// over when that is killed.
+final class DevGateways implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("meridian.gateway");
+  private static final String HOST = "127.0.0.1";
+  private static final int POSTGRES_PORT = 5101;
+  private static final int HTTP_PORT = 6101;
+
+  interface Listener {
+    HostPort listen(HostPort address) throws IOException;
+  }
+
+  private final List<Gateway> gateways = new ArrayList<>();
+  private final List<Integer> postgresPorts = new ArrayList<>();
+  private final List<Integer> httpPorts = new ArrayList<>();
+  private Optional<Vertx> vertx = Optional.empty();
+  private TlsFiles tls = TlsFiles.NONE;
+
+  void start(DevCluster cluster, DevGatewayOptions options) throws IOException, BadConfig {
+    Optional<Security> security = Security.of(cluster.plan().data());
+    tls = security.isPresent() ? security.get().gatewayFiles() : TlsFiles.NONE;
+    vertx = Optional.of(NodeServer.vertx(1));
+    var config =
+        new GatewayConfig(
+            Optional.empty(),
+            Optional.empty(),
+            tls,
+            options.origins,
+            GatewayConfig.CONNECTIONS_DEFAULT);
+    List<Cluster.Member> members = cluster.members();
+    for (int i = 0; i < cluster.plan().cluster().nodes().size(); i++) {
+      List<Endpoint> endpoints = new ArrayList<>();
+      members.forEach(member -> endpoints.add(new Endpoint(member.host(), member.port())));
+      Collections.rotate(endpoints, -i);
+      var gateway =
+          new Gateway(
+              config,
+              endpoints,
+              members.get(i).region().name(),
+              reason -> LOG.log(Level.ERROR, "{0}: restart dev to stop it", reason));
+      gateways.add(gateway);
+      postgresPorts.add(listen(gateway::listenForPostgres, options.postgresPort, POSTGRES_PORT, i));
+      httpPorts.add(
+          listen(
+              address -> gateway.listenForHttp(vertx.orElseThrow(), address),
+              options.httpPort,
+              HTTP_PORT,
+              i));
+    }
+  }
+
+  /// Only a port that the user has chosen must be free.
+  static int listen(Listener listener, Optional<Integer> chosen, int fallback, int offset)
+      throws IOException {
+    try {
+      return listener.listen(new HostPort(HOST, chosen.orElse(fallback) + offset)).port();
+    } catch (BindException taken) {
+      if (chosen.isPresent()) {
+        throw taken;
+      }
+      return listener.listen(new HostPort(HOST, 0)).port();
+    }
+  }
+
+  /// How to connect, as lines of the banner.
+  String banner() {
+    if (gateways.isEmpty()) {
+      return "";
+    }
+    int port = postgresPorts.getFirst();
+    String psql =
+        tls.ca()
+            .map(
+                ca ->
+                    "'host=%s port=%d user=root sslmode=verify-full sslrootcert=%s'"
+                        .formatted(HOST, port, ca))
+            .orElse("-h " + HOST + " -p " + port);
+    String curl = tls.ca().map(ca -> "--cacert " + ca + " -u root https://").orElse("");
+    return "  PostgreSQL: psql %s%s%n  HTTP, gRPC: curl %s%s:%d/v1/scan -d '{}'%s%n"
+        .formatted(
+            psql, others(postgresPorts), curl, HOST, httpPorts.getFirst(), others(httpPorts));
+  }
+
+  private static String others(List<Integer> ports) {
+    return ports.size() == 1
+        ? ""
+        : ports.stream()
+            .skip(1)
+            .map(String::valueOf)
+            .collect(Collectors.joining(", ", "  # or ", ""));
+  }
+
+  @Override
+  public void close() {
+    gateways.forEach(Gateway::close);
+    vertx.ifPresent(Vertx::close);
+  }
+}

@@ -1,0 +1,95 @@
+package meridian.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.json.JsonObject;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import meridian.harness.cluster.Processes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A server with a gateway as its child process.
+@Timeout(300)
+class SupervisedGatewayIT {
+  private final HttpClient client = HttpClient.newHttpClient();
+  private int health;
+  private int http;
+
+  @Test
+  void theGatewayIsRestartedAndEndsWithItsServer(@TempDir Path folder) throws Exception {
+    List<Integer> ports = Processes.freePorts(3);
+    health = ports.get(1);
+    http = ports.get(2);
+    Path config =
+        Files.writeString(
+            folder.resolve("node.yaml"),
+            """
+    cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %d}]}
+    node: 1
+    data: data
+    health: 127.0.0.1:%d
+    gateway-heap: 64MiB
+    """
+                .formatted(ports.getFirst(), health));
+    try (var processes = new Processes(folder)) {
+      processes.start("n1", "server", "--config", config.toString(), "--http", "127.0.0.1:" + http);
+      processes.awaitSaid("n1", "gateway listens on", 120);
+      String add = "{\"key\": \"a\", \"delta\": 1, \"requestId\": \"1\"}";
+      assertEquals("1", post("add", add).getString("value"));
+      String wide = "{\"put\": [" + "{},".repeat(2_000_000) + "{}]}";
+      assertEquals(
+          "LIMIT_EXCEEDED", post("commit", wide).getJsonObject("error").getString("reason"));
+
+      awaitGateway(0).destroyForcibly();
+      ProcessHandle second = awaitGateway(1);
+      assertEquals("1", post("add", add).getString("value"));
+
+      try (var open = new Socket("127.0.0.1", http)) {
+        open.setSoTimeout(60_000);
+        open.getOutputStream()
+            .write(
+                "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                    .getBytes(StandardCharsets.UTF_8));
+        assertEquals('H', open.getInputStream().read());
+        processes.signal("n1", "KILL");
+        open.getInputStream().readAllBytes(); // returns when the orphan has stopped
+      } finally {
+        second.destroyForcibly();
+      }
+    }
+  }
+
+  private ProcessHandle awaitGateway(int restarts) throws Exception {
+    while (true) {
+      JsonObject gateway = send(request(health, "/healthz")).getJsonObject("gateway");
+      assertTrue(gateway.getInteger("restarts") <= restarts, gateway::encode);
+      if (gateway.getBoolean("running") && gateway.getInteger("restarts") == restarts) {
+        return ProcessHandle.of(gateway.getLong("pid")).orElseThrow();
+      }
+      Thread.sleep(100);
+    }
+  }
+
+  private JsonObject post(String call, String body) throws Exception {
+    return send(request(http, "/v1/" + call).POST(HttpRequest.BodyPublishers.ofString(body)));
+  }
+
+  private static HttpRequest.Builder request(int port, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+  }
+
+  private JsonObject send(HttpRequest.Builder request) throws Exception {
+    return new JsonObject(
+        client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+  }
+}

@@ -1,0 +1,103 @@
+package meridian.gateway;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import meridian.client.Endpoint;
+import meridian.client.Options;
+import meridian.config.BadConfig;
+import meridian.config.GatewayConfig;
+import meridian.gateway.access.Callers;
+import meridian.gateway.access.HeapWatch;
+import meridian.gateway.access.MessageBudget;
+import meridian.gateway.access.Upstream;
+import meridian.host.HostedNode;
+import meridian.kv.KeyValueServer;
+import meridian.net.HostPort;
+import meridian.pg.PgServer;
+import meridian.tls.Certificates;
+
+/// The PostgreSQL and HTTP ports of one gateway, with the logins and limits that they share.
+public final class Gateway implements AutoCloseable {
+  private final Callers callers;
+  private final HeapWatch heap;
+  private final MessageBudget budget = MessageBudget.ofHeap();
+  private final GatewayConfig config;
+  private final Optional<Certificates> certificates;
+  private Optional<PgServer> postgres = Optional.empty();
+  private Optional<KeyValueServer> http = Optional.empty();
+
+  /// Creates a gateway that does not listen yet.
+  ///
+  /// @param cluster the nodes to connect to, the nearest first
+  /// @param restart receives the reason when only a new process can free the gateway's resources
+  /// @throws BadConfig if the certificates are unusable
+  public Gateway(
+      GatewayConfig config, List<Endpoint> cluster, String region, Consumer<String> restart)
+      throws BadConfig {
+    Options options = Options.defaults().withRegion(region);
+    this.config = config;
+    this.certificates = config.openCertificates();
+    this.callers =
+        new Callers(
+            certificates
+                .<Upstream>map(ours -> new SecureUpstream(cluster, options, config.tls(), ours))
+                .orElseGet(() -> Upstream.plain(cluster, options)));
+    this.heap = new HeapWatch(restart);
+  }
+
+  /// @return the address with the port that was bound
+  public HostPort listenForPostgres(HostPort address) throws IOException {
+    var options =
+        new PgServer.Options(
+            new InetSocketAddress(address.host(), address.port()),
+            certificates.map(ours -> () -> currentContext(ours)),
+            config.connections());
+    try {
+      postgres = Optional.of(PgServer.start(options, callers, heap, budget));
+    } catch (IOException failure) {
+      throw HostedNode.cannotListen(address, failure);
+    }
+    return new HostPort(address.host(), postgres.orElseThrow().port());
+  }
+
+  private static SSLContext currentContext(Certificates certificates) {
+    certificates.look();
+    return certificates.current().context();
+  }
+
+  /// @return the address with the port that was bound
+  public HostPort listenForHttp(Vertx vertx, HostPort address) throws IOException {
+    http =
+        Optional.of(
+            KeyValueServer.start(
+                vertx,
+                new KeyValueServer.Options(address, certificates, config.origins()),
+                callers,
+                budget));
+    return new HostPort(address.host(), http.orElseThrow().port());
+  }
+
+  /// Stops listening, and waits for running requests and transactions.
+  public void drain(Duration timeout) throws InterruptedException {
+    Thread calls =
+        Thread.ofPlatform().daemon().start(() -> http.ifPresent(server -> server.drain(timeout)));
+    if (postgres.isPresent()) {
+      postgres.get().drain(timeout);
+    }
+    calls.join(timeout);
+  }
+
+  @Override
+  public void close() {
+    postgres.ifPresent(PgServer::close);
+    http.ifPresent(KeyValueServer::close);
+    heap.close();
+    callers.close();
+  }
+}

@@ -1,0 +1,86 @@
+package meridian.gateway;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import meridian.config.BadConfig;
+import meridian.config.GatewayConfig;
+import meridian.exit.ExitCode;
+import meridian.runtime.grpc.NodeServer;
+import meridian.server.GatewaySupervisor;
+
+/// A process that runs one gateway until it is told to stop or needs a restart.
+public final class GatewayProcess {
+  private static final System.Logger LOG = System.getLogger("meridian.gateway");
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+
+  private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+  /// Stops when standard input closes, as it does when the parent process dies.
+  public void stopWithParent() {
+    Thread.ofPlatform()
+        .daemon()
+        .name("meridian-gateway-parent")
+        .start(
+            () -> {
+              try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+              } catch (IOException broken) {
+                // The parent is gone in this case too.
+              }
+              exitCode.complete(ExitCode.OK);
+            });
+  }
+
+  /// @return the exit code
+  public int run(GatewayConfig.Standalone config, PrintWriter out)
+      throws IOException, BadConfig, InterruptedException {
+    Vertx vertx = NodeServer.vertx(1);
+    try (var gateway =
+        new Gateway(config.ports(), config.cluster(), config.region(), this::restart)) {
+      String ports = listen(gateway, vertx, config.ports());
+      Runtime.getRuntime().addShutdownHook(new Thread(this::stopOnSignal, "meridian-stop"));
+      out.println(
+          GatewaySupervisor.READY
+              + ports
+              + (config.ports().tls().isNone() ? ", without TLS" : ", with TLS"));
+      out.flush();
+      int code = exitCode.join();
+      gateway.drain(DRAIN_TIMEOUT);
+      return code;
+    } finally {
+      vertx.close();
+      stopped.complete(true);
+    }
+  }
+
+  private static String listen(Gateway gateway, Vertx vertx, GatewayConfig config)
+      throws IOException {
+    List<String> ports = new ArrayList<>();
+    if (config.postgres().isPresent()) {
+      ports.add(gateway.listenForPostgres(config.postgres().get()) + " (PostgreSQL)");
+    }
+    if (config.http().isPresent()) {
+      ports.add(gateway.listenForHttp(vertx, config.http().get()) + " (HTTP, gRPC)");
+    }
+    return String.join(", ", ports);
+  }
+
+  private void restart(String reason) {
+    LOG.log(Level.ERROR, "the gateway must be restarted: {0}", reason);
+    exitCode.complete(ExitCode.INTERNAL);
+  }
+
+  private void stopOnSignal() {
+    exitCode.complete(ExitCode.OK);
+    stopped.join();
+    Runtime.getRuntime().halt(exitCode.join()); // otherwise the exit code would report the signal
+  }
+}

@@ -1,0 +1,49 @@
+package meridian.gateway;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.client.Address;
+import meridian.client.Database;
+import meridian.client.Endpoint;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.gateway.access.Claim;
+import meridian.gateway.access.Upstream;
+import meridian.tls.Certificates;
+import meridian.tls.ForwardedCaller;
+import meridian.tls.Identity;
+import meridian.tls.TlsFiles;
+
+/// A cluster with TLS, to which the gateway reports the client certificates that it has verified.
+record SecureUpstream(
+    List<Endpoint> endpoints, Options options, TlsFiles files, Certificates certificates)
+    implements Upstream {
+  @Override
+  public Database connect(Claim claim, String address) {
+    return Meridian.connectFor(
+        new ForwardedCaller(address, claim.identity()),
+        new Address(endpoints, files, claim.login()),
+        options);
+  }
+
+  @Override
+  public Optional<String> certificateProblem(Claim claim) {
+    if (claim.chain().isEmpty()) {
+      return Optional.empty();
+    }
+    certificates.look();
+    return certificates
+        .current()
+        .complaintAboutClient(claim.chain())
+        .or(() -> certificates.membership().complaintAboutClient(claim.chain().getFirst()));
+  }
+
+  @Override
+  public boolean vouches() {
+    return certificates
+        .current()
+        .identity()
+        .filter(own -> own instanceof Identity.OfGateway gateway && gateway.vouches())
+        .isPresent();
+  }
+}

@@ -1,0 +1,110 @@
+package meridian.kv;
+
+import dev.meridian.v1.CommitRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.client.Batch;
+import meridian.client.Transaction;
+import meridian.client.Wanted;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.txn.Entry;
+
+/// Writes with their preconditions: the calls Put, Delete and Commit.
+record Commit(List<Seen> unchanged, List<Requirement> required, List<Mutation> mutations) {
+  record Requirement(Key key, Predicate<Optional<Entry>> test, String violation) {}
+
+  Commit {
+    Set<Key> written = new HashSet<>();
+    for (Mutation mutation : mutations) {
+      Mutation.checkWritable(mutation.key());
+      if (!written.add(mutation.key())) {
+        throw CallFailure.invalid(
+            "a commit can write a key only once, but has two writes of " + mutation.key());
+      }
+    }
+  }
+
+  static Commit of(Mutation mutation) {
+    return new Commit(List.of(), List.of(), List.of(mutation));
+  }
+
+  static Commit of(CommitRequest request) {
+    List<Mutation> mutations = new ArrayList<>();
+    request.getPutList().forEach(put -> mutations.add(Mutation.put(put)));
+    request.getDeleteList().forEach(delete -> mutations.add(Mutation.delete(delete)));
+    request.getAddList().forEach(add -> mutations.add(Mutation.add(add)));
+    return new Commit(
+        request.getUnchangedList().stream().distinct().map(Seen::parse).toList(),
+        request.getConditionsList().stream().map(Commit::requirement).toList(),
+        mutations);
+  }
+
+  private static Requirement requirement(CommitRequest.Condition condition) {
+    Key key = Fields.key(condition);
+    return switch (condition.getExpectedCase()) {
+      case VALUE, BINARY_VALUE -> {
+        Optional<Value> value = Optional.of(Fields.value(condition));
+        yield new Requirement(
+            key,
+            found -> found.map(Entry::value).equals(value),
+            "does not have the expected value");
+      }
+      case VERSION -> {
+        Optional<Timestamp> version =
+            Optional.of(Fields.version("version", condition.getVersion()));
+        yield new Requirement(
+            key,
+            found -> found.flatMap(Entry::version).equals(version),
+            "does not have the expected version");
+      }
+      case ABSENT ->
+          condition.getAbsent()
+              ? new Requirement(key, Optional::isEmpty, "exists")
+              : new Requirement(key, Optional::isPresent, "does not exist");
+      case EXPECTED_NOT_SET ->
+          throw CallFailure.invalid(
+              "a condition is empty: give value, binaryValue, version or absent");
+    };
+  }
+
+  /// The same writes as a batch, which never conflicts, if there are no preconditions.
+  Optional<Batch> unconditional() {
+    if (!unchanged.isEmpty() || !required.isEmpty()) {
+      return Optional.empty();
+    }
+    var batch = new Batch();
+    mutations.forEach(mutation -> mutation.addTo(batch));
+    return Optional.of(batch);
+  }
+
+  /// A stale replica cannot fail a condition: the client validates the reads of a body that throws
+  /// (rule S3).
+  void applyTo(Transaction tx) {
+    Stream<Key> keys =
+        Stream.concat(
+            required.stream().map(Requirement::key),
+            mutations.stream().filter(Mutation.Add.class::isInstance).map(Mutation::key));
+    tx.readAhead(
+        Stream.concat(unchanged.stream().map(Seen::reread), keys.map(Wanted::key)).toList());
+    for (Seen seen : unchanged) {
+      if (!seen.holds(tx)) {
+        throw new CallFailure(
+            Reason.CONDITION_FAILED, seen.range() + " has changed since it was read: read again");
+      }
+    }
+    for (Requirement requirement : required) {
+      if (!requirement.test.test(tx.getEntry(requirement.key))) {
+        throw new CallFailure(
+            Reason.CONDITION_FAILED, "the key " + requirement.key + " " + requirement.violation);
+      }
+    }
+    mutations.forEach(mutation -> mutation.applyTo(tx));
+  }
+}

@@ -1,0 +1,98 @@
+package meridian.kv;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import meridian.gateway.access.Callers;
+import meridian.gateway.access.MessageBudget;
+import meridian.host.HostedNode;
+import meridian.net.HostPort;
+import meridian.runtime.grpc.TlsPort;
+import meridian.tls.Certificates;
+
+/// The HTTP port of a gateway.
+public final class KeyValueServer implements AutoCloseable {
+  /// Longer than any call. A watch reports progress more often.
+  private static final int IDLE_SECONDS = 120;
+
+  /// With HTTP/2's default of 64 KiB, a large request would take many round trips.
+  private static final int WINDOW_BYTES = 1 << 20;
+
+  /// @param origins the web origins that may call
+  public record Options(
+      HostPort listen, Optional<Certificates> certificates, List<String> origins) {}
+
+  private final Vertx vertx;
+  private final Calls calls;
+  private final HttpServer server;
+  private final Optional<TlsPort> tls;
+
+  private KeyValueServer(Vertx vertx, Options options, Calls calls, PortLimits limits) {
+    this.vertx = vertx;
+    this.calls = calls;
+    this.tls =
+        options.certificates.map(
+            ours -> new TlsPort(ours, ClientAuth.REQUEST, "the gateway", () -> {}));
+    var http =
+        new HttpServerOptions()
+            .setIdleTimeout(IDLE_SECONDS)
+            .setHandle100ContinueAutomatically(true)
+            .setHttp2ConnectionWindowSize(WINDOW_BYTES);
+    http.getInitialSettings().setInitialWindowSize(WINDOW_BYTES);
+    this.server =
+        vertx
+            .createHttpServer(tls.map(port -> port.secured(http)).orElse(http))
+            .connectionHandler(new Connections(limits.connections())::admit)
+            .requestHandler(
+                new Router(vertx, new BrowserPolicy(options.listen, options.origins), calls)
+                    ::handle);
+  }
+
+  /// @throws IOException if the address cannot be bound
+  public static KeyValueServer start(
+      Vertx vertx, Options options, Callers callers, MessageBudget budget) throws IOException {
+    return start(vertx, options, callers, budget, PortLimits.DEFAULT);
+  }
+
+  static KeyValueServer start(
+      Vertx vertx, Options options, Callers callers, MessageBudget budget, PortLimits limits)
+      throws IOException {
+    var started =
+        new KeyValueServer(vertx, options, new Calls(vertx, callers, budget, limits), limits);
+    try {
+      started
+          .server
+          .listen(options.listen.port(), options.listen.host())
+          .toCompletionStage()
+          .toCompletableFuture()
+          .join();
+    } catch (CompletionException failure) {
+      throw HostedNode.cannotListen(options.listen, failure);
+    }
+    started.tls.ifPresent(port -> port.follow(vertx, started.server));
+    return started;
+  }
+
+  public int port() {
+    return server.actualPort();
+  }
+
+  /// Stops listening, and waits for running calls.
+  public void drain(Duration timeout) {
+    calls.stopServing();
+    server.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS).await();
+  }
+
+  @Override
+  public void close() {
+    tls.ifPresent(port -> port.stop(vertx));
+    drain(Duration.ZERO);
+  }
+}

@@ -1,0 +1,131 @@
+package meridian.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.meridian.v1.Failure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.client.Database;
+import meridian.client.GaveUpException;
+import meridian.client.Result;
+import meridian.client.Transaction;
+import meridian.client.UnknownOutcomeException;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.UserSpace;
+import meridian.model.Value;
+import meridian.txn.Entry;
+
+/// Makes a request idempotent by storing its result in the transaction that executes it.
+///
+/// A failed condition is stored too. Otherwise a repeat could report a failure, and the delayed
+/// original could then succeed.
+///
+/// The stored value is the request's hash, a tag, and the response or failure as a protobuf
+/// message.
+record Receipt(Key key, ByteString requestHash) {
+  static final int ID_BYTES_MAX = 128;
+  private static final Duration LIFETIME = Duration.ofHours(1);
+  private static final ByteString SUCCEEDED = ByteString.copyFromUtf8("s");
+  private static final ByteString FAILED = ByteString.copyFromUtf8("f");
+
+  /// A repeat may differ in these fields.
+  private static final List<String> INCIDENTAL = List.of("session", "timeout");
+
+  /// @param earlier the version of the receipt, if it existed already
+  private record Stored(ByteString result, Optional<Timestamp> earlier) {}
+
+  /// The receipt of a request that has an id.
+  static Optional<Receipt> of(String user, Message request) {
+    return Fields.text(request, "request_id")
+        .map(
+            id -> {
+              int bytes = id.getBytes(StandardCharsets.UTF_8).length;
+              if (bytes < 1 || bytes > ID_BYTES_MAX) {
+                throw CallFailure.invalid(
+                    "requestId: expected 1 to %d bytes, such as a UUID, not %d"
+                        .formatted(ID_BYTES_MAX, bytes));
+              }
+              return new Receipt(UserSpace.RECEIPTS.key(user, id), hash(request));
+            });
+  }
+
+  private static ByteString hash(Message request) {
+    Message.Builder builder = request.toBuilder();
+    INCIDENTAL.forEach(name -> builder.clearField(Fields.field(builder, name)));
+    Message essential = builder.build();
+    byte[] bytes = new byte[essential.getSerializedSize()];
+    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    out.useDeterministicSerialization(); // sorts maps
+    try {
+      essential.writeTo(out);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return new Sha256()
+        .add(request.getDescriptorForType().getName().getBytes(StandardCharsets.UTF_8))
+        .add(bytes)
+        .finish();
+  }
+
+  /// Runs `work`, unless the request has been executed before.
+  ///
+  /// @param type the default instance of the response
+  Written execute(Database db, Message type, Function<Transaction, Message> work) {
+    Result<Stored> result;
+    try {
+      result = db.execute(tx -> tx.getEntry(key).map(this::read).orElseGet(() -> write(tx, work)));
+    } catch (UnknownOutcomeException unknown) {
+      // Its token would also report the receipt of a failed condition as committed.
+      throw new CallFailure(
+          Reason.OUTCOME_UNKNOWN,
+          "the request may or may not have taken effect: send it again with the same requestId");
+    }
+    Stored stored = result.value();
+    return new Written(
+        response(stored.result, type),
+        stored.earlier.or(result::commitTimestamp),
+        stored.earlier.isPresent());
+  }
+
+  private Stored read(Entry receipt) {
+    ByteString value = ByteString.copyFrom(receipt.value().unsafeBytes());
+    if (!value.startsWith(requestHash)) {
+      throw CallFailure.invalid(
+          "this requestId was used for a different request within the last hour: use a new one");
+    }
+    return new Stored(value.substring(Sha256.BYTES), receipt.version());
+  }
+
+  private Stored write(Transaction tx, Function<Transaction, Message> work) {
+    Transaction.Mark start = tx.mark();
+    ByteString result;
+    try {
+      result = SUCCEEDED.concat(work.apply(tx).toByteString());
+    } catch (CallFailure | GaveUpException failure) {
+      tx.undoTo(start);
+      result = FAILED.concat(CallFailure.of(failure, false).toMessage().toByteString());
+    }
+    tx.put(key, Value.wrap(requestHash.concat(result).toByteArray()), LIFETIME);
+    return new Stored(result, Optional.empty());
+  }
+
+  private Message response(ByteString result, Message type) {
+    try {
+      if (result.startsWith(SUCCEEDED)) {
+        return type.getParserForType().parseFrom(result.substring(SUCCEEDED.size()));
+      }
+      Failure failure = Failure.parseFrom(result.substring(FAILED.size()));
+      throw new CallFailure(Reason.valueOf(failure.getReason()), failure.getMessage());
+    } catch (InvalidProtocolBufferException damaged) {
+      throw new IllegalStateException("the receipt " + key + " is damaged", damaged);
+    }
+  }
+}

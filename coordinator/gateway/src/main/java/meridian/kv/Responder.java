@@ -1,0 +1,77 @@
+package meridian.kv;
+
+import com.google.protobuf.Message;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Writes the response of a call from the call's own thread. Each method blocks until the bytes
+/// have left, so a slow reader holds only one message.
+final class Responder {
+  private final Context loop;
+  private final HttpServerRequest request;
+  private final Encoding encoding;
+  private final Duration timeout;
+  private final BooleanSupplier isServing;
+  private volatile boolean isClosed;
+
+  /// Must be called on the request's event loop.
+  ///
+  /// @param timeout after which a caller that does not read is disconnected
+  Responder(HttpServerRequest request, Duration timeout, BooleanSupplier isServing) {
+    this.loop = Vertx.currentContext();
+    this.request = request;
+    this.encoding = Encoding.of(request);
+    this.timeout = timeout;
+    this.isServing = isServing;
+    request.response().closeHandler(_ -> isClosed = true).exceptionHandler(_ -> isClosed = true);
+  }
+
+  /// Whether a stream should continue.
+  boolean isWanted() {
+    return !isClosed && isServing.getAsBoolean();
+  }
+
+  void send(Message message) {
+    Buffer bytes = encoding.encode(message);
+    write(() -> encoding.send(request.response(), bytes));
+  }
+
+  void finish(Message message) {
+    Buffer bytes = encoding.encode(message);
+    write(() -> encoding.finish(request.response(), bytes));
+  }
+
+  void fail(CallFailure failure) {
+    write(() -> encoding.fail(request.response(), failure));
+  }
+
+  private void write(Supplier<Future<Void>> output) {
+    if (isClosed) {
+      return;
+    }
+    var written = new CompletableFuture<Boolean>();
+    loop.runOnContext(
+        _ ->
+            Future.succeededFuture()
+                .compose(_ -> output.get())
+                .onComplete(result -> written.complete(result.succeeded())));
+    try {
+      if (!written.get(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        isClosed = true;
+      }
+    } catch (InterruptedException | ExecutionException | TimeoutException stalled) {
+      isClosed = true;
+      Connections.abort(request.connection());
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package meridian.gateway;
+
+import static meridian.gateway.access.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.cert.Authority;
+import meridian.client.Address;
+import meridian.client.Database;
+import meridian.client.Endpoint;
+import meridian.client.Meridian;
+import meridian.client.MeridianException;
+import meridian.client.Options;
+import meridian.client.PermanentException;
+import meridian.config.BadConfig;
+import meridian.config.GatewayConfig;
+import meridian.gateway.access.Callers;
+import meridian.gateway.access.Claim;
+import meridian.gateway.access.LoginFailure;
+import meridian.gateway.access.TestServer;
+import meridian.kv.JsonClient;
+import meridian.login.UserChanges;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.UserSpace;
+import meridian.net.HostPort;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.runtime.grpc.NodeServer;
+import meridian.tls.Certificates;
+import meridian.tls.ForwardedCaller;
+import meridian.tls.Identity;
+import meridian.tls.TlsFiles;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Both ports in front of a server with TLS and users.
+@Tag("slow")
+@Timeout(180)
+class SecureGatewayTest {
+  private static final String SECRET = "correct-horse";
+  private static final String PUT = "{'key': 'cart/1', 'value': 'pear'}";
+  private static final HostPort ANY = new HostPort("127.0.0.1", 0);
+  private static final List<Gateway> GATEWAYS = new ArrayList<>();
+
+  @TempDir private static Path folder;
+  private static Vertx vertx;
+  private static Authority authority;
+  private static TestServer server;
+  private static Ports plain;
+  private static Ports vouching;
+
+  private record Ports(HostPort postgres, HostPort http) {
+    JsonClient client(TlsFiles files) {
+      return new JsonClient(
+          HttpClient.newBuilder().sslContext(Certificates.open(files).current().context()).build(),
+          "https://" + http,
+          Map.of());
+    }
+
+    JsonClient client() {
+      return client(files("ca=ca.crt"));
+    }
+
+    Connection sql(String user, String secret) throws SQLException {
+      return DriverManager.getConnection(
+          "jdbc:postgresql://"
+              + postgres
+              + "/any?sslResponseTimeout=60000&sslmode=verify-full&sslrootcert="
+              + folder.resolve("ca.crt"),
+          user,
+          secret);
+    }
+  }
+
+  private static TlsFiles files(String name) {
+    return TlsFiles.parse(name, folder);
+  }
+
+  private static Ports gateway(String name) throws Exception {
+    var gateway =
+        new Gateway(
+            new GatewayConfig(Optional.empty(), Optional.empty(), files(name), List.of(), 10),
+            Endpoint.parseAll(server.uri()),
+            "oregon",
+            _ -> {});
+    GATEWAYS.add(gateway);
+    return new Ports(gateway.listenForPostgres(ANY), gateway.listenForHttp(vertx, ANY));
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    var validity = Authority.Validity.ofDays(365);
+    authority = Authority.create(folder, "shop", validity);
+    authority.signNode("node1", "oregon", Optional.empty(), List.of(), validity);
+    authority.signGateway("plain", List.of(), false, validity);
+    authority.signGateway("vouching", List.of(), true, validity);
+    authority.signUser("ada", validity);
+    authority.signUser("bob", validity);
+    authority.signClient("app", validity);
+    server = new TestServer(folder, Map.of("tls", folder.resolve("node1").toString()));
+    vertx = NodeServer.vertx(1);
+    plain = gateway("plain");
+    vouching = gateway("vouching");
+    withoutUsersACertificateIsRequired();
+    server.node().addUser("root", SECRET, true, List.of());
+    for (String user : List.of("ada", "bob", "eve")) {
+      server
+          .node()
+          .addUser(user, SECRET, false, List.of(new Grant(Right.WRITE, Key.utf8("cart/"))));
+    }
+  }
+
+  private static void withoutUsersACertificateIsRequired() {
+    plain.client().as("any", "thing").fails(401, "client certificate", "put", PUT);
+    plain.client(files("app")).ok("put", PUT);
+  }
+
+  @AfterAll
+  static void stop() {
+    GATEWAYS.forEach(Gateway::close);
+    vertx.close().await();
+    server.close();
+  }
+
+  @Test
+  void aGatewayHasNoRightsOfItsOwn() {
+    vouching.client().fails(401, "has users", "put", PUT);
+    plain.client().as("ada", "wrong").fails(401, "wrong", "put", PUT);
+    plain.client().as("ada", SECRET).fails(403, "may not", "scan", "{}");
+    assertThrows(BadConfig.class, () -> gateway("ada"));
+    assertThrows(BadConfig.class, () -> gateway("node1"));
+  }
+
+  @Test
+  void onlyAVouchingGatewayLogsUsersInByCertificate() {
+    vouching.client(files("ada")).ok("put", PUT);
+    plain.client(files("ada")).fails(401, "password", "put", PUT);
+    var claim = new ForwardedCaller("127.0.0.2", Optional.of(new Identity.OfUser("shop", "root")));
+    var address = new Address(Endpoint.parseAll(server.uri()), files("app"), Optional.empty());
+    assertEquals(
+        ErrorReason.UNAUTHENTICATED,
+        assertThrows(
+                PermanentException.class,
+                () -> Meridian.connectFor(claim, address, Options.defaults()))
+            .errorReason());
+  }
+
+  @Test
+  void aRevokedCertificateLosesItsOpenConnection() throws Exception {
+    var upstream =
+        new SecureUpstream(
+            Endpoint.parseAll(server.uri()),
+            Options.defaults(),
+            files("vouching"),
+            Certificates.open(files("vouching")));
+    var claim = new Claim(Optional.empty(), List.of(authority.certificate("bob")));
+    try (var callers = new Callers(upstream)) {
+      assertEquals(Optional.empty(), callers.loginWithoutPassword("root", claim, "127.0.0.2"));
+      Database db =
+          callers.loginWithoutPassword("bob", claim, "127.0.0.2").orElseThrow().database();
+      assertTrue(db.get(Key.utf8("cart/1")).isPresent());
+      authority.revoke("bob");
+      assertThrows(
+          MeridianException.class, () -> eventually(() -> db.get(Key.utf8("cart/1")).isEmpty()));
+      assertThrows(LoginFailure.class, () -> callers.login(claim, "127.0.0.2"));
+    }
+  }
+
+  @Test
+  void receiptsBelongToOneUser() {
+    String add = "{'key': 'cart/n', 'delta': 1, 'requestId': 'same'}";
+    JsonClient bob = plain.client().as("bob", SECRET);
+    assertEquals("1", plain.client().as("ada", SECRET).ok("add", add).getString("value"));
+    assertEquals("2", bob.ok("add", add).getString("value"));
+    String adas =
+        Base64.getEncoder().encodeToString(UserSpace.RECEIPTS.key("ada", "same").toByteArray());
+    bob.fails(403, "may not", "get", "{'binaryKeys': ['" + adas + "']}");
+  }
+
+  @Test
+  void revokedRightsAndPasswordsEndOnOpenConnections() throws Exception {
+    JsonClient eve = plain.client().as("eve", SECRET);
+    try (Connection root = plain.sql("root", SECRET);
+        Connection open = plain.sql("eve", SECRET);
+        var watch = eve.watch("{'prefix': 'cart/'}")) {
+      root.createStatement().execute("create table t (id int primary key)");
+      root.createStatement().execute("grant select on t to eve");
+      open.createStatement().execute("select * from t");
+      root.createStatement().execute("revoke select on t from eve");
+      assertEquals(
+          "42501",
+          assertThrows(SQLException.class, () -> open.createStatement().execute("select * from t"))
+              .getSQLState());
+
+      server.node().directory().store().change(UserChanges.password("eve", "battery-staple"));
+      assertEquals(
+          "28P01", assertThrows(SQLException.class, () -> plain.sql("eve", SECRET)).getSQLState());
+      eve.fails(401, "UNAUTHENTICATED", "put", PUT);
+      eve.as("eve", "battery-staple").ok("put", PUT);
+      JsonObject last = watch.filter(line -> line.containsKey("error")).findFirst().orElseThrow();
+      assertEquals("UNAUTHENTICATED", last.getJsonObject("error").getString("reason"));
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package meridian.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import meridian.client.Endpoint;
+import meridian.net.HostPort;
+import meridian.tls.Certificates;
+import meridian.tls.Credentials;
+import meridian.tls.Identity;
+import meridian.tls.TlsFiles;
+
+/// The ports of a gateway.
+///
+/// @param tls the gateway's certificate, which it presents to callers and to the cluster
+/// @param origins the web origins that may call the HTTP port
+/// @param connections the limit of PostgreSQL connections
+public record GatewayConfig(
+    Optional<HostPort> postgres,
+    Optional<HostPort> http,
+    TlsFiles tls,
+    List<String> origins,
+    int connections) {
+  public static final String POSTGRES = "postgres";
+  public static final String HTTP = "http";
+  public static final String ORIGINS = "http-origin";
+  public static final String CONNECTIONS = "postgres-connections";
+  public static final String CHILD_TLS = "gateway-tls";
+  public static final String CHILD_HEAP = "gateway-heap";
+  public static final int CONNECTIONS_DEFAULT = 200;
+
+  static final List<String> NODE_KEYS =
+      List.of(POSTGRES, HTTP, ORIGINS, CONNECTIONS, CHILD_TLS, CHILD_HEAP);
+  private static final List<String> STANDALONE_KEYS =
+      List.of(
+          POSTGRES, HTTP, ORIGINS, CONNECTIONS, TlsConfig.FILES, "connect", "region", "insecure");
+
+  private static final int CONNECTIONS_MAX = 10_000;
+  private static final long HEAP_BYTES_DEFAULT = 512L << 20;
+  private static final long HEAP_BYTES_MIN = 64L << 20;
+  private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z-]*://[a-z0-9._:\\[\\]-]+");
+
+  /// A gateway that a node runs as its child process.
+  public record Child(GatewayConfig ports, long heapBytes) {}
+
+  /// The configuration of `meridian gateway`.
+  ///
+  /// @param effective each value with its source, as YAML
+  public record Standalone(
+      GatewayConfig ports, List<Endpoint> cluster, String region, String effective) {}
+
+  /// Reads the keys of a server or coordinator. Empty unless they name a port.
+  static Optional<Child> ofNode(Section top) {
+    GatewayConfig ports = read(top, CHILD_TLS);
+    long heapBytes = top.bytes(CHILD_HEAP, HEAP_BYTES_DEFAULT);
+    if (heapBytes < HEAP_BYTES_MIN) {
+      top.complain(CHILD_HEAP, "expected " + Section.shownBytes(HEAP_BYTES_MIN) + " or more");
+    }
+    if (!ports.isEnabled()) {
+      return Optional.empty();
+    }
+    if (top.joined(TlsConfig.FILES).isBlank() != top.joined(CHILD_TLS).isBlank()) {
+      top.complain(
+          CHILD_TLS,
+          "a node and its gateway must both use TLS, or neither: specify tls, and gateway-tls with the files of `meridian cert gateway`");
+    }
+    return Optional.of(new Child(ports, heapBytes));
+  }
+
+  /// @throws BadConfig with everything that is wrong
+  public static Standalone standalone(Overlay given) throws BadConfig {
+    List<String> complaints = new ArrayList<>();
+    Section top = new Section(given.merged(STANDALONE_KEYS), complaints);
+    List<Endpoint> cluster = cluster(top);
+    String region = top.text("region", "");
+    GatewayConfig ports = read(top, TlsConfig.FILES);
+    if (!top.has(POSTGRES) && !top.has(HTTP)) {
+      top.complain(
+          POSTGRES,
+          "a gateway requires a port: specify --postgres HOST:PORT, --http HOST:PORT, or both");
+    }
+    top.end();
+    if (!complaints.isEmpty()) {
+      throw new BadConfig(complaints);
+    }
+    var effective = new StringBuilder();
+    top.print("", effective);
+    return new Standalone(ports, cluster, region, effective.toString());
+  }
+
+  private static List<Endpoint> cluster(Section top) {
+    String text = String.join(",", top.texts("connect"));
+    if (text.isBlank() || text.contains("@") || text.contains("?")) {
+      top.complain(
+          "connect", "expected HOST:PORT of one or more nodes, without a login or certificates");
+      return List.of();
+    }
+    try {
+      return Endpoint.parseAll(text);
+    } catch (IllegalArgumentException wrong) {
+      top.complain("connect", String.valueOf(wrong.getMessage()));
+      return List.of();
+    }
+  }
+
+  private static GatewayConfig read(Section top, String tlsKey) {
+    List<String> origins = top.texts(ORIGINS).stream().map(String::strip).toList();
+    origins.forEach(
+        origin -> complaintAboutOrigin(origin).ifPresent(what -> top.complain(ORIGINS, what)));
+    boolean mayBeRemote = top.flag("insecure", false) || !top.joined(tlsKey).isBlank();
+    return new GatewayConfig(
+        address(top, POSTGRES, mayBeRemote, tlsKey),
+        address(top, HTTP, mayBeRemote, tlsKey),
+        files(top, tlsKey),
+        origins,
+        (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX));
+  }
+
+  public static Optional<String> complaintAboutOrigin(String origin) {
+    return ORIGIN.matcher(origin).matches()
+        ? Optional.empty()
+        : Optional.of(
+            "expected a lower-case origin without a path, such as https://app.example.com, not '"
+                + origin
+                + "'");
+  }
+
+  private static Optional<HostPort> address(
+      Section top, String key, boolean mayBeRemote, String tlsKey) {
+    Optional<HostPort> address = top.address(key);
+    if (address.isPresent() && !mayBeRemote) {
+      NodeConfig.requireLoopback(top, key, address.get(), tlsKey);
+    }
+    return address;
+  }
+
+  private static TlsFiles files(Section top, String key) {
+    try {
+      return TlsFiles.parse(top.joined(key), top.folder(key));
+    } catch (IllegalArgumentException wrong) {
+      top.complain(key, String.valueOf(wrong.getMessage()));
+      return TlsFiles.NONE;
+    }
+  }
+
+  private boolean isEnabled() {
+    return postgres.isPresent() || http.isPresent();
+  }
+
+  /// Reads the certificates. A node leaves this to its child, so that an expired gateway
+  /// certificate cannot keep replicas from starting.
+  public Optional<Certificates> openCertificates() throws BadConfig {
+    try {
+      return tls.isNone()
+          ? Optional.empty()
+          : Optional.of(Certificates.open(tls, GatewayConfig::complaint));
+    } catch (IllegalArgumentException unusable) {
+      throw new BadConfig(List.of(String.valueOf(unusable.getMessage())));
+    }
+  }
+
+  /// With a user's certificate, anonymous callers would act as that user.
+  private static Optional<String> complaint(Credentials read) {
+    if (read.identity().filter(Identity.OfGateway.class::isInstance).isEmpty()) {
+      return Optional.of(
+          "a gateway requires a gateway certificate: create one with `meridian cert gateway`");
+    }
+    return read.complaintAboutOwn()
+        .or(read::complaintAboutOwnAsServer)
+        .map(what -> "the gateway's certificate " + what);
+  }
+}

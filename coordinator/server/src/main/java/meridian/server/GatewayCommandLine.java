@@ -1,0 +1,74 @@
+package meridian.server;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import meridian.config.GatewayConfig;
+import meridian.config.NodeConfig;
+import meridian.host.HostedNode;
+import meridian.net.HostPort;
+
+/// The command with which a node starts its gateway.
+final class GatewayCommandLine {
+  /// Other options of this JVM, such as a heap size, an agent or a log file, are not meant for a
+  /// second process.
+  private static final Pattern INHERITED =
+      Pattern.compile(
+          "--(enable-native-access|sun-misc|add-opens).*|-Djava\\.(net|io)\\..*|-Xlog:aot.*"
+              + "|-XX:[+-]?(Unlock|AOTCache=|AOT\\w+Caching|UseCompactObjectHeaders|UseTransparentHugePages|Tiered|\\w*Inline).*");
+
+  private GatewayCommandLine() {}
+
+  static ProcessBuilder of(GatewayConfig.Child child, HostedNode node) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(INHERITED.asMatchPredicate())
+        .forEach(command::add);
+    command.addAll(
+        List.of("-Xmx" + child.heapBytes(), "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
+    command.addAll(
+        List.of(
+            "-cp",
+            System.getProperty("java.class.path"),
+            "meridian.Main",
+            "gateway",
+            "--supervised"));
+    command.addAll(List.of("--connect=" + addressOf(node), "--region=" + node.region().name()));
+    GatewayConfig ports = child.ports();
+    ports.postgres().ifPresent(address -> command.add("--postgres=" + address));
+    ports.http().ifPresent(address -> command.add("--http=" + address));
+    ports.origins().forEach(origin -> command.add("--http-origin=" + origin));
+    command.add("--postgres-connections=" + ports.connections());
+    command.add(
+        ports.tls().isNone()
+            ? "--insecure"
+            : "--tls=" + ports.tls()); // the node has checked the addresses
+
+    var builder = new ProcessBuilder(command);
+    // They may name the node's certificate or an administrator's password.
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("MERIDIAN_") || name.matches(".*JAVA.*_OPTIONS"));
+    return builder;
+  }
+
+  /// Where the gateway reaches its node. With TLS, the host must be one that the node's certificate
+  /// names.
+  private static HostPort addressOf(HostedNode node) {
+    NodeConfig config = node.config();
+    String local = config.listen().isAnyAddress() ? "127.0.0.1" : config.listen().host();
+    String host =
+        config
+            .tls()
+            .certificates()
+            .flatMap(_ -> config.node())
+            .map(id -> node.map().map().nodes().get(id))
+            .map(server -> server.address().host())
+            .orElse(local);
+    return new HostPort(host, node.server().port());
+  }
+}

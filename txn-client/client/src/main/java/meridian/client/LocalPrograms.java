@@ -1,0 +1,46 @@
+package meridian.client;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.program.ProgramBatch;
+import meridian.program.ProgramCall;
+import meridian.program.ProgramEnd;
+import meridian.program.ProgramEnd.Returning;
+
+/// Internal: runs a program in the client, as part of a transaction.
+public final class LocalPrograms {
+  private LocalPrograms() {}
+
+  /// Runs the program, and adds its writes to the transaction.
+  ///
+  /// @param check sees each key before anything is written, and may throw
+  public static Returned run(Transaction tx, ProgramCall call, Consumer<Key> check) {
+    ProgramCall known = call;
+    Map<Key, Optional<Value>> held = new HashMap<>();
+    while (true) {
+      var missing = new TreeSet<>(known.footprint().reads());
+      missing.removeAll(held.keySet());
+      Map<Key, Value> found = tx.getAll(List.copyOf(missing));
+      missing.forEach(key -> held.put(key, Optional.ofNullable(found.get(key))));
+      ProgramBatch batch = ProgramBatch.run(List.of(known), held);
+      switch (batch.ends().getFirst()) {
+        case ProgramEnd.Strayed strayed -> known = known.touching(known.footprint().with(strayed));
+        case ProgramEnd.GaveUp(String reason) -> throw new GaveUpException(reason);
+        case ProgramEnd.Returned(List<Returning> values) -> {
+          batch.written().keySet().forEach(check);
+          batch
+              .written()
+              .forEach(
+                  (key, value) -> value.ifPresentOrElse(v -> tx.put(key, v), () -> tx.delete(key)));
+          return Returned.of(call.program(), values, 0, Optional.empty());
+        }
+      }
+    }
+  }
+}
