@@ -70,6 +70,13 @@ final class Backup {
     return new Layer(folder, manifest);
   }
 
+  /// This backup with later changes.
+  Backup plus(Folder folder, Manifest changes) {
+    var layers = new ArrayList<>(newestFirst);
+    layers.addFirst(new Layer(folder, changes));
+    return new Backup(layers);
+  }
+
   Manifest manifest() {
     return newestFirst.getFirst().manifest();
   }

@@ -15,7 +15,6 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
-import meridian.txn.Entry;
 
 /// Writes one moment of a cluster into a folder, or what has changed since another backup. A run
 /// that was interrupted is gone on with by another one, as long as the cluster has the moment.
@@ -71,7 +70,7 @@ final class BackupRun {
           () -> before.map(begun -> begun.head().moment()).orElseGet(this::nextMoment);
       try (Moment moment = Moment.keep(database, choice, keys)) {
         if (before.isPresent()) {
-          refuseAnotherCluster(before.get(), moment);
+          ClusterWitness.refuseAnotherCluster(database, folder, before.get());
           refuseDamaged(before.get());
           copy(before.get(), moment, file);
         } else {
@@ -155,20 +154,6 @@ final class BackupRun {
     return new ClusterRows(database, range, moment.reads(), pace, told);
   }
 
-  /// What is in the files must be of the cluster that the rest will come from.
-  private void refuseAnotherCluster(Manifest begun, Moment moment) {
-    Witness witness = begun.witness().orElseThrow();
-    KeyRange point = KeyRange.point(witness.key());
-    try (ClusterRows rows = read(point, moment, Pace.free(), Progress.untold())) {
-      rows.next();
-      if (!rows.last().flatMap(Entry::version).equals(Optional.of(witness.committed()))) {
-        throw new BackupException(
-            ExitCode.CANNOT_CREATE,
-            folder + " has an unfinished backup of another cluster: name another directory");
-      }
-    }
-  }
-
   /// Several threads write files at the same time, each of keys of its own, until none are left.
   private void copy(Manifest begun, Moment moment, ManifestFile manifest) throws IOException {
     var shares = new Shares(database, moment.reads(), begun.left());
@@ -199,7 +184,7 @@ final class BackupRun {
     while (change.isPresent()) {
       try (var part = new PartWriter(folder, files.next(), effort.compression())) {
         while (change.isPresent() && part.contentBytes() < effort.partBytes()) {
-          part.write(new Row(change.get().key(), change.get().after()));
+          part.write(change.get().after().orElse(new Row(change.get().key(), Optional.empty())));
           change = changes.next();
         }
         manifest.add(part.finish(witness(now)));

@@ -33,11 +33,11 @@ final class BatchWriter {
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
   /// The batches that are being committed, in any order.
-  private final Map<Long, Map<Key, Value>> underWay = new ConcurrentHashMap<>();
+  private final Map<Long, Map<Key, Row>> underWay = new ConcurrentHashMap<>();
 
   private long sent;
   private Key largest = Key.EMPTY;
-  private Map<Key, Value> batch = new LinkedHashMap<>();
+  private Map<Key, Row> batch = new LinkedHashMap<>();
   private int bytes;
 
   BatchWriter(Database database) {
@@ -49,14 +49,15 @@ final class BatchWriter {
     this.committer = committer;
   }
 
-  void put(Key key, Value value) {
+  void put(Row row) {
+    Key key = row.key();
     if (key.compareTo(largest) > 0) {
       largest = key;
     } else if (underWay.values().stream().anyMatch(other -> other.containsKey(key))) {
       awaitCommits();
     }
-    batch.put(key, value);
-    bytes += key.size() + value.size();
+    batch.put(key, row);
+    bytes += row.size();
     if (batch.size() == BATCH_ROWS || bytes >= BATCH_BYTES) {
       send();
     }
@@ -79,7 +80,13 @@ final class BatchWriter {
   private void send() {
     room.acquireUninterruptibly();
     var full = new Batch();
-    batch.forEach(full::put);
+    for (Row row : batch.values()) {
+      Value value = row.value().orElseThrow();
+      row.deadline()
+          .ifPresentOrElse(
+              deadline -> full.putUntil(row.key(), value, deadline),
+              () -> full.put(row.key(), value));
+    }
     long number = sent++;
     underWay.put(number, batch);
     batch = new LinkedHashMap<>();

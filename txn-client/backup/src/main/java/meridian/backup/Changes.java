@@ -4,12 +4,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
 import meridian.model.Key;
-import meridian.model.Value;
 
 /// Where two states differ, in the order of keys. Neither has rows that say that a key was deleted.
 final class Changes implements Closeable {
   /// A key, and what it holds in the one state and in the other; not the same.
-  record Change(Key key, Optional<Value> before, Optional<Value> after) {}
+  record Change(Key key, Optional<Row> before, Optional<Row> after) {}
 
   private final Rows before;
   private final Rows after;
@@ -28,8 +27,8 @@ final class Changes implements Closeable {
     while (old.isPresent() || young.isPresent()) {
       int order = order();
       Key key = (order <= 0 ? old : young).orElseThrow().key();
-      Optional<Value> was = order <= 0 ? old.flatMap(Row::value) : Optional.empty();
-      Optional<Value> is = order >= 0 ? young.flatMap(Row::value) : Optional.empty();
+      Optional<Row> was = order <= 0 ? old : Optional.empty();
+      Optional<Row> is = order >= 0 ? young : Optional.empty();
       if (order <= 0) {
         old = before.next();
       }

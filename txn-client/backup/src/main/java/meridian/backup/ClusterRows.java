@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.Supplier;
 import meridian.client.Database;
+import meridian.client.EntryWithLifetime;
 import meridian.client.PermanentException;
-import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
@@ -21,7 +22,7 @@ final class ClusterRows implements Rows {
   private static final int PAGES_AHEAD = 4;
 
   private sealed interface Next {
-    record Page(List<Entry> rows) implements Next {}
+    record Page(List<EntryWithLifetime> rows) implements Next {}
 
     record End() implements Next {}
 
@@ -34,30 +35,36 @@ final class ClusterRows implements Rows {
   private final Thread reader;
   private final Progress progress;
   private final Patience patience;
-  private Iterator<Entry> page = List.<Entry>of().iterator();
+  private Iterator<EntryWithLifetime> page = List.<EntryWithLifetime>of().iterator();
   private boolean isAtEnd;
   private Optional<Entry> last = Optional.empty();
 
   ClusterRows(Database database, KeyRange range, ReadOptions how, Pace pace, Progress progress) {
-    this(database.scan(range, how), pace, progress, new Patience());
+    this(database, range, how, pace, progress, new Patience());
   }
 
-  ClusterRows(RangeScan scan, Pace pace, Progress progress, Patience patience) {
+  ClusterRows(
+      Database database,
+      KeyRange range,
+      ReadOptions how,
+      Pace pace,
+      Progress progress,
+      Patience patience) {
     this.progress = progress;
     this.patience = patience;
     this.reader =
         Thread.ofVirtual()
             .name("meridian-backup-reader")
-            .start(() -> read(scan.pages(patience::progressed).iterator(), pace));
+            .start(() -> read(database.pagesWithLifetimes(range, how, patience::progressed), pace));
   }
 
-  private void read(Iterator<List<Entry>> from, Pace pace) {
+  private void read(Supplier<List<EntryWithLifetime>> from, Pace pace) {
     try {
       Next next;
       do {
         next = patiently(from, pace);
         pages.put(next);
-        if (next instanceof Next.Page(List<Entry> rows)) {
+        if (next instanceof Next.Page(List<EntryWithLifetime> rows)) {
           pace.spend(bytes(rows));
         }
       } while (next instanceof Next.Page);
@@ -66,14 +73,17 @@ final class ClusterRows implements Rows {
     }
   }
 
-  private static long bytes(List<Entry> rows) {
-    return rows.stream().mapToLong(row -> (long) row.key().size() + row.value().size()).sum();
+  private static long bytes(List<EntryWithLifetime> rows) {
+    return rows.stream()
+        .map(EntryWithLifetime::entry)
+        .mapToLong(row -> (long) row.key().size() + row.value().size())
+        .sum();
   }
 
-  private Next patiently(Iterator<List<Entry>> from, Pace pace) {
+  private Next patiently(Supplier<List<EntryWithLifetime>> from, Pace pace) {
     try {
-      return patience.retry(
-          () -> pace.read(() -> from.hasNext() ? new Next.Page(from.next()) : new Next.End()));
+      List<EntryWithLifetime> rows = patience.retry(() -> pace.read(from::get));
+      return rows.isEmpty() ? new Next.End() : new Next.Page(rows);
     } catch (PermanentException never) {
       return new Next.Failed(explained(never));
     } catch (RuntimeException failure) {
@@ -96,9 +106,17 @@ final class ClusterRows implements Rows {
 
   @Override
   public Optional<Row> next() {
+    Optional<Row> row = nextOrLeased();
+    while (row.isPresent() && row.get().value().isEmpty()) {
+      row = nextOrLeased();
+    }
+    return row;
+  }
+
+  private Optional<Row> nextOrLeased() {
     while (!page.hasNext() && !isAtEnd) {
       switch (take()) {
-        case Next.Page(List<Entry> rows) -> {
+        case Next.Page(List<EntryWithLifetime> rows) -> {
           page = rows.iterator();
           progress.add(rows.size(), bytes(rows));
         }
@@ -110,9 +128,10 @@ final class ClusterRows implements Rows {
     if (isAtEnd) {
       return Optional.empty();
     }
-    Entry entry = page.next();
+    EntryWithLifetime row = page.next();
+    Entry entry = row.entry();
     last = Optional.of(entry);
-    return Optional.of(new Row(entry.key(), Optional.of(entry.value())));
+    return Optional.of(Row.of(entry.key(), Optional.of(entry.value()), row.lifetime()));
   }
 
   private Next take() {
@@ -124,7 +143,7 @@ final class ClusterRows implements Rows {
     }
   }
 
-  /// The row that `next` has returned last, with when it was committed.
+  /// The last row that was read, with when it was committed.
   Optional<Entry> last() {
     return last;
   }

@@ -1,7 +1,10 @@
 package meridian.backup;
 
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
+import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.exit.ExitCode;
 import meridian.model.KeyRange;
@@ -32,11 +35,30 @@ record ClusterWitness(Database database, Timestamp at, Optional<Entry> row) {
     }
   }
 
+  /// The files of a backup must be of the cluster that the rest will come from.
+  static void refuseAnotherCluster(Database database, Folder folder, Manifest begun) {
+    Optional<Timestamp> committed =
+        begun
+            .witness()
+            .flatMap(
+                witness -> first(database, KeyRange.point(witness.key()), begun.head().moment()))
+            .flatMap(Entry::version);
+    if (!committed.equals(begun.witness().map(Manifest.Witness::committed))) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          folder + " has an unfinished backup of another cluster: name another directory");
+    }
+  }
+
   private static Optional<Entry> first(Database database, KeyRange keys, Timestamp at) {
     var scan = database.scan(keys, ReadOptions.at(at)).limit(1);
-    try (var rows = new ClusterRows(scan, Pace.free(), Progress.untold(), new Patience())) {
-      rows.next();
-      return rows.last();
+    var patience = new Patience();
+    Iterator<List<Entry>> pages = scan.pages(patience::progressed).iterator();
+    try {
+      return patience.retry(
+          () -> pages.hasNext() ? Optional.of(pages.next().getFirst()) : Optional.empty());
+    } catch (PermanentException never) {
+      throw ClusterRows.explained(never);
     }
   }
 }

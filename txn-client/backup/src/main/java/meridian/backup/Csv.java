@@ -28,8 +28,10 @@ final class Csv {
   static final class Printer implements RowPrinter {
     private final SequenceWriter out;
     private final boolean guardsFormulas;
+    private final boolean hasDeadlines;
 
-    Printer(OutputStream to, boolean guardsFormulas) throws IOException {
+    Printer(OutputStream to, boolean guardsFormulas, boolean hasDeadlines) throws IOException {
+      this.hasDeadlines = hasDeadlines;
       this.guardsFormulas = guardsFormulas;
       CsvSchema columns =
           CsvSchema.builder()
@@ -37,16 +39,20 @@ final class Csv {
               .addColumn(TextRow.VALUE)
               .addColumn(TextRow.HEX)
               .build();
-      ObjectWriter writer = CSV.writer(columns);
+      ObjectWriter writer =
+          CSV.writer(
+              hasDeadlines ? columns.rebuild().addColumn(TextRow.DEADLINE).build() : columns);
       out =
           (guardsFormulas ? writer.with(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS) : writer)
               .writeValues(to);
-      print(new TextRow(TextRow.KEY, TextRow.VALUE, TextRow.HEX));
+      print(new TextRow(TextRow.KEY, TextRow.VALUE, TextRow.HEX, TextRow.DEADLINE));
     }
 
     @Override
     public void print(TextRow row) throws IOException {
-      List<String> cells = List.of(row.key(), row.value(), row.hex());
+      List<String> cells =
+          List.of(row.key(), row.value(), row.hex(), row.deadline())
+              .subList(0, hasDeadlines ? 4 : 3);
       out.write(guardsFormulas ? cells.stream().map(Formulas::guarded).toList() : cells);
     }
 
@@ -109,7 +115,10 @@ final class Csv {
           ? new Parsed.Bad(row.problem().get())
           : new Parsed.Good(
               new TextRow(
-                  field(row, TextRow.KEY), field(row, TextRow.VALUE), field(row, TextRow.HEX)));
+                  field(row, TextRow.KEY),
+                  field(row, TextRow.VALUE),
+                  field(row, TextRow.HEX),
+                  field(row, TextRow.DEADLINE)));
     }
 
     private String field(CsvReader.Row row, String column) {

@@ -56,6 +56,11 @@ public final class ExportCommand extends TextCommand {
           "For a spreadsheet: puts ' before CSV cells that begin with = + - @. An import keeps it.")
   private boolean guardsFormulas;
 
+  @Option(
+      names = "--deadlines",
+      description = "Add a CSV column for the deadlines of keys that expire.")
+  private boolean hasDeadlines;
+
   public ExportCommand() {
     super("");
   }
@@ -93,7 +98,9 @@ public final class ExportCommand extends TextCommand {
   }
 
   private RowPrinter printer(TextFormat as, OutputStream to) throws IOException {
-    return guardsFormulas ? new Csv.Printer(to, true) : as.printer(to);
+    return as == TextFormat.CSV
+        ? new Csv.Printer(to, guardsFormulas, hasDeadlines)
+        : as.printer(to);
   }
 
   private static void refuseExisting(Path file) {
@@ -117,7 +124,13 @@ public final class ExportCommand extends TextCommand {
                 progress);
         RowPrinter printer = printer(as, new BufferedOutputStream(to))) {
       for (var row = rows.next(); row.isPresent(); row = rows.next()) {
-        printer.print(TextRow.of(row.get().key(), row.get().value().orElseThrow()));
+        if (as == TextFormat.CSV && !hasDeadlines && row.get().deadline().isPresent()) {
+          throw new BackupException(
+              ExitCode.USAGE,
+              "the key %s expires, and would be imported without its deadline: add --deadlines"
+                  .formatted(row.get().key()));
+        }
+        printer.print(TextRow.of(row.get()));
       }
       moment.confirm();
     }

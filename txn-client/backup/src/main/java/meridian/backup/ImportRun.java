@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.backup.RowParser.Parsed;
 import meridian.exit.ExitCode;
+import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Write;
 
@@ -59,7 +60,11 @@ final class ImportRun {
       case Parsed.Good(TextRow text) -> {
         Row row = text.toRow();
         Optional<String> complaint =
-            Limits.complaintAbout(new Write.Put(row.key(), row.value().orElseThrow()));
+            Limits.complaintAbout(
+                new Write.Put(
+                    row.key(),
+                    row.value().orElseThrow(),
+                    row.deadline().<Lifetime>map(Lifetime.Deadline::new).orElse(Lifetime.none())));
         if (complaint.isPresent()) {
           throw new IllegalArgumentException(complaint.get());
         }

@@ -41,6 +41,9 @@ final class JsonLines {
       if (!row.hex().isEmpty()) {
         out.writeStringField(TextRow.HEX, row.hex());
       }
+      if (!row.deadline().isEmpty()) {
+        out.writeStringField(TextRow.DEADLINE, row.deadline());
+      }
       out.writeEndObject();
       out.writeRaw('\n');
     }
@@ -121,9 +124,14 @@ final class JsonLines {
         JsonNode json = JSON.readTree(line);
         JsonNode key = json.path(TextRow.KEY);
         JsonNode value = json.path(TextRow.VALUE);
+        JsonNode deadline = json.path(TextRow.DEADLINE);
         return isText(key) && isText(value)
             ? new Parsed.Good(
-                new TextRow(key.asText(), value.asText(), json.path(TextRow.HEX).asText()))
+                new TextRow(
+                    key.asText(),
+                    value.asText(),
+                    json.path(TextRow.HEX).asText(),
+                    deadline.isContainerNode() ? deadline.toString() : deadline.asText("")))
             : new Parsed.Bad("expected an object like {\"key\":\"a\",\"value\":\"1\"}");
       } catch (JsonProcessingException notJson) {
         return new Parsed.Bad("it is not JSON: " + notJson.getOriginalMessage());

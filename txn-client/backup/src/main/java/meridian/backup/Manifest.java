@@ -53,7 +53,8 @@ record Manifest(Head head, List<Part> parts, Optional<String> seal) {
       Key last,
       int longest,
       String sha256,
-      Optional<Witness> witness) {}
+      Optional<Witness> witness,
+      boolean hasDeadlines) {}
 
   /// A key that the cluster had at the backup's moment, and when its value was committed. No other
   /// cluster has the same at the same time, not even one restored from a backup.

@@ -28,6 +28,10 @@ final class ManifestText {
   /// Names its codec and its metadata file. Used only where earlier formats cannot be.
   private static final int FORMAT_EXTENDED = 3;
 
+  /// Precedes the name of a file with deadlines, so that earlier releases refuse the backup. The
+  /// first line cannot say so, because it is written before any row is read.
+  private static final String DEADLINES = "format-3:";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private ManifestText() {}
@@ -69,7 +73,7 @@ final class ManifestText {
 
   static byte[] line(Part part) {
     ObjectNode json = JSON.createObjectNode();
-    json.put("file", part.file());
+    json.put("file", (part.hasDeadlines() ? DEADLINES : "") + part.file());
     json.put("rows", part.rows());
     json.put("bytes", part.bytes());
     json.put("first", hex(part.first()));
@@ -177,7 +181,8 @@ final class ManifestText {
 
   private static Part part(JsonNode json) throws Malformed {
     JsonNode witness = json.path("witness");
-    String file = text(json, "file");
+    boolean hasDeadlines = text(json, "file").startsWith(DEADLINES);
+    String file = text(json, "file").substring(hasDeadlines ? DEADLINES.length() : 0);
     if (!file.matches("\\d+\\.(gz|zst)")) {
       throw new Malformed("invalid backup file name '" + file + "'");
     }
@@ -191,7 +196,8 @@ final class ManifestText {
         text(json, "sha256"),
         witness.isMissingNode()
             ? Optional.empty()
-            : Optional.of(new Witness(key(witness, "key"), timestamp(witness, "committed"))));
+            : Optional.of(new Witness(key(witness, "key"), timestamp(witness, "committed"))),
+        hasDeadlines);
   }
 
   private static String text(JsonNode json, String name) throws Malformed {

@@ -8,9 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.zip.ZipException;
-import meridian.model.Key;
-import meridian.model.Limits;
-import meridian.model.Value;
 
 /// Reads a file that [PartWriter] has written.
 final class PartReader implements Rows {
@@ -37,35 +34,10 @@ final class PartReader implements Rows {
   @Override
   public Optional<Row> next() throws IOException {
     try {
-      int high = in.read();
-      return high < 0
-          ? Optional.empty()
-          : Optional.of(row(high << Byte.SIZE | in.readUnsignedByte()));
-    } catch (EOFException | ZipException | ZstdIOException damaged) {
+      return Row.readFrom(in);
+    } catch (EOFException | ZipException | ZstdIOException | IllegalArgumentException damaged) {
       throw damaged();
     }
-  }
-
-  private Row row(int keyBytes) throws IOException {
-    int valueBytes = in.readInt();
-    if (keyBytes == 0
-        || keyBytes > Limits.KEY_BYTES_MAX
-        || valueBytes < PartWriter.DELETED
-        || valueBytes > Limits.VALUE_BYTES_MAX) {
-      throw damaged();
-    }
-    Key key = Key.wrap(bytes(keyBytes));
-    return new Row(
-        key,
-        valueBytes == PartWriter.DELETED
-            ? Optional.empty()
-            : Optional.of(Value.wrap(bytes(valueBytes))));
-  }
-
-  private byte[] bytes(int length) throws IOException {
-    var bytes = new byte[length];
-    in.readFully(bytes);
-    return bytes;
   }
 
   private BackupException damaged() {

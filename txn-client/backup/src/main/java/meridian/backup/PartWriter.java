@@ -9,20 +9,9 @@ import java.util.Optional;
 import meridian.backup.Manifest.Part;
 import meridian.backup.Manifest.Witness;
 import meridian.model.Key;
-import meridian.model.Value;
 
-/// Writes one file of rows. Each row is
-///
-/// | bytes | what |
-/// |---|---|
-/// | 2 | the length of the key, 1 to 4096 |
-/// | 4 | the length of the value, or -1 if the key was deleted |
-/// | | the key, then the value |
-///
-/// with numbers in big-endian order, and all of it compressed as the file's name says.
+/// Writes one file of rows, compressed as the file's name says.
 final class PartWriter implements Closeable {
-  /// In place of the length of a value.
-  static final int DELETED = -1;
 
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -33,6 +22,7 @@ final class PartWriter implements Closeable {
   private Key first = Key.EMPTY;
   private Key last = Key.EMPTY;
   private int longest;
+  private boolean hasDeadlines;
   private long rows;
   private long contentBytes;
 
@@ -44,12 +34,8 @@ final class PartWriter implements Closeable {
   }
 
   void write(Row row) throws IOException {
-    out.writeShort(row.key().size());
-    out.writeInt(row.value().map(Value::size).orElse(DELETED));
-    out.write(row.key().unsafeBytes());
-    if (row.value().isPresent()) {
-      out.write(row.value().get().unsafeBytes());
-    }
+    row.writeTo(out);
+    hasDeadlines |= row.deadline().isPresent();
     first = rows == 0 ? row.key() : first;
     last = row.key();
     longest = Math.max(longest, row.key().size());
@@ -68,7 +54,8 @@ final class PartWriter implements Closeable {
   Part finish(Optional<Witness> witness) throws IOException {
     out.close();
     Manifest.Checksum sum = file.finish();
-    return new Part(sum.file(), rows, sum.bytes(), first, last, longest, sum.sha256(), witness);
+    return new Part(
+        sum.file(), rows, sum.bytes(), first, last, longest, sum.sha256(), witness, hasDeadlines);
   }
 
   @Override

@@ -18,7 +18,8 @@ final class PrefixedRows implements Rows {
   public Optional<Row> next() throws IOException {
     return prefix.isEmpty()
         ? rows.next()
-        : rows.next().map(row -> new Row(Keys.join(prefix, row.key()), row.value()));
+        : rows.next()
+            .map(row -> new Row(Keys.join(prefix, row.key()), row.value(), row.deadline()));
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.txn.MetadataRow;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Spec;
       "  meridian restore --from /backups/monday --connect localhost:7101",
       "  meridian restore --from /backups/monday --connect localhost:7101 --with all",
       "  meridian restore --from /backups/monday --connect localhost:7101 --under old/",
+      "  meridian restore --from /backups/week --connect localhost:7101 --at 2026-12-22T04:00:00Z",
       "  meridian restore --from /backups/monday --check"
     })
 public final class RestoreCommand implements Callable<Integer> {
@@ -58,8 +60,7 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Restore the chain's latest backup at or before this time, such as"
-              + " 2026-12-22T04:00:00Z.")
+          "Restore the state at this time, such as 2026-12-22T04:00:00Z. Without a continuous backup, the chain's latest backup up to that time.")
   private Optional<String> time = Optional.empty();
 
   @Option(
@@ -111,8 +112,22 @@ public final class RestoreCommand implements Callable<Integer> {
               + " second command, with --no-keys");
     }
     Backup whole = Backup.open(storage.folder(location));
-    Backup backup = time.isPresent() ? whole.asOf(Moments.parse(time.get())) : whole;
-    backup.verify(new Progress(err, "verified"));
+    Optional<Timestamp> at = time.map(Moments::parse);
+    Backup base = at.map(whole::asOf).orElse(whole);
+    base.verify(new Progress(err, "verified"));
+    try (var replay = new LogReplay(base, LogReplay.SORT_BYTES)) {
+      Backup backup = replay.until(at, new Progress(err, "replayed"));
+      if (at.isEmpty() && !isCheck && backup.moment().isAfter(base.moment())) {
+        err.println(
+            "the log may grow: to resume this restore, add --at " + Moments.text(backup.moment()));
+        err.flush();
+      }
+      restore(backup, under, out, err);
+    }
+  }
+
+  private void restore(Backup backup, Key under, PrintWriter out, PrintWriter err)
+      throws IOException {
     String what = "the backup of " + Moments.text(backup.moment());
     Optional<List<MetadataRow>> metadata = backup.metadata();
     if (metadata.isEmpty() && !kinds.isEmpty()) {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.backup.Changes.Change;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -38,21 +40,23 @@ final class RestoreRun {
   long run() throws IOException {
     refuseLongKeys();
     // The first row found and the first row written: a cluster that replaces this one lacks them.
+    // Rows that expire cannot serve.
     List<Key> witnesses = new ArrayList<>();
-    database.scan(target).limit(1).stream().forEach(first -> witnesses.add(first.key()));
-    boolean isEmpty = witnesses.isEmpty();
+    boolean isEmpty = database.scan(target).limit(1).stream().findAny().isEmpty();
     if (!isEmpty) {
+      firstPermanentKey().ifPresent(witnesses::add);
       refuseOtherData();
     }
+    int found = witnesses.size();
     var progress = new Progress(err, "written");
     var writer = new BatchWriter(database);
     long written = 0;
     try (Changes changes = changes(!isEmpty, Progress.untold())) {
       for (var change = changes.next(); change.isPresent(); change = changes.next()) {
         refuseOther(change.get()); // another client may have written there since the comparison
-        var row = new Row(change.get().key(), change.get().after());
-        writer.put(row.key(), row.value().orElseThrow());
-        if (written == 0) {
+        Row row = change.get().after().orElseThrow();
+        writer.put(row);
+        if (witnesses.size() == found && row.deadline().isEmpty()) {
           // Alone, or a retry could send it to a new cluster after other rows have reached the old.
           writer.finish();
           witnesses.add(row.key());
@@ -64,6 +68,18 @@ final class RestoreRun {
     writer.finish();
     confirmCluster(witnesses);
     return written;
+  }
+
+  private Optional<Key> firstPermanentKey() {
+    try (var rows =
+        new ClusterRows(database, target, ReadOptions.STRICT, Pace.free(), Progress.untold())) {
+      return Stream.generate(rows::next)
+          .takeWhile(Optional::isPresent)
+          .map(Optional::orElseThrow)
+          .filter(row -> row.deadline().isEmpty())
+          .map(Row::key)
+          .findFirst();
+    }
   }
 
   /// The client reconnects to any cluster at its addresses (rule N20).

@@ -1,11 +1,84 @@
 package meridian.backup;
 
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.Optional;
 import meridian.model.Key;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Limits;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 
 /// A key and what it holds; nothing if it was deleted since the backup before.
-record Row(Key key, Optional<Value> value) {
+///
+/// @param deadline when the key expires
+record Row(Key key, Optional<Value> value, Optional<Timestamp> deadline) {
+  /// In place of the length of a value.
+  private static final int DELETED = -1;
+
+  /// Added to the length of the key, in format 3.
+  private static final int HAS_DEADLINE = 0x8000;
+
+  Row(Key key, Optional<Value> value) {
+    this(key, value, Optional.empty());
+  }
+
+  /// The row that a backup has for a version. Leases and their keys count as deleted, because no
+  /// holder would renew them in a restored cluster.
+  static Row of(Key key, Optional<Value> value, Lifetime lifetime) {
+    return lifetime instanceof Lifetime.Leased || key.startsWith(LeaseSpace.ROOT)
+        ? new Row(key, Optional.empty())
+        : new Row(key, value, lifetime.deadline());
+  }
+
+  /// Writes the form that `docs/reference/backup-format.md` describes.
+  void writeTo(DataOutputStream out) throws IOException {
+    out.writeShort(key.size() | (deadline.isPresent() ? HAS_DEADLINE : 0));
+    out.writeInt(value.map(Value::size).orElse(DELETED));
+    if (deadline.isPresent()) {
+      out.writeLong(deadline.get().packed());
+    }
+    out.write(key.unsafeBytes());
+    out.write(value.orElse(Value.EMPTY).unsafeBytes());
+  }
+
+  /// Reads the next row; empty at the end of the stream.
+  ///
+  /// @throws IllegalArgumentException if the bytes are not a row
+  static Optional<Row> readFrom(DataInputStream in) throws IOException {
+    int high = in.read();
+    if (high < 0) {
+      return Optional.empty();
+    }
+    int head = high << Byte.SIZE | in.readUnsignedByte();
+    int keyBytes = head & ~HAS_DEADLINE;
+    int valueBytes = in.readInt();
+    if (keyBytes == 0
+        || keyBytes > Limits.KEY_BYTES_MAX
+        || valueBytes < DELETED
+        || valueBytes > Limits.VALUE_BYTES_MAX) {
+      throw new IllegalArgumentException("invalid length");
+    }
+    Optional<Timestamp> deadline =
+        head == keyBytes ? Optional.empty() : Optional.of(new Timestamp(in.readLong()));
+    Key key = Key.wrap(bytes(in, keyBytes));
+    return Optional.of(
+        new Row(
+            key,
+            valueBytes == DELETED
+                ? Optional.empty()
+                : Optional.of(Value.wrap(bytes(in, valueBytes))),
+            deadline));
+  }
+
+  private static byte[] bytes(DataInputStream in, int length) throws IOException {
+    var bytes = new byte[length];
+    in.readFully(bytes);
+    return bytes;
+  }
+
   /// How much of it there is, in bytes.
   int size() {
     return key.size() + value.map(Value::size).orElse(0);

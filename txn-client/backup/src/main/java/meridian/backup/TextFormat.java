@@ -30,7 +30,7 @@ enum TextFormat {
   CSV {
     @Override
     RowPrinter printer(OutputStream to) throws IOException {
-      return new Csv.Printer(to, false);
+      return new Csv.Printer(to, false, false);
     }
 
     @Override

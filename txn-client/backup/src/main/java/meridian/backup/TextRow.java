@@ -6,16 +6,41 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
 import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 
 /// A key and its value as text. What is not text is written in hexadecimal digits.
 ///
 /// @param hex which of the two are: `key`, `value`, `both`, or nothing
-record TextRow(String key, String value, String hex) {
+/// @param deadline the time at which the key expires, or nothing
+record TextRow(String key, String value, String hex, String deadline) {
   static final String KEY = "key";
   static final String VALUE = "value";
   static final String HEX = "hex";
+
+  /// Imports ignore unknown fields, so a common name could belong to the user's own data.
+  static final String DEADLINE = "meridian_deadline";
+
   private static final String BOTH = "both";
+
+  TextRow(String key, String value, String hex) {
+    this(key, value, hex, "");
+  }
+
+  /// Rounds a deadline up to a millisecond, so that the imported key does not expire early.
+  static TextRow of(Row row) {
+    TextRow text = of(row.key(), row.value().orElseThrow());
+    return new TextRow(
+        text.key,
+        text.value,
+        text.hex,
+        row.deadline()
+            .map(
+                at ->
+                    Moments.text(
+                        at.isAfter(Timestamp.ofMillis(at.millis())) ? at.plusMillis(1) : at))
+            .orElse(""));
+  }
 
   static TextRow of(Key key, Value value) {
     Optional<String> keyText = text(key.unsafeBytes());
@@ -30,7 +55,7 @@ record TextRow(String key, String value, String hex) {
         hex);
   }
 
-  private static Optional<String> text(byte[] bytes) {
+  static Optional<String> text(byte[] bytes) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return Optional.of(text).filter(some -> some.chars().noneMatch(TextRow::isOdd));
@@ -54,7 +79,16 @@ record TextRow(String key, String value, String hex) {
     }
     return new Row(
         isKeyHex ? Key.wrap(bytes(KEY, key)) : Key.utf8(key),
-        Optional.of(isValueHex ? Value.wrap(bytes(VALUE, value)) : Value.utf8(value)));
+        Optional.of(isValueHex ? Value.wrap(bytes(VALUE, value)) : Value.utf8(value)),
+        deadline.isEmpty() ? Optional.empty() : Optional.of(parsedDeadline()));
+  }
+
+  private Timestamp parsedDeadline() {
+    try {
+      return Timestamp.ofMillis(Moments.parse(deadline).millis());
+    } catch (BackupException notATime) {
+      throw new IllegalArgumentException(notATime.getMessage(), notATime);
+    }
   }
 
   private static byte[] bytes(String name, String digits) {

@@ -11,7 +11,6 @@ import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
-import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
 import meridian.client.RetriableException;
 import meridian.client.fake.FakeStore;
@@ -41,10 +40,11 @@ class ClusterRowsTest {
           0,
           request -> request instanceof ClientMessage.Read && isLost.test(reads.incrementAndGet()),
           reply -> false);
-      RangeScan scan =
-          database.withTimeout(Duration.ofMillis(200)).scan(KeyRange.ALL, ReadOptions.NEAREST);
+      Database hasty = database.withTimeout(Duration.ofMillis(200));
       var patience = new Patience(() -> Duration.ofMinutes(reads.get()).toNanos());
-      try (var rows = new ClusterRows(scan, Pace.free(), Progress.untold(), patience)) {
+      try (var rows =
+          new ClusterRows(
+              hasty, KeyRange.ALL, ReadOptions.NEAREST, Pace.free(), Progress.untold(), patience)) {
         return rows.next().orElseThrow().key();
       }
     }

@@ -56,7 +56,7 @@ final class Stores {
 
   static void put(Database db, NavigableMap<Key, Value> rows) {
     var writer = new BatchWriter(db);
-    rows.forEach(writer::put);
+    rows.forEach((key, value) -> Stores.put(writer, key, value));
     writer.finish();
   }
 
@@ -101,6 +101,10 @@ final class Stores {
             new BackupRun.Effort(0, true, codec, 1, PART_BYTES, hands),
             nobody)
         .run(true);
+  }
+
+  static void put(BatchWriter writer, Key key, Value value) {
+    writer.put(new Row(key, Optional.of(value)));
   }
 
   static void assertExit(int code, Executable command) {

@@ -154,7 +154,7 @@ class TextTest {
   @Test
   void formulasAreGuardedOnRequest() throws IOException {
     var text = new ByteArrayOutputStream();
-    try (var printer = new Csv.Printer(text, true)) {
+    try (var printer = new Csv.Printer(text, true, false)) {
       printer.print(new TextRow("@a", "=1+1", ""));
     }
     assertTrue(text.toString(StandardCharsets.UTF_8).endsWith("\"'@a\",\"'=1+1\",\"\"\n"));
@@ -179,12 +179,12 @@ class TextTest {
           request -> request instanceof ClientMessage.Commit && isLost.complete(true),
           reply -> false);
       var writer = new BatchWriter(db);
-      writer.put(Key.utf8("a"), Value.EMPTY);
+      Stores.put(writer, Key.utf8("a"), Value.EMPTY);
       for (int i = 1; i < BatchWriter.BATCH_ROWS; i++) {
-        writer.put(Key.utf8("b" + i), Value.EMPTY);
+        Stores.put(writer, Key.utf8("b" + i), Value.EMPTY);
       }
       isLost.join();
-      writer.put(Key.utf8("a"), Value.utf8("last"));
+      Stores.put(writer, Key.utf8("a"), Value.utf8("last"));
       writer.finish();
       assertEquals(Optional.of(Value.utf8("last")), db.get(Key.utf8("a")));
     }

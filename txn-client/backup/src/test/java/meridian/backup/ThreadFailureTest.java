@@ -21,7 +21,7 @@ class ThreadFailureTest {
   @Test
   void anImportDoesNotSucceedWithoutABatch() {
     var writer = new BatchWriter(_ -> fail());
-    Stores.random(1, 3).forEach(writer::put);
+    Stores.random(1, 3).forEach((key, value) -> Stores.put(writer, key, value));
     assertSame(error, assertThrows(Error.class, writer::finish));
   }
 

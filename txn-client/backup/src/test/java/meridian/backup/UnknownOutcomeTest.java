@@ -25,7 +25,7 @@ class UnknownOutcomeTest {
         Meridian.connect(transport, Options.defaults().withTimeout(Duration.ofMillis(600)))) {
       transport.lose(0, _ -> false, _ -> true);
       var writer = new BatchWriter(db);
-      writer.put(Key.utf8("a"), Value.EMPTY);
+      Stores.put(writer, Key.utf8("a"), Value.EMPTY);
       assertEquals(
           ExitCode.OUTCOME_UNKNOWN,
           Attempt.of(command.getCommandSpec(), "", (_, _) -> writer.finish()));

@@ -1,0 +1,123 @@
+package meridian.backup;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import meridian.exit.ExitCode;
+
+/// The changes after a backup's snapshot, as immutable [Segment] files numbered from 1.
+///
+/// Each file begins with a checksum that also covers the previous file's checksum, or the backup's
+/// seal for the first. A file of another backup, or of a copy that has diverged, is thus detected.
+final class ChangeLog {
+  private static final int SUM_BYTES = 32;
+
+  private final Folder folder;
+  private final Codec codec;
+  private final byte[] seal;
+  private long length;
+
+  /// The number and the checksum of the file that was read or written last.
+  private long lastNumber;
+
+  private byte[] lastSum;
+
+  ChangeLog(Folder backup, Manifest finished) throws IOException {
+    this.folder = backup.resolve("log");
+    this.codec = finished.head().codec();
+    this.seal = HexFormat.of().parseHex(finished.seal().orElseThrow());
+    this.lastSum = seal;
+    this.length = numbers().max().orElse(0);
+  }
+
+  private LongStream numbers() throws IOException {
+    return folder.storage().list().stream()
+        .filter(name -> name.matches("\\d{12}"))
+        .mapToLong(Long::parseLong);
+  }
+
+  /// The number of the last segment; 0 if the backup is not continuous.
+  long length() {
+    return length;
+  }
+
+  /// The segment after which the log continues.
+  ///
+  /// @throws BackupException if an earlier one is missing, since later ones would be useless
+  Optional<Segment> last() throws IOException {
+    if (numbers().count() < length) {
+      throw new BackupException(
+          ExitCode.DATA, folder + " lacks some of its files: put them back, or begin a new backup");
+    }
+    return length == 0 ? Optional.empty() : Optional.of(read(length));
+  }
+
+  /// @throws BackupException if it is missing or damaged
+  Segment read(long number) throws IOException {
+    byte[] file = content(number);
+    byte[] body = Arrays.copyOfRange(file, Math.min(SUM_BYTES, file.length), file.length);
+    byte[] sum = checksum(number, body);
+    if (!Arrays.equals(sum, Arrays.copyOf(file, SUM_BYTES))) {
+      throw folder.damaged(name(number), "is damaged, or belongs to another backup");
+    }
+    lastNumber = number;
+    lastSum = sum;
+    try (var in =
+        new DataInputStream(
+            new BufferedInputStream(codec.decompress(new ByteArrayInputStream(body))))) {
+      return Segment.readFrom(in, folder + "/" + name(number));
+    }
+  }
+
+  /// Returns when the segment is durable.
+  ///
+  /// @throws BackupException if another command has appended one
+  void append(Segment segment, int compression) throws IOException {
+    var compressed = new ByteArrayOutputStream();
+    try (var out =
+        new DataOutputStream(new BufferedOutputStream(codec.compress(compressed, compression)))) {
+      segment.writeTo(out);
+    }
+    byte[] body = compressed.toByteArray();
+    byte[] sum = checksum(length + 1, body);
+    folder.create(
+        name(length + 1), ByteBuffer.allocate(SUM_BYTES + body.length).put(sum).put(body).array());
+    length++;
+    lastNumber = length;
+    lastSum = sum;
+  }
+
+  private byte[] checksum(long number, byte[] body) throws IOException {
+    MessageDigest digest = Sha256.start();
+    digest.update(storedSum(number - 1));
+    return digest.digest(body);
+  }
+
+  private byte[] storedSum(long number) throws IOException {
+    if (number == lastNumber) {
+      return lastSum;
+    }
+    return number == 0 ? seal : Arrays.copyOf(content(number), SUM_BYTES);
+  }
+
+  private byte[] content(long number) throws IOException {
+    var content = new ByteArrayOutputStream();
+    folder.copy(name(number), content);
+    return content.toByteArray();
+  }
+
+  private static String name(long number) {
+    return String.format(Locale.ROOT, "%012d", number);
+  }
+}

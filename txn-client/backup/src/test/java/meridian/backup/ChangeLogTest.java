@@ -1,0 +1,141 @@
+package meridian.backup;
+
+import static meridian.backup.Stores.assertExit;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import meridian.exit.ExitCode;
+import meridian.fuzz.Fuzzer;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.txn.MetadataRow;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A log yields the state of any timestamp that it covers, and no other.
+class ChangeLogTest {
+  private static final Timestamp START = Timestamp.ofMillis(1_000);
+  private static final List<MetadataRow> USERS =
+      List.of(new MetadataRow("users", "user ada", Key.utf8("k"), Value.EMPTY));
+
+  @TempDir private Path directory;
+  private final List<Segment.Version> history = new ArrayList<>();
+
+  /// Five segments of ten changes. A revision has three changes, so segments split some of them.
+  @BeforeEach
+  void write() throws IOException {
+    try (var manifest = ManifestFile.open(Folder.of(directory))) {
+      manifest.begin(
+          new Manifest.Head(START, KeyRange.ALL, Optional.empty(), Optional.empty(), Codec.gzip));
+      manifest.finish();
+    }
+    var random = new Random(1);
+    for (int i = 0; i < 50; i++) {
+      Key key = Key.utf8(i % 3 + "/" + random.nextInt(4));
+      Row row =
+          random.nextInt(3) == 0
+              ? new Row(key, Optional.empty())
+              : new Row(
+                  key,
+                  Optional.of(Value.number(i)),
+                  Optional.of(START.plusMillis(i)).filter(_ -> random.nextBoolean()));
+      history.add(new Segment.Version(START.plusMillis(1 + i / 3), row));
+    }
+    for (int end = 10; end <= 50; end += 10) {
+      log().append(segment(end), 1);
+    }
+  }
+
+  private Segment segment(int end) {
+    Timestamp through = START.plusMillis(end / 3);
+    return new Segment(
+        through,
+        "token",
+        Optional.of(new Segment.Sample(through, USERS)).filter(_ -> end == 30),
+        history.subList(end - 10, end));
+  }
+
+  private ChangeLog log() throws IOException {
+    return new ChangeLog(Folder.of(directory), ManifestFile.read(Folder.of(directory)));
+  }
+
+  private void assertState(Optional<Timestamp> time) throws IOException {
+    try (var replay = new LogReplay(Backup.open(Folder.of(directory)), 1_500)) {
+      Backup state = replay.until(time, Progress.untold());
+      Timestamp at = time.orElse(Moments.parse("1970-01-01T00:00:01.015Z"));
+      assertEquals(at, state.moment());
+      var expected = new TreeMap<Key, Row>();
+      history.stream()
+          .filter(one -> !one.at().isAfter(at))
+          .forEach(one -> expected.put(one.row().key(), one.row()));
+      expected.values().removeIf(row -> row.value().isEmpty());
+      try (Rows rows = state.rows(Key.EMPTY)) {
+        for (Row row : expected.values()) {
+          assertEquals(Optional.of(row), rows.next());
+        }
+        assertEquals(Optional.empty(), rows.next());
+      }
+      assertEquals(Optional.of(USERS).filter(_ -> at.millis() >= 1_010), state.metadata());
+    }
+  }
+
+  @Test
+  void everyCoveredTimeIsRestoredAndNoPartialRevision() throws IOException {
+    for (int millis = 0; millis <= 16; millis++) {
+      assertState(Optional.of(START.plusMillis(millis)));
+    }
+    assertState(Optional.empty());
+    assertExit(ExitCode.USAGE, () -> assertState(Optional.of(START.plusMillis(17))));
+  }
+
+  @Test
+  void damageSpoilsOnlyLaterTimes() throws IOException {
+    Path third = directory.resolve("log/000000000003");
+    for (byte[] other :
+        List.of(new byte[0], Files.readAllBytes(third.resolveSibling("000000000002")))) {
+      Files.write(third, other);
+      assertExit(ExitCode.DATA, () -> assertState(Optional.empty()));
+    }
+    Files.delete(third);
+    assertExit(ExitCode.DATA, () -> assertState(Optional.empty()));
+    assertExit(ExitCode.DATA, () -> log().last());
+    assertState(Optional.of(START.plusMillis(6)));
+  }
+
+  @Test
+  void aSecondWriterIsRefused() throws IOException {
+    ChangeLog second = log();
+    log().append(segment(10), 1);
+    assertExit(ExitCode.CANNOT_CREATE, () -> second.append(segment(20), 1));
+    assertEquals(Optional.of(segment(10)), log().last());
+  }
+
+  @Test
+  void aMalformedSegmentIsReadOrRefused() throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    segment(30).writeTo(new DataOutputStream(bytes));
+    Fuzzer.run(
+        _ ->
+            List.of(
+                new Fuzzer.Target(
+                    "segment",
+                    Value.wrap(bytes.toByteArray()),
+                    input ->
+                        Segment.readFrom(new DataInputStream(new ByteArrayInputStream(input)), "1"),
+                    BackupException.class)));
+  }
+}
