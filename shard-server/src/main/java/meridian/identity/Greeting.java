@@ -25,6 +25,7 @@ public record Greeting(
       EnumSet.of(
           Feature.COMPUTED_TUPLES,
           Feature.REBUILD_MARKS,
+          Feature.FEEDS,
           Feature.EXPIRY,
           Feature.WATCHES,
           Feature.RANGE_DELETION);

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Command;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -90,6 +91,15 @@ final class GarbageCollector {
     }
   }
 
+  /// A shard that is short of disk space serves its writers before its feeds (rule W13).
+  private Timestamp neededByFeeds(Voter leading, Timestamp clock) {
+    if (shard.equals(ShardId.DIRECTORY) || !group.withoutRoom().isEmpty()) {
+      return Timestamp.MAX;
+    }
+    KeyRange keys = leading.tail().ownership().keys().orElseGet(group::keys);
+    return group.protectedTimestamps().oldest(keys, clock);
+  }
+
   private void collect(Voter leading, Timestamp clock, Now now, Effects out) {
     tellResolved(out);
     if (resolvedElsewhere.size() > group.otherShards().size()) {
@@ -97,6 +107,7 @@ final class GarbageCollector {
     }
     Timestamp watermark = clock.minusMillis(settings.outcomeMillis());
     if (watermark.isAfter(leading.tail().watermark())) {
+      horizon.protect(neededByFeeds(leading, clock));
       // Neither shard collects versions while they are copied (rule H3).
       boolean isCopying = leading.tail().ownership().migrations().plan().isPresent();
       leading.append(

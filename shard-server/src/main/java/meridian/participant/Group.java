@@ -57,6 +57,9 @@ public interface Group {
   /// Whose full disks keep this leader from taking new work (rule F1); nobody's, as a rule.
   List<NodeId> withoutRoom();
 
+  /// The history that change feeds need, as far as this node knows.
+  ProtectedTimestamps protectedTimestamps();
+
   /// Whether this node's state store keeps up with what is written (rule M7).
   boolean hasMemoryForWrites();
 

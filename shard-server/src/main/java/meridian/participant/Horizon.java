@@ -42,6 +42,9 @@ final class Horizon {
 
   private long appliedMicros;
 
+  /// Change feeds need the history after this timestamp (rule W13).
+  private Timestamp protectedFrom = Timestamp.MAX;
+
   Horizon(Settings settings, ShardState shardState) {
     this.settings = settings;
     this.shardState = shardState;
@@ -87,6 +90,10 @@ final class Horizon {
     keptUntilMicros.put(at, now.monotonicMicros() + CLAIM_MICROS);
   }
 
+  void protect(Timestamp oldestOfFeeds) {
+    protectedFrom = oldestOfFeeds;
+  }
+
   /// This replica may have missed the claims of readers, so their silence proves nothing. It keeps
   /// everything until they have had time to claim again (rule G5).
   void missedClaims(Now now) {
@@ -119,7 +126,7 @@ final class Horizon {
       Timestamp watermark, SortedMap<ShardId, Timestamp> resolved, Timestamp clock, Now now) {
     keepAllIfCutOff(now);
     long before = now.monotonicMicros() - 1_000 * settings.txnMillisMax();
-    Timestamp oldest = oldest(clock, now);
+    Timestamp oldest = Timestamp.min(oldest(clock, now), protectedFrom);
     long slot = shardState.horizonSlot();
     // Not from this replica's own horizon: a repair may have raised that, and others have lost
     // nothing.

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import meridian.commit.CoordinatorMessage;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -13,6 +14,7 @@ import meridian.model.ShardMap;
 import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
+import meridian.participant.ProtectedTimestamps;
 import meridian.participant.Settings;
 import meridian.storage.Feature;
 
@@ -31,6 +33,7 @@ final class LiveLayout {
   /// Empty if all features are in use.
   private Optional<Predicate<Feature>> features = Optional.empty();
 
+  private Supplier<ProtectedTimestamps> feeds = () -> ProtectedTimestamps.NONE;
   private Optional<Input.Mapped.Leading> leading = Optional.empty();
   private final SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
 
@@ -47,6 +50,14 @@ final class LiveLayout {
 
   boolean isInUse(Feature feature) {
     return features.map(inUse -> inUse.test(feature)).orElse(true);
+  }
+
+  void followFeeds(Supplier<ProtectedTimestamps> current) {
+    feeds = current;
+  }
+
+  ProtectedTimestamps protectedTimestamps() {
+    return feeds.get();
   }
 
   Layout first() {

@@ -12,6 +12,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.participant.Group;
+import meridian.participant.ProtectedTimestamps;
 import meridian.participant.Settings;
 import meridian.paxos.Leader;
 import meridian.paxos.Log;
@@ -101,6 +102,11 @@ final class ReplicaGroup implements Group {
   @Override
   public boolean hasMemoryForEntries() {
     return !here.isFull();
+  }
+
+  @Override
+  public ProtectedTimestamps protectedTimestamps() {
+    return layout.protectedTimestamps();
   }
 
   @Override

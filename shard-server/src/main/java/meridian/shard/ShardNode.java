@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
@@ -26,6 +27,7 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Stamp;
+import meridian.participant.ProtectedTimestamps;
 import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
@@ -275,6 +277,11 @@ public final class ShardNode implements Node {
   /// it lacks the addresses of the other servers that have joined (rule N18).
   public void followListing(BooleanSupplier isListedInMap) {
     isListed = isListedInMap;
+  }
+
+  /// Retains the history that change feeds need (rule W13).
+  public void followFeeds(Supplier<ProtectedTimestamps> current) {
+    layout.followFeeds(current);
   }
 
   /// Limits the replicas to the features that the cluster uses. By default they use all.

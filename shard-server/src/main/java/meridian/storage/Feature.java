@@ -60,7 +60,10 @@ public enum Feature {
   WATCHES("watches", true),
 
   /// Programs that compute tuples. An earlier release cannot read them from a log.
-  COMPUTED_TUPLES("computed-tuples", true);
+  COMPUTED_TUPLES("computed-tuples", true),
+
+  /// Change feeds. An earlier release would collect the history that they protect.
+  FEEDS("feeds", false);
 
   private final String label;
   private final boolean isForAll;

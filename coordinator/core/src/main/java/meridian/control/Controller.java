@@ -94,6 +94,7 @@ public final class Controller {
       move.get().news().ifPresent(local::note);
     }
     retireReplaced(map, reports);
+    autoSplitter.respect(local.feeds().current());
     Optional<AutoSplitter.Step> cut = autoSplitter.next(map, host::isUp, reports, nowMillis);
     if (cut.isPresent()) {
       local.use(Feature.MIGRATIONS);

@@ -32,6 +32,7 @@ public final class LocalMap {
   private final Host host;
   private final Watch<ClusterMap> directory;
   private final Events events;
+  private final FeedSync feeds;
   private volatile Reports measured = Reports.NONE;
 
   /// The map that the node routes by. Its counter never decreases.
@@ -59,6 +60,11 @@ public final class LocalMap {
             host::directory,
             host::monotonicNanos);
     this.events = new Events(host.self().orElse(NodeId.NONE), host::directory);
+    this.feeds = new FeedSync(host, this);
+  }
+
+  public FeedSync feeds() {
+    return feeds;
   }
 
   /// Gives the stored map to a node that has just started.
@@ -167,7 +173,7 @@ public final class LocalMap {
   /// Changes the map, and records the migration that this plans.
   public ClusterMap cut(String why, Watched.Change<ClusterMap, Refused> change) throws Refused {
     Optional<Migrations.Plan> known = plan(map);
-    ClusterMap after = change(before -> planned(before, change.apply(before)));
+    ClusterMap after = change(feeds.guard(before -> planned(before, change.apply(before))));
     plan(after)
         .filter(plan -> !known.equals(Optional.of(plan)))
         .ifPresent(plan -> note(why + ": " + MapText.migration(plan)));

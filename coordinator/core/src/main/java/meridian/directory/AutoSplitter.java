@@ -14,6 +14,7 @@ import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.participant.ProtectedTimestamps;
 
 /// Says which shards are to split or merge next in a cluster that looks after itself. Like
 /// [Rebalancer] it remembers only since when something is so, and any node can go on where another
@@ -45,6 +46,12 @@ public final class AutoSplitter {
   private int withdrawn;
 
   private long restUntilMillis = Long.MIN_VALUE;
+  private ProtectedTimestamps feeds = ProtectedTimestamps.NONE;
+
+  /// Proposes no merge that these feeds forbid (rule W14).
+  public void respect(ProtectedTimestamps current) {
+    feeds = current;
+  }
 
   /// What the map is to become now, if anything.
   ///
@@ -186,6 +193,7 @@ public final class AutoSplitter {
                 afterMillis > 0
                     && nowMillis - idleSince.getOrDefault(shards.get(i).range().start(), nowMillis)
                         >= afterMillis)
+        .filter(i -> feeds.againstMergeAt(shards.get(i).range().start(), map.shardMap()).isEmpty())
         .boxed()
         .flatMap(
             i -> {

@@ -73,6 +73,12 @@ public sealed interface ClusterRequest extends Request {
   /// @param at the first key of the new shard
   record Split(String shard, String at, @Query.Flag boolean dry) implements ClusterRequest {}
 
+  /// Creates a change feed that begins now.
+  record CreateFeed(String name, String prefix, long keepMillis) implements ClusterRequest {}
+
+  /// Drops a change feed.
+  record DropFeed(String name) implements ClusterRequest {}
+
   /// Merges two adjacent shards.
   record Merge(String shard, String other, @Query.Flag boolean dry) implements ClusterRequest {}
 

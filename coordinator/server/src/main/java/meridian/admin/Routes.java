@@ -335,6 +335,34 @@ public final class Routes {
           Format.TEXT,
           "Revoke token");
 
+  public static final Route<Request.None, List<FeedInfo>> FEEDS =
+      add(
+          "GET",
+          "/feeds",
+          Access.ADMIN,
+          READ_ONLY,
+          Request.None.class,
+          Format.list(FeedInfo.class),
+          "List change feeds");
+  public static final Route<ClusterRequest.CreateFeed, String> CREATE_FEED =
+      add(
+          "POST",
+          "/feeds/create",
+          Access.ADMIN,
+          AUDITED,
+          ClusterRequest.CreateFeed.class,
+          Format.TEXT,
+          "Create change feed");
+  public static final Route<ClusterRequest.DropFeed, String> DROP_FEED =
+      add(
+          "POST",
+          "/feeds/drop",
+          Access.ADMIN,
+          AUDITED,
+          ClusterRequest.DropFeed.class,
+          Format.TEXT,
+          "Drop change feed");
+
   private Routes() {}
 
   public static List<Route<?, ?>> all() {

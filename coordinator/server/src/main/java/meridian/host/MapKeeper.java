@@ -10,6 +10,8 @@ import meridian.control.Census;
 import meridian.control.Chore;
 import meridian.control.Controller;
 import meridian.control.Enrollment;
+import meridian.control.FeedAdmin;
+import meridian.control.FeedSync;
 import meridian.control.LocalMap;
 import meridian.control.MapSync;
 import meridian.control.Traffic;
@@ -42,7 +44,7 @@ public final class MapKeeper implements AutoCloseable {
     this.host = new ProcessHost(config, features);
     this.local = new LocalMap(host, host.load());
     this.admin = new Admin(host, local);
-    this.sync = new ChoreThreads(List.of(new MapSync(host, local).chore()));
+    this.sync = new ChoreThreads(List.of(new MapSync(host, local).chore(), local.feeds().chore()));
   }
 
   /// The node listens.
@@ -67,6 +69,14 @@ public final class MapKeeper implements AutoCloseable {
   /// Operators' commands.
   public Admin admin() {
     return admin;
+  }
+
+  public FeedAdmin feedAdmin() {
+    return new FeedAdmin(host);
+  }
+
+  public FeedSync feeds() {
+    return local.feeds();
   }
 
   List<NodeId> servers() {

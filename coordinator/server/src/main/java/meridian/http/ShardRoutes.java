@@ -55,10 +55,11 @@ final class ShardRoutes {
   private MigrationPlan merge(ClusterRequest.Merge request) throws Refused {
     ShardId shard = MapFile.shard(request.shard());
     ShardId other = MapFile.shard(request.other());
-    return plan(change(request, map -> keeper.splitPlanner(map).merge(shard, other)));
+    return plan(
+        change(request, keeper.feeds().guard(map -> keeper.splitPlanner(map).merge(shard, other))));
   }
 
-  private static Key key(String parameter, String hex) {
+  static Key key(String parameter, String hex) {
     try {
       return MapJson.key(hex);
     } catch (IllegalArgumentException malformed) {

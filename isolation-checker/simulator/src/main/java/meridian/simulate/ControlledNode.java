@@ -92,6 +92,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
   private Optional<Worker> running = Optional.empty();
   private List<LocalReplica> view = List.of();
   private long viewedMicros;
+  private boolean syncsFeeds;
   private Now now;
 
   /// The map by which this process dials and accepts other servers.
@@ -166,6 +167,7 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
     server.shards().followRoster(peer.features()::hasReplacedDisk);
     server.shards().followListing(() -> local().listsSelf());
+    server.shards().followFeeds(() -> local().feeds().current());
     return new FirstSleep(
         new Quarantine(server, peer.features()::isConfirmed),
         boot.log().recovered().isEmpty(),
@@ -250,10 +252,19 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     node.step(input, at, out);
     if (input instanceof Input.Tick) {
       session.tick(at.monotonicMicros());
+      startFeedSync();
       if (at.monotonicMicros() - viewedMicros >= VIEW_MICROS) {
         viewedMicros = at.monotonicMicros();
         view = Replicas.shards(node).stream().map(one -> NodeView.Replica.of(one).local()).toList();
       }
+    }
+  }
+
+  /// Runs without feeds need no thread for them.
+  private void startFeedSync() {
+    if (!syncsFeeds && isInUse(Feature.FEEDS)) {
+      syncsFeeds = true;
+      spawn(() -> repeat(local.feeds().chore(), () -> false));
     }
   }
 

@@ -82,7 +82,7 @@ final class ClusterRows implements Rows {
 
   private Next patiently(Supplier<List<EntryWithLifetime>> from, Pace pace) {
     try {
-      List<EntryWithLifetime> rows = patience.retry(() -> pace.read(from::get));
+      List<EntryWithLifetime> rows = patience.retry(() -> pace.read(from));
       return rows.isEmpty() ? new Next.End() : new Next.Page(rows);
     } catch (PermanentException never) {
       return new Next.Failed(explained(never));

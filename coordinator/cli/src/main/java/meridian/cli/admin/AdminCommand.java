@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
       UserCommand.class,
       RoleCommand.class,
       TokenCommand.class,
+      FeedCommand.class,
       MapCommands.Nodes.class,
       MapCommands.Shards.class,
       MapCommands.Events.class,

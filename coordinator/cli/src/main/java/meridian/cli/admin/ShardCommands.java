@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 
 /// The commands that split, merge, place and rebuild shards. Each is safe to repeat.
 final class ShardCommands {
-  private static final String KEY =
+  static final String KEY =
       "A text, 0x and hexadecimal digits, or a tuple such as (\"order\", 42).";
 
   private ShardCommands() {}

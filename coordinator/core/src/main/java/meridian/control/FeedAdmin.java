@@ -1,0 +1,144 @@
+package meridian.control;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.directory.FeedRows;
+import meridian.directory.Refused;
+import meridian.model.ChangeFeed;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.storage.Feature;
+
+/// Creates, advances and drops change feeds. Methods wait for the directory.
+public final class FeedAdmin {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][\\w.-]{0,63}");
+
+  /// Far more than clocks may differ.
+  private static final long AHEAD_MILLIS_MAX = 10_000;
+
+  private final Host host;
+
+  public FeedAdmin(Host host) {
+    this.host = host;
+  }
+
+  public List<ChangeFeed> list() {
+    return host.directory().read(ReadOptions.STRICT, FeedRows::all);
+  }
+
+  public Optional<ChangeFeed> find(String name) throws Refused {
+    checkName(name);
+    return host.directory().read(ReadOptions.STRICT, tx -> FeedRows.find(tx, name));
+  }
+
+  /// Creates a feed, unless it exists with the same keys and retention.
+  ///
+  /// @param feed with a position of zero it begins at its commit. An earlier position protects only
+  ///   the history that is still there
+  public void create(ChangeFeed feed) throws Refused {
+    check(feed);
+    if (feed.keepMillis() < ChangeFeed.KEEP_MILLIS_MIN
+        || feed.keepMillis() > ChangeFeed.KEEP_MILLIS_MAX) {
+      throw new Refused("a feed keeps history for 1 minute to 7 days: choose a time in that range");
+    }
+    enable();
+    host.directory()
+        .<Refused>transact(
+            tx -> {
+              Optional<ChangeFeed> existing = FeedRows.find(tx, feed.name());
+              if (existing.isEmpty()) {
+                if (FeedRows.all(tx).size() >= ChangeFeed.COUNT_MAX) {
+                  throw new Refused(
+                      ErrorReason.LIMIT_EXCEEDED,
+                      "the cluster has %s feeds, which is the limit: drop one"
+                          .formatted(ChangeFeed.COUNT_MAX));
+                }
+                FeedRows.put(tx, feed);
+              } else if (!existing.get().at(feed.position()).equals(feed)) {
+                throw new Refused(
+                    "the feed %s exists with other keys or another retention: drop it, or choose another name"
+                        .formatted(feed.name()));
+              }
+            });
+  }
+
+  /// Advances a feed to the given position. It never moves back.
+  public void confirm(ChangeFeed feed) throws Refused {
+    check(feed);
+    host.directory()
+        .<Refused>transact(
+            tx -> {
+              ChangeFeed stored = stored(tx, feed);
+              if (feed.position().isAfter(stored.position())) {
+                FeedRows.put(tx, stored.at(feed.position()));
+              }
+            });
+  }
+
+  public void drop(ChangeFeed feed) throws Refused {
+    checkName(feed.name());
+    host.directory()
+        .<Refused>transact(
+            tx -> {
+              FeedRows.delete(tx, stored(tx, feed).name());
+            });
+  }
+
+  /// Rights were checked for the keys in the request, so those must be the feed's.
+  private static ChangeFeed stored(ReadTransaction tx, ChangeFeed requested) throws Refused {
+    return FeedRows.find(tx, requested.name())
+        .filter(stored -> stored.keys().equals(requested.keys()))
+        .orElseThrow(() -> notFound(requested.name()));
+  }
+
+  public static Refused notFound(String name) {
+    return new Refused(
+        ErrorReason.NOT_FOUND,
+        "there is no feed %s: see `meridian admin feed list`".formatted(name));
+  }
+
+  private void enable() throws Refused {
+    if (host.isInUse(Feature.FEEDS)) {
+      return;
+    }
+    // Only the operator may rule out a downgrade.
+    if (!host.isInUse(Feature.WATCHES)) {
+      throw new Refused(
+          "the cluster has feeds only once its upgrade is finished: see `meridian admin upgrade finish`");
+    }
+    if (host.self().isEmpty()) {
+      throw new Refused(
+          "a standalone coordinator cannot create the first feed: connect to a server");
+    }
+    host.begin(Feature.FEEDS);
+  }
+
+  private void check(ChangeFeed feed) throws Refused {
+    checkName(feed.name());
+    KeyRange keys = feed.keys();
+    if (keys.isEmpty()
+        || keys.start().size() > Limits.KEY_BYTES_MAX
+        || keys.end().map(Key::size).orElse(0) > Limits.KEY_BYTES_MAX + 1) {
+      throw new Refused(
+          "a feed needs a nonempty range between keys of at most %s bytes"
+              .formatted(Limits.KEY_BYTES_MAX));
+    }
+    if (feed.position().millis() > host.wallTime().toEpochMilli() + AHEAD_MILLIS_MAX) {
+      throw new Refused(
+          "the position %s is in the future: use the timestamp of a revision"
+              .formatted(feed.position()));
+    }
+  }
+
+  private static void checkName(String name) throws Refused {
+    if (!NAME.matcher(name).matches()) {
+      throw new Refused(
+          "a feed's name has 1 to 64 letters, digits, '_', '.' or '-', and begins with a letter or digit");
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.control;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.ReadOptions;
+import meridian.directory.ClusterMap;
+import meridian.directory.FeedRows;
+import meridian.directory.Refused;
+import meridian.directory.Watched;
+import meridian.model.ChangeFeed;
+import meridian.model.Timestamp;
+import meridian.participant.ProtectedTimestamps;
+import meridian.storage.Feature;
+
+/// A server's copy of the change feeds, which limits garbage collection (rules W13, W14).
+public final class FeedSync {
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /// The nearest replica can usually serve a snapshot of this age at once.
+  private static final long AGE_MILLIS = 2_000;
+
+  private final Host host;
+  private final LocalMap local;
+  private volatile ProtectedTimestamps last = ProtectedTimestamps.UNKNOWN;
+
+  FeedSync(Host host, LocalMap local) {
+    this.host = host;
+    this.local = local;
+  }
+
+  public Chore chore() {
+    return new Chore("feed-sync", INTERVAL, this::sync);
+  }
+
+  /// Never blocks.
+  public ProtectedTimestamps current() {
+    return host.isInUse(Feature.FEEDS) ? last : ProtectedTimestamps.NONE;
+  }
+
+  private void sync() throws Refused {
+    if (host.self().isEmpty() || !host.isInUse(Feature.FEEDS)) {
+      return;
+    }
+    Timestamp at = now().minusMillis(AGE_MILLIS);
+    List<ChangeFeed> feeds = host.directory().read(ReadOptions.at(at), FeedRows::all);
+    // The map is read second, so it shows any merge that was planned before one of these feeds.
+    if (local.isInDirectory()) {
+      local.refresh();
+    }
+    last = new ProtectedTimestamps(at, feeds, local.map().cuts().merging().isPresent());
+  }
+
+  /// Reads the feeds, and returns a change that refuses to begin a merge which would lose history
+  /// that one of them needs.
+  public Watched.Change<ClusterMap, Refused> guard(Watched.Change<ClusterMap, Refused> change) {
+    if (!host.isInUse(Feature.FEEDS)) {
+      return change;
+    }
+    var present = new ProtectedTimestamps(now(), new FeedAdmin(host).list(), false);
+    return before -> {
+      ClusterMap after = change.apply(before);
+      Optional<ChangeFeed> obstacle =
+          after
+              .cuts()
+              .merging()
+              .filter(boundary -> !before.cuts().merging().equals(Optional.of(boundary)))
+              .flatMap(boundary -> present.againstMergeAt(boundary, before.shardMap()));
+      if (obstacle.isPresent()) {
+        throw new Refused(
+            "the feed %s covers only one of the two shards, and would lose its history: drop it first"
+                .formatted(obstacle.get().name()));
+      }
+      return after;
+    };
+  }
+
+  private Timestamp now() {
+    return Timestamp.ofMillis(host.wallTime().toEpochMilli());
+  }
+}
