@@ -21,6 +21,9 @@ import meridian.storage.Version;
 final class ChangeIndex {
   private static final int POSITION_BYTES = 160;
 
+  /// An index may always hold this many positions, so that each scan makes some progress.
+  private static final int POSITIONS_MIN = 8;
+
   /// Reading this much of a value counts as visiting one key.
   private static final int BYTES_PER_VISIT = 1024;
 
@@ -29,6 +32,8 @@ final class ChangeIndex {
     private final LongSupplier bytesMax;
     private long limit;
     private long bytes;
+
+    /// How many indexes are not empty.
     private int indexes;
 
     Budget(LongSupplier bytesMax) {
@@ -65,7 +70,7 @@ final class ChangeIndex {
     this.versions = versions;
     this.budget = budget;
     scanLater(range, after.timestamp());
-    budget.indexes++;
+
     budget.limit = budget.bytesMax.getAsLong();
   }
 
@@ -101,7 +106,7 @@ final class ChangeIndex {
     ChangeCursor position = ChangeCursor.after(ts, key);
     if (after.isBefore(position) && position.isBefore(limit) && positions.add(position)) {
       count(position, 1);
-      while (positions.size() > 1 && budget.isExceededBy(bytes)) {
+      while (positions.size() > POSITIONS_MIN && budget.isExceededBy(bytes)) {
         count(positions.removeLast(), -1);
         limit = positions.last();
       }
@@ -133,10 +138,10 @@ final class ChangeIndex {
     scanLater(withinRevision.map(KeyRange::from).orElse(range), refilledAt);
   }
 
-  /// Continues the catch-up scan, and returns how many keys and versions it has visited.
+  /// Continues the catch-up scan, and returns whether more remains.
   ///
   /// @throws meridian.storage.CorruptRecord if a version is damaged
-  int scan(int visitsMax) {
+  boolean scan(int visitsMax) {
     int visits = 0;
     while (isScanning() && visits < visitsMax) {
       Scan scan = scans.removeFirst();
@@ -144,18 +149,21 @@ final class ChangeIndex {
       versions.scanSince(scan.keys(), scan.from(), step);
       visits += 1 + step.visits;
     }
-    return visits;
+    return isScanning();
   }
 
   void close() {
-    budget.bytes -= bytes;
-    budget.indexes--;
+    resize(0);
   }
 
   private void count(ChangeCursor position, long times) {
-    long size = times * (POSITION_BYTES + position.key().orElseThrow().size());
-    bytes += size;
-    budget.bytes += size;
+    resize(bytes + times * (POSITION_BYTES + position.key().orElseThrow().size()));
+  }
+
+  private void resize(long newBytes) {
+    budget.indexes += Long.signum(newBytes) - Long.signum(bytes);
+    budget.bytes += newBytes - bytes;
+    bytes = newBytes;
   }
 
   private final class ScanStep implements VersionStore.Visitor {

@@ -35,10 +35,10 @@ public final class ChangeReads {
 
   private static final int SUBSCRIPTIONS_MAX = 200_000;
 
-  /// Keys and versions that catch-up scans visit in one tick, and when a request arrives.
-  private static final int VISITS_PER_TICK = 2_000;
+  /// The keys and versions that one step of a catch-up scan visits. Scans take turns.
+  private static final int VISITS_PER_STEP = 128;
 
-  private static final int VISITS_PER_REQUEST = 256;
+  private static final int STEPS_PER_TICK = 16;
 
   /// A replica whose closed timestamp is older than this is probably cut off.
   private static final long STALE_MILLIS = 3_000;
@@ -88,7 +88,7 @@ public final class ChangeReads {
     subscription.isWaiting = true;
     subscription.index.advanceTo(request.after());
     deadlines.set(subscription, now.monotonicMicros() + request.waitMicros());
-    scan(subscription, VISITS_PER_REQUEST, out);
+    scan(subscription, out);
     hints.send(subscription, state.closedTimestamp(), now, out);
     serve(subscription, false, now, out);
   }
@@ -96,13 +96,10 @@ public final class ChangeReads {
   /// @throws CorruptRecord if a version is damaged
   public void tick(Now now, Effects out) {
     dropInvalid(out);
-    for (int visits = 0; visits < VISITS_PER_TICK && !scanning.isEmpty(); ) {
+    for (int step = 0; step < STEPS_PER_TICK && !scanning.isEmpty(); step++) {
       Subscription subscription = scanning.removeFirst();
-      visits += 1 + scan(subscription, VISITS_PER_TICK - visits, out);
+      scan(subscription, out);
       serve(subscription, false, now, out);
-      if (subscription.index.isScanning()) {
-        break;
-      }
     }
     deadlines.expire(
         now,
@@ -198,13 +195,11 @@ public final class ChangeReads {
     }
   }
 
-  private int scan(Subscription subscription, int visitsMax, Effects out) {
-    int allowed = Math.min(visitsMax, keysMax());
-    int visits = orDrop(subscription, () -> subscription.index.scan(allowed), out);
-    if (subscription.index.isScanning()) {
+  private void scan(Subscription subscription, Effects out) {
+    int visitsMax = Math.min(VISITS_PER_STEP, keysMax());
+    if (orDrop(subscription, () -> subscription.index.scan(visitsMax), out)) {
       scanning.add(subscription);
     }
-    return visits;
   }
 
   private void serve(Subscription subscription, boolean isDue, Now now, Effects out) {
