@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.paxos.FastPath;
 import meridian.runtime.Cluster;
+import meridian.shell.ShellCommand;
 import meridian.txn.WatchToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// The public API of watches, against one server with several shards.
 @Timeout(120)
@@ -160,6 +164,24 @@ class WatchesTest {
   }
 
   @Test
+  void theShellPrintsOneHeaderAndATokenThatResumes() {
+    Timestamp start = db.put(key("shell/a"), ONE);
+    Timestamp put = db.put(key("shell/a"), TWO);
+    Timestamp deleted = db.delete(key("shell/a"));
+    List<String> csv = shell("csv", "watch shell/ after " + start + " old limit 2");
+    assertEquals(
+        List.of(
+            "timestamp,type,key,value,old",
+            put + ",put,shell/a,2,1",
+            deleted + ",delete,shell/a,,2"),
+        csv.stream().map(line -> line.substring(0, line.lastIndexOf(','))).toList());
+    String token = csv.get(1).substring(csv.get(1).lastIndexOf(',') + 1);
+    assertEquals(
+        List.of(deleted + "  delete shell/a"),
+        shell("table", "watch shell/ limit 1 after " + token));
+  }
+
+  @Test
   void closingEndsAWait() {
     Watch orphan;
     CompletableFuture<Void> ended;
@@ -192,6 +214,17 @@ class WatchesTest {
       assertRefused("in the past", () -> db.watch(range, From.after(Timestamp.MAX)));
       assertRefused("empty", () -> db.watch(KeyRange.NONE, From.now()));
     }
+  }
+
+  private static List<String> shell(String format, String command) {
+    var out = new StringWriter();
+    String address = cluster.members().getFirst().address().toString();
+    assertEquals(
+        0,
+        new CommandLine(new ShellCommand())
+            .setOut(new PrintWriter(out))
+            .execute("-c", address, "-o", format, "-e", command));
+    return out.toString().lines().toList();
   }
 
   private static void assertRefused(String reason, Executable call) {

@@ -16,12 +16,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import meridian.client.Batch;
 import meridian.client.Database;
+import meridian.client.From;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
+import meridian.client.Watch;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.directory.ClusterMap.State;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
@@ -74,6 +77,27 @@ class HalfAppliedTest {
               assertThrows(
                   CompletionException.class, () -> reader.call(operator, db -> confirm(db, at)));
           assertInstanceOf(PermanentException.class, failure.getCause());
+          LOST.forEach(id -> operator.set(id, State.RETIRED));
+        });
+  }
+
+  /// W17: its reader has a value that the cluster no longer has.
+  @Test
+  void aRebuildEndsAWatchThatHasShownALostCommit() {
+    play(
+        (cluster, operator) -> {
+          NodeId other = prepare(cluster, operator);
+          var client = new ScriptedClient(cluster, other);
+          Watch watch = client.call(operator, db -> db.watch(KeyRange.point(REBUILT), From.now()));
+          Timestamp lost = client.call(operator, db -> db.put(REBUILT, ONE));
+          assertEquals(lost, client.call(operator, db -> watch.next().timestamp()));
+          loseAndRebuild(cluster, operator, other);
+          var failure =
+              client.call(
+                  operator,
+                  db ->
+                      assertThrows(PermanentException.class, () -> watch.forEach(revision -> {})));
+          assertEquals(ErrorReason.SNAPSHOT_TOO_OLD, failure.errorReason());
           LOST.forEach(id -> operator.set(id, State.RETIRED));
         });
   }

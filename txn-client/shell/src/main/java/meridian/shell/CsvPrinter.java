@@ -21,16 +21,21 @@ final class CsvPrinter implements Printer {
   public void print(Reply reply, boolean isTiming) {
     if (!reply.table().columns().isEmpty()) {
       out.println(String.join(",", reply.table().columns()));
-      reply
-          .table()
-          .rows()
-          .forEach(
-              row ->
-                  out.println(
-                      row.stream()
-                          .map(cell -> cell.map(this::field).orElse(""))
-                          .collect(Collectors.joining(","))));
     }
+    printMore(reply);
+  }
+
+  @Override
+  public void printMore(Reply reply) {
+    reply
+        .table()
+        .rows()
+        .forEach(
+            row ->
+                out.println(
+                    row.stream()
+                        .map(cell -> cell.map(this::field).orElse(""))
+                        .collect(Collectors.joining(","))));
     out.flush();
   }
 

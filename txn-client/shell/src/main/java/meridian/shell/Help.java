@@ -52,6 +52,12 @@ final class Help {
                   "scan prefix user/ reverse limit 1",
                   "scan prefix (\"order\")")),
           new Topic(
+              List.of("watch"),
+              "watch PREFIX [snapshot | after TOKEN | after TIMESTAMP] [old] [limit N]",
+              "prints changes until Ctrl-C, or until N have been printed. snapshot: the current"
+                  + " values first; old: with previous values",
+              List.of("watch user/", "watch \"\" snapshot old", "watch (\"order\") limit 1")),
+          new Topic(
               List.of("batch"),
               "batch CHANGE, CHANGE, ...",
               "makes several changes at once: put KEY VALUE, delete KEY, add KEY NUMBER",

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import meridian.client.From;
 import meridian.client.ReadOptions;
 import meridian.client.Tokens;
 import meridian.model.Isolation;
@@ -49,6 +50,7 @@ final class Parser {
           case "put", "delete", "del", "add" -> new Statement.Batch(name, List.of(change(name)));
           case "get" -> new Statement.Get(key(), how());
           case "scan" -> scan();
+          case "watch" -> watch();
           case "ttl" -> new Statement.Ttl(key());
           case "lease" -> lease();
           case "lock" ->
@@ -120,6 +122,33 @@ final class Parser {
       throw ShellError.usage("give either a prefix or bounds; " + usage());
     }
     return new Statement.Scan(range.orElse(range(bounds)), limit, isReverse, how);
+  }
+
+  private Statement watch() {
+    KeyRange range = KeyRange.prefix(key());
+    Optional<From> start = Optional.empty();
+    boolean hasOldValues = false;
+    long limit = Long.MAX_VALUE;
+    while (!words.isEmpty()) {
+      if (start.isEmpty() && takeKeyword("snapshot")) {
+        start = Optional.of(From.snapshot());
+      } else if (start.isEmpty() && takeKeyword("after")) {
+        Word position = next();
+        start =
+            Optional.of(
+                position.text().startsWith("w")
+                    ? From.after(position.text())
+                    : From.after(position.timestamp()));
+      } else if (takeKeyword("old")) {
+        hasOldValues = true;
+      } else if (takeKeyword("limit")) {
+        limit = limit();
+      } else {
+        break;
+      }
+    }
+    From from = start.orElse(From.now());
+    return new Statement.Watch(range, hasOldValues ? from.withOldValues() : from, limit);
   }
 
   /// How to read, if something is said about that next.

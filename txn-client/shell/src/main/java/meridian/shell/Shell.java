@@ -14,6 +14,7 @@ import meridian.model.Isolation;
 
 /// Reads commands and carries them out until there are no more, one at a time, on one thread.
 final class Shell implements AutoCloseable {
+  private final Database database;
   private final Interpreter interpreter;
   private final Tracing tracing;
   private final ClusterCommands cluster;
@@ -39,6 +40,7 @@ final class Shell implements AutoCloseable {
       PrintWriter out,
       PrintWriter err,
       PrintWriter costs) {
+    this.database = database;
     this.interpreter = new Interpreter(database, format.text());
     this.tracing = new Tracing(database);
     this.cluster = cluster;
@@ -189,6 +191,7 @@ final class Shell implements AutoCloseable {
     return switch (statement) {
       case Statement.Data data -> interpreter.data(data);
       case Statement.Begin(Optional<Isolation> level) -> interpreter.begin(level);
+      case Statement.Watch watch -> watch(watch);
       case Statement.Commit commit -> interpreter.commit();
       case Statement.Rollback rollback -> interpreter.rollback();
       case Statement.Ask(var token) -> interpreter.ask(token);
@@ -214,6 +217,15 @@ final class Shell implements AutoCloseable {
       case Statement.Cluster(String name, List<String> arguments) ->
           Reply.of(name, cluster.run(name, arguments));
     };
+  }
+
+  private Reply watch(Statement.Watch statement) {
+    if (state() != Interpreter.State.NONE) {
+      throw new ShellError(
+          ExitCode.FAILED, "cannot watch in a transaction: commit or rollback first");
+    }
+    new WatchCommand(printer(), format.text(), out, err).run(database, statement);
+    return Reply.of("watch", Table.nothing());
   }
 
   private Printer printer() {

@@ -30,6 +30,7 @@ final class ShellCompleter implements Completer {
     }
     String command = before.getFirst().toLowerCase(Locale.ROOT);
     return switch (command) {
+      case "watch" -> Stream.of("snapshot", "after", "old", "limit");
       case "scan" -> Stream.of("limit", "reverse", "prefix", "nearest");
       case "get" -> Stream.of("nearest");
       case "create", "drop" -> Stream.of("procedure");

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.client.From;
 import meridian.client.ReadOptions;
 import meridian.model.Isolation;
 import meridian.model.Key;
@@ -74,6 +75,9 @@ sealed interface Statement {
 
   /// @param level nothing for the shell's usual one
   record Begin(Optional<Isolation> level) implements Statement {}
+
+  /// @param limit it ends with the revision that reaches this many changes
+  record Watch(KeyRange range, From from, long limit) implements Statement {}
 
   record Commit() implements Statement {}
 

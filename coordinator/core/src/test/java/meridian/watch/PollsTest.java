@@ -1,0 +1,237 @@
+package meridian.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage.ChangesRequest;
+import meridian.model.Change;
+import meridian.model.ChangeCursor;
+import meridian.model.ChangePage;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Lifetime;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.model.WatchSpec;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.txn.ClientMessage;
+import meridian.txn.ClientMessage.Changes;
+import meridian.txn.ClientMessage.Poll;
+import meridian.txn.ClientMessage.Refused;
+import org.junit.jupiter.api.Test;
+
+/// A coordinator's watches, with the test as their host, their clients and two shards.
+class PollsTest implements WatchHost {
+  private static final NodeId CLIENT = new NodeId(80_000);
+  private static final NodeId REPLICA = new NodeId(1);
+  private static final KeyRange LOW = KeyRange.of(Key.EMPTY, Key.utf8("m"));
+  private static final Now NOW = new Now(0, 0);
+
+  private final Watches watches = new Watches(this);
+  private final Effects out = new Effects();
+  private long ids;
+  private long identity = 7;
+  private boolean isEnabled = true;
+  private Optional<Complaint> denial = Optional.empty();
+  private Timestamp waitedFor = Timestamp.ZERO;
+
+  @Test
+  void aRevisionWaitsForTheSlowestShard() {
+    poll(KeyRange.ALL, Poll.Stage.CONTINUE, 1);
+    reply(take(ChangesRequest.class).getFirst(), 9, change("a", 5));
+    assertEquals(List.of(), take(Changes.class));
+    ChangesRequest other = take(ChangesRequest.class).getFirst();
+    assertEquals(ts(5), other.until());
+    reply(other, 6, change("z", 4), change("z", 5));
+    assertEquals(
+        new ChangePage(at(1), List.of(change("z", 4), change("a", 5), change("z", 5)), at(6)),
+        take(Changes.class).getFirst().page());
+    assertEquals(ts(5), waitedFor);
+  }
+
+  @Test
+  void aRepeatedReplyIsIgnored() {
+    poll(LOW, Poll.Stage.CONTINUE, 1);
+    ChangesRequest request = take(ChangesRequest.class).getFirst();
+    reply(request, 5, change("a", 5));
+    reply(request, 5, change("a", 5));
+    poll(LOW, Poll.Stage.CONTINUE, 1);
+    assertEquals(List.of(change("a", 5)), take(Changes.class).getLast().page().changes());
+  }
+
+  @Test
+  void aWatchStartsOnceThePresentIsResolved() {
+    poll(LOW, Poll.Stage.START, 1);
+    assertEquals(List.of(), take(Changes.class));
+    reply(take(ChangesRequest.class).getFirst(), 101);
+    assertEquals(at(100), take(Changes.class).getFirst().page().after());
+  }
+
+  @Test
+  void watchersShareOneRequestAndNothingIsReadWithoutAPoll() {
+    IntStream.range(0, 1_000).forEach(i -> poll(LOW, Poll.Stage.CONTINUE, 1 + i % 3));
+    List<ChangesRequest> requests = take(ChangesRequest.class);
+    assertEquals(1, requests.size());
+    reply(requests.getFirst(), 5, change("a", 5));
+    assertEquals(1_000, take(Changes.class).size());
+    assertEquals(List.of(), take(ChangesRequest.class));
+  }
+
+  @Test
+  void changesThatWaitForAShardTakeBoundedMemory() {
+    var large =
+        new Change(
+            Key.utf8("b"),
+            ts(5),
+            Optional.of(Value.wrap(new byte[1 << 20])),
+            Optional.empty(),
+            Lifetime.none());
+    for (int i = 0; i < 70; i++) {
+      poll(KeyRange.from(Key.utf8("a" + i)), Poll.Stage.CONTINUE, 1);
+      reply(take(ChangesRequest.class).reversed().get(1), 5, large);
+    }
+    assertEquals(Collections.nCopies(6, ErrorReason.RESOURCE_EXHAUSTED), refusals());
+  }
+
+  @Test
+  void onlyWatchersBehindTheHorizonAreTooOld() {
+    poll(LOW, Poll.Stage.CONTINUE, 1);
+    poll(LOW, Poll.Stage.CONTINUE, 5);
+    ChangesRequest request = take(ChangesRequest.class).getFirst();
+    watches.on(
+        new CoordinatorMessage.ChangesRefused(request.shard(), request.id(), ts(5)),
+        REPLICA,
+        NOW,
+        out);
+    assertEquals(List.of(ErrorReason.SNAPSHOT_TOO_OLD), refusals());
+    assertEquals(at(5), take(ChangesRequest.class).getFirst().after());
+  }
+
+  @Test
+  void aRevokedRightEndsAWaitingPoll() {
+    poll(LOW, Poll.Stage.CONTINUE, 1);
+    denial = Optional.of(new Complaint(ErrorReason.PERMISSION_DENIED, "revoked"));
+    reply(take(ChangesRequest.class).getFirst(), 5, change("a", 5));
+    assertEquals(List.of(), take(Changes.class));
+    assertEquals(List.of(ErrorReason.PERMISSION_DENIED), refusals());
+  }
+
+  @Test
+  void aRestoredClusterEndsARunningWatch() {
+    identity++;
+    poll(LOW, Poll.Stage.CONTINUE, 1);
+    assertEquals(List.of(ErrorReason.INVALID_ARGUMENT), refusals());
+  }
+
+  @Test
+  void noServerIsAskedBeforeTheUpgradeIsFinished() {
+    isEnabled = false;
+    poll(LOW, Poll.Stage.START, 1);
+    assertEquals(List.of(), take(ChangesRequest.class));
+    assertTrue(take(Refused.class).getFirst().message().contains("upgrade finish"));
+  }
+
+  @Test
+  void theLimitRefusesNewWatchesAndOnlyDelaysRunningOnes() {
+    IntStream.rangeClosed(0, Watches.WAITING_MAX).forEach(i -> poll(LOW, Poll.Stage.CONTINUE, 1));
+    poll(LOW, Poll.Stage.START, 1);
+    assertEquals(List.of(ErrorReason.UNAVAILABLE, ErrorReason.LIMIT_EXCEEDED), refusals());
+  }
+
+  private void poll(KeyRange range, Poll.Stage stage, long after) {
+    watches.on(
+        new Poll(++ids, new WatchSpec(range, false, true), stage, at(after), 7, 1_000_000),
+        CLIENT,
+        NOW,
+        out);
+  }
+
+  private void reply(ChangesRequest request, long through, Change... changes) {
+    var page = new ChangePage(request.after(), List.of(changes), at(through));
+    watches.on(
+        new CoordinatorMessage.ChangesReply(request.shard(), request.id(), page),
+        REPLICA,
+        NOW,
+        out);
+  }
+
+  private <M> List<M> take(Class<M> kind) {
+    List<M> found =
+        out.sendsAhead().stream()
+            .map(Effects.Send::message)
+            .filter(kind::isInstance)
+            .map(kind::cast)
+            .toList();
+    out.sendsAhead().removeIf(send -> kind.isInstance(send.message()));
+    return found;
+  }
+
+  private List<ErrorReason> refusals() {
+    return take(Refused.class).stream().map(Refused::reason).toList();
+  }
+
+  private static Change change(String key, long millis) {
+    return new Change(
+        Key.utf8(key), ts(millis), Optional.empty(), Optional.empty(), Lifetime.none());
+  }
+
+  private static ChangeCursor at(long millis) {
+    return ChangeCursor.after(ts(millis));
+  }
+
+  private static Timestamp ts(long millis) {
+    return Timestamp.ofMillis(millis);
+  }
+
+  @Override
+  public ShardMap map() {
+    return new ShardMap(
+        1,
+        List.of(
+            new ShardMap.Shard(new ShardId(1), LOW, 1, List.of(REPLICA)),
+            new ShardMap.Shard(new ShardId(2), KeyRange.from(Key.utf8("m")), 1, List.of(REPLICA))));
+  }
+
+  @Override
+  public List<NodeId> nearest(ShardId shard, Now now) {
+    return List.of(REPLICA);
+  }
+
+  @Override
+  public Timestamp clock(Now now) {
+    return ts(100);
+  }
+
+  @Override
+  public long cluster() {
+    return identity;
+  }
+
+  @Override
+  public boolean isEnabled() {
+    return isEnabled;
+  }
+
+  @Override
+  public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
+    return denial;
+  }
+
+  @Override
+  public void answer(
+      NodeId client, ClientMessage.Reply reply, Timestamp revealed, Now now, Effects effects) {
+    waitedFor = revealed;
+    effects.send(client, reply);
+  }
+}

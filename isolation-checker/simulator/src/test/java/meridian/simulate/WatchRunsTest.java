@@ -1,0 +1,76 @@
+package meridian.simulate;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.KeyRange;
+import meridian.model.WatchSpec;
+import meridian.node.ClockBound;
+import meridian.program.Program;
+import meridian.shard.Tuning;
+import meridian.txn.Answer;
+import meridian.txn.Memory;
+import meridian.txn.WatchStart;
+import meridian.txn.Watcher;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Watches in simulated clusters. More seeds by `meridian simulate --swarm --workload watch`.
+class WatchRunsTest {
+  @Test
+  @Tag("slow")
+  void watchersReceiveExactlyTheCommittedVersions() {
+    long changes = 0;
+    for (long seed = 2; seed <= 5; seed++) {
+      var options =
+          new Simulation.Options(
+              seed, SimWatcher.WORKLOAD, Optional.empty(), Optional.empty(), true, true);
+      changes +=
+          Simulation.run(options, Optional.empty()).counts().getOrDefault("changes watched", 0L);
+    }
+    assertTrue(changes > 100, changes + " changes");
+  }
+
+  /// W8: regular closed timestamps alone would add 300 ms or more.
+  @Test
+  void aChangeArrivesWithItsCommitOrOneRoundTripToAnIdleShardLater() {
+    var cluster = new ThreeRegions(1, Tuning.DEFAULT, ClockBound.NONE);
+    assertTrue(delayMicros(cluster, KeyRange.point(ThreeRegions.A)) < 10_000);
+    assertTrue(delayMicros(cluster, KeyRange.ALL) < 140_000);
+  }
+
+  /// From the acknowledgement of a write to its event.
+  private static long delayMicros(ThreeRegions cluster, KeyRange range) {
+    List<Watcher> started = new ArrayList<>();
+    var _ =
+        cluster
+            .session(0)
+            .watch(
+                new Memory(),
+                new WatchSpec(range, false, true),
+                new WatchStart.Present(false),
+                ThreeRegions.SECONDS,
+                answer -> started.add(value(answer)));
+    cluster.run(4 * ThreeRegions.SECONDS);
+    List<Long> committed = new ArrayList<>();
+    cluster.execute(
+        0, Program.parse("add \"a\" 1"), result -> committed.add(cluster.world.nowMicros()));
+    long deadlineMicros = cluster.world.nowMicros() + ThreeRegions.SECONDS;
+    while (cluster.world.nowMicros() < deadlineMicros
+        && value(started.getFirst().take()).stream().allMatch(event -> event.changes().isEmpty())) {
+      cluster.run(1_000);
+    }
+    long receivedMicros = cluster.world.nowMicros();
+    cluster.run(ThreeRegions.SECONDS);
+    return receivedMicros - committed.getFirst();
+  }
+
+  private static <T> T value(Answer<T> answer) {
+    return switch (answer) {
+      case Answer.Ok<T>(T value) -> value;
+      case Answer.Failed<T>(RuntimeException why) -> throw why;
+    };
+  }
+}
