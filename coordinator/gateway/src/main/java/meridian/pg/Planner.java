@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import meridian.pg.catalog.PgCatalog;
+import meridian.pg.catalog.Types;
 import meridian.pg.command.Commands;
 import meridian.pg.dialect.ColumnNames;
 import meridian.pg.dialect.Node;
@@ -51,7 +52,7 @@ final class Planner implements AutoCloseable {
     this.catalog = new PgCatalog(sql, session);
     this.canceller = canceller;
     this.warnings = warnings;
-    sql.usePostgresDefaults();
+    sql.usePostgresDefaults(TextCast.class);
   }
 
   /// The OIDs that can be inferred, by parameter number.
@@ -102,8 +103,7 @@ final class Planner implements AutoCloseable {
     }
     var columns = new ArrayList<Column>();
     for (String name : ColumnNames.of(nodes, labels)) {
-      int type = PgType.oidOf(result.getColumnTypeName(columns.size() + 1));
-      columns.add(new Column(name, type == PgType.UNSPECIFIED ? PgType.TEXT.oid() : type));
+      columns.add(Types.column(name, result, columns.size() + 1));
     }
     return columns;
   }

@@ -162,8 +162,8 @@ public final class SqlSession implements AutoCloseable {
   }
 
   /// Follows PostgreSQL where the JDBC driver keeps H2's defaults.
-  public void usePostgresDefaults() throws SQLException {
-    engine.usePostgresDefaults();
+  public void usePostgresDefaults(Class<?> textCast) throws SQLException {
+    engine.usePostgresDefaults(textCast);
   }
 
   /// Whether a plan still fits the definitions that there are.

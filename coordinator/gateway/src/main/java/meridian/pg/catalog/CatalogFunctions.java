@@ -120,6 +120,11 @@ public final class CatalogFunctions {
     return false;
   }
 
+  /// `pg_proc` has no rows.
+  public static @Nullable String pgGetFunctionResult(long oid) {
+    return null;
+  }
+
   /// No table is a partition.
   public static @Nullable Long pgPartitionAncestors(long oid) {
     return null;

@@ -11,7 +11,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -80,10 +79,8 @@ final class CatalogQuery {
 
   /// Settings belong to a connection, so the shared database has no table of them.
   private static List<Node> settings(SessionValues session) throws SQLException {
-    var settings = new TreeMap<>(session.settings());
-    settings.put("max_index_keys", Integer.toString(SetFunctions.ELEMENTS_MAX));
     String rows =
-        settings.entrySet().stream()
+        session.settings().entrySet().stream()
             .map(one -> "(" + Ddl.literal(one.getKey()) + ", " + Ddl.literal(one.getValue()) + ")")
             .collect(Collectors.joining(", "));
     return sql("(select * from (values " + rows + ") s(name, setting))");

@@ -14,7 +14,10 @@ final class Expressions {
   private static final Pattern STRING = Pattern.compile("(?:U&)?(?:'[^']*+')++");
   private static final Pattern TOKEN =
       Pattern.compile(
-          "(?:X|JSON )?" + STRING + "|\"main\"\\.|(?:U&)?(?:\"[^\"]*+\")++|\\b(?:TRUE|FALSE)\\b");
+          "(?:X|JSON )?"
+              + STRING
+              + "|\"main\"\\.|(?:U&)?(?:\"[^\"]*+\")++|\\b(?:TRUE|FALSE)\\b"
+              + "|\\bRANDOM_UUID\\(4?\\)|NEXT VALUE FOR \"main\"\\.(?:\"[^\"]*+\")++");
   private static final Set<String> RESERVED =
       Tree.words(
           """
@@ -55,6 +58,9 @@ final class Expressions {
               : name(text.substring(1, text.length() - 1).replace("\"\"", "\""));
       case 'X' -> "'\\x" + text.substring("X'".length()) + "::bytea";
       case 'J' -> text.substring("JSON ".length()) + "::jsonb";
+      case 'R' -> "gen_random_uuid()";
+      case 'N' ->
+          "nextval(" + Ddl.literal(shown(text.substring(text.indexOf('"')))) + "::regclass)";
       case 'T', 'F' -> text.toLowerCase(Locale.ROOT);
       default -> text;
     };

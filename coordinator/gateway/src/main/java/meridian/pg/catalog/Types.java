@@ -1,13 +1,21 @@
 package meridian.pg.catalog;
 
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.pg.wire.Column;
 import meridian.pg.wire.PgType;
+import org.h2.engine.Constants;
 
 /// The properties of types that the catalog shows.
-final class Types {
+public final class Types {
   private static final Pattern MODIFIERS =
       Pattern.compile("(CHARACTER|NUMERIC|DECIMAL|TIME)[A-Z ]*\\((\\d+)(?:, ?(\\d+))?\\)");
+
+  private static final Set<String> SIZED =
+      Set.of("CHARACTER", "CHARACTER VARYING", "NUMERIC", "DECIMAL");
 
   /// PostgreSQL adds the size of a value's header to the modifiers of variable-length types.
   private static final int HEADER_BYTES = 4;
@@ -16,6 +24,19 @@ final class Types {
   private static final int DEFAULT_COLLATION = 100;
 
   private Types() {}
+
+  /// Describes a column of a result. Only a table's column has a length or a precision.
+  public static Column column(String name, ResultSetMetaData result, int index)
+      throws SQLException {
+    String type = result.getColumnTypeName(index);
+    if (!SIZED.contains(type)
+        || result.getTableName(index).isEmpty()
+        || result.getPrecision(index) >= Constants.MAX_STRING_LENGTH) {
+      return new Column(name, oid(type));
+    }
+    String sized = type + "(" + result.getPrecision(index) + ", " + result.getScale(index) + ")";
+    return new Column(name, oid(sized), modifier(sized));
+  }
 
   static int oid(String h2Type) {
     int oid = PgType.oidOf(h2Type);

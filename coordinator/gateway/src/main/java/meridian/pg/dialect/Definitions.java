@@ -88,6 +88,9 @@ final class Definitions {
     if (has(nodes, 0, "create", "index") || has(nodes, 0, "create", "unique", "index")) {
       Refusals.checkIndex(nodes);
     }
+    if (has(nodes, 1, "table")) {
+      Refusals.checkColumns(nodes);
+    }
     if (has(nodes, 0, "alter", "table") && has(nodes, 3, "rename") && has(nodes, 5, "to")) {
       return List.of(sql("$1 column $2", nodes.subList(0, 4), tail(nodes, 4)));
     }

@@ -158,8 +158,11 @@ final class Lexer {
   }
 
   private Node parameter() throws SQLException {
-    position++;
-    String digits = number();
+    int start = ++position;
+    while (isDigit(peek(0)) || startsWord(peek(0))) {
+      position++;
+    }
+    String digits = text.substring(start, position);
     int index =
         digits.length() < 10 && digits.chars().allMatch(Lexer::isDigit)
             ? Integer.parseInt(digits)

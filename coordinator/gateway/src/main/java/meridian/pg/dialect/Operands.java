@@ -40,7 +40,8 @@ public final class Operands {
       start--;
       open += has(level, start, "end") ? 1 : has(level, start, "case") ? -1 : 0;
     }
-    if (has(level, start, "(") && isIdentifier(at(level, start - 1))) {
+    boolean isArgument = has(level, start, "(") || at(level, start).kind() == Node.Kind.STRING;
+    if (isArgument && isIdentifier(at(level, start - 1))) {
       start--;
     }
     while (has(level, start - 1, ".")) {

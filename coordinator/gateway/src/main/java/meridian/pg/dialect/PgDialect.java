@@ -103,6 +103,11 @@ public final class PgDialect {
         out.add(Node.word(has(level, i + 1, "(") ? "char" : "text"));
       } else if (isAliasOfSeries(level, i)) {
         out.addAll(sql("$1($1)", List.of(node)));
+      } else if (node.kind() == Node.Kind.WORD
+          && has(level, i - 1, "as")
+          && has(level, 0, "select")
+          && !node.is("of")) {
+        out.add(Node.quoted(node.text())); // any keyword can be an alias
       } else if (!node.is("only") || at(level, i - 1).isAny(Set.of("row", "rows", "read"))) {
         out.add(node);
       }

@@ -3,6 +3,8 @@ package meridian.pg.dialect;
 import static meridian.pg.dialect.Tree.at;
 import static meridian.pg.dialect.Tree.find;
 import static meridian.pg.dialect.Tree.has;
+import static meridian.pg.dialect.Tree.split;
+import static meridian.pg.dialect.Tree.tail;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -33,6 +35,12 @@ public final class Refusals {
       """);
   private static final Set<String> OTHER_RELATIONS =
       Tree.words("materialized temp temporary unlogged foreign");
+  private static final Set<String> OTHER_TYPES =
+      Tree.words(
+          """
+          interval inet cidr macaddr xml tsvector tsquery point polygon bit varbit hstore citext
+          int4range int8range numrange daterange tsrange tstzrange
+          """);
   private static final Set<String> SIGNS =
       Tree.words(", . : :: + - * / % = < > <= >= <> != || ~ ~* !~ !~* -> ->> #> #>> @> <@");
   private static final Map<String, String[]> OTHER_CLAUSES =
@@ -64,6 +72,9 @@ public final class Refusals {
     if (!verb.isAny(COMMANDS)) {
       throw SqlStates.syntaxAt(verb.text());
     }
+    if (has(statement, 0, "explain", "(") && statement.size() > 2) {
+      throw SqlStates.unsupported("EXPLAIN with options", "write EXPLAIN or EXPLAIN ANALYZE");
+    }
     if (!verb.isAny(Set.of("create", "alter", "drop"))) {
       return;
     }
@@ -90,11 +101,32 @@ public final class Refusals {
     if (node.kind() == Node.Kind.SIGN && !node.isAny(SIGNS)) {
       throw SqlStates.unsupported("the operator " + node.text(), MANUAL);
     }
+    if (has(level, index, "setval", "(")) {
+      throw SqlStates.unsupported("setval", "use RESTART WITH in ALTER SEQUENCE or ALTER COLUMN");
+    }
     String[] clause = node.kind() == Node.Kind.WORD ? OTHER_CLAUSES.get(node.text()) : null;
     if (clause != null
         && has(level, index, clause)
         && !at(level, index - 1).isAny(Set.of("column", "rename", "table", "into", "on"))) {
       throw named(clause);
+    }
+  }
+
+  /// Checks the columns that CREATE TABLE or ALTER TABLE defines.
+  static void checkColumns(List<Node> statement) throws SQLException {
+    List<Node> definitions =
+        has(statement, 0, "create")
+            ? at(statement, find(statement, 0, "(")).children()
+            : tail(statement, find(statement, 0, "add"));
+    for (List<Node> column : split(has(definitions, 0, "select") ? List.of() : definitions, ",")) {
+      int type = has(column, 0, "add", "column") ? 3 : has(column, 0, "add") ? 2 : 1;
+      boolean isArray = has(column, Operands.endOfType(column, type) - 1, "[");
+      if ((isArray || at(column, type).isAny(OTHER_TYPES))
+          && !has(column, type - 1, "constraint")) {
+        throw SqlStates.unsupported(
+            "a column of type " + at(column, type).text() + (isArray ? "[]" : ""),
+            "use text or jsonb");
+      }
     }
   }
 

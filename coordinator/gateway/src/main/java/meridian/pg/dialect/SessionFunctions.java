@@ -8,6 +8,7 @@ import static meridian.pg.dialect.Tree.sql;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -66,8 +67,7 @@ final class SessionFunctions {
   private static List<Node> setting(List<Node> arguments, SessionValues session)
       throws SQLException {
     if (at(arguments, 0).kind() != Node.Kind.STRING || find(arguments, 0, ",") != 1) {
-      throw SqlStates.unsupported(
-          "current_setting with a computed name", "pass a literal, or query pg_settings");
+      return computedSetting(arguments, session);
     }
     String name = arguments.getFirst().text();
     for (Map.Entry<String, String> setting : session.settings().entrySet()) {
@@ -79,6 +79,27 @@ final class SessionFunctions {
       return sql("cast(null as text)");
     }
     throw new SQLException("unrecognized configuration parameter \"" + name + '"', "42704");
+  }
+
+  private static List<Node> computedSetting(List<Node> arguments, SessionValues session)
+      throws SQLException {
+    var branches = new ArrayList<Node>();
+    for (Map.Entry<String, String> setting : session.settings().entrySet()) {
+      branches.addAll(
+          sql(
+              "when $1 then $2",
+              string(setting.getKey().toLowerCase(Locale.ROOT)),
+              string(setting.getValue())));
+    }
+    int comma = find(arguments, 0, ",");
+    return sql(
+        "(case lower($1) $2 else $3 end)",
+        arguments.subList(0, comma),
+        branches,
+        sql(
+            has(arguments, comma + 1, "true")
+                ? "null"
+                : "signal('42704', 'unrecognized configuration parameter')"));
   }
 
   private static List<Node> string(String value) {

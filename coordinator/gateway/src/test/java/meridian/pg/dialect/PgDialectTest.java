@@ -54,6 +54,8 @@ class PgDialectTest {
   @Test
   void unsupportedFeaturesAreNamed() {
     Map.of(
+            "create table t(a int[])",
+            "int[]",
             "listen a",
             "LISTEN",
             "create or replace function f()",

@@ -37,6 +37,13 @@ select n from generate_series(1, 2) n;
 select current_schema, current_database(), current_user, current_setting('server_encoding'), nextval('public.ticket'::regclass);
 select name from only public.customer where name operator(pg_catalog.~~) 'A%' collate "C";
 
+select 1 as order, current_setting('server_' || 'encoding');
+
+-- casts
+set timezone = 'Asia/Kolkata';
+select "Sent At"::text, details::text, cast(scan as varchar), interval '2 days'::text, array[number, null]::text from invoice order by total;
+select * from unnest(('{"a b",c}')::varchar[], ('{1,2}'::int2[])::integer[]) u(a, b);
+
 -- catalogs
 select 'customer'::regclass, to_regclass('missing'), 'int4'::regtype, pg_get_serial_sequence('customer', 'id');
 select indexrelid::regclass, indkey, indkey[0], indkey[7] from pg_index where indrelid = 'invoice'::regclass order by indisprimary;
@@ -49,7 +56,9 @@ select * from information_schema.key_column_usage where table_schema = 'public' 
 select * from information_schema.constraint_column_usage where table_schema = 'public' order by constraint_name, column_name;
 select * from information_schema.referential_constraints;
 begin;
-create table pg_rating(pg_score int);
+create table pg_rating(pg_score int default nextval('ticket'), id uuid default gen_random_uuid(), tags jsonb default '[]')
+  with (fillfactor = 100);
+\d pg_rating
 select pg_score from pg_rating;
 select tablename from pg_tables where schemaname = 'public' order by 1;
 rollback;
@@ -66,5 +75,7 @@ select (select id from customer);
 create table customer(id int);
 drop table customer;
 selec 1;
+update invoice set details = 'not JSON';
+select current_setting('no_' || 'setting');
 truncate invoice;
 vacuum analyze invoice;

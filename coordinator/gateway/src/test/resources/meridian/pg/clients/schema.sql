@@ -11,7 +11,7 @@ create table public.invoice(
   "Sent At" timestamptz,
   details jsonb,
   scan bytea,
-  primary key (customer, number)) with (fillfactor = 100);
+  primary key (customer, number));
 create index invoice_total on invoice using btree (total, number);
 create view regular as select id, name from customer where visits > 10;
 create sequence ticket start with 5;

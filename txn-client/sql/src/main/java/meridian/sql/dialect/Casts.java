@@ -98,6 +98,11 @@ final class Casts {
         && (value.type() == SqlType.UNKNOWN || value.type() == SqlType.PADDED)) {
       return text(Node.sql("#, #", value.nodes(), length));
     }
+    boolean hasOtherText =
+        columns.hasPostgresTexts
+            && (value.type().isEncoded()
+                || value.type() == SqlType.TIMESTAMPTZ
+                || value.type() == SqlType.INTERVAL);
     boolean isExact =
         !isToText
             || value.is(Node.Kind.STRING)
@@ -105,7 +110,8 @@ final class Casts {
             || value.first().is("MERIDIAN_TEXT")
             || columns.definesTable()
             || ExpressionTypes.isText(value.nodes(), columns)
-            || (value.type() != SqlType.UNKNOWN
+            || (!hasOtherText
+                && value.type() != SqlType.UNKNOWN
                 && value.type() != SqlType.BOOLEAN
                 && value.type() != SqlType.NUMERIC);
     return isExact ? value : text(value.nodes());
@@ -205,9 +211,10 @@ final class Casts {
   }
 
   /// A literal such as `'{a,b}'` as an array; any other term as it is.
-  static List<Node> array(Term term) throws SQLException {
+  static List<Node> array(Term written) throws SQLException {
+    Term term = bare(written);
     if (!term.is(Node.Kind.STRING)) {
-      return term.nodes();
+      return written.nodes();
     }
     var elements = new ArrayList<Node>();
     for (Optional<String> element : Literals.array(term.first().value())) {

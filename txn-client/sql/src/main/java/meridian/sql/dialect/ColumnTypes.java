@@ -10,6 +10,7 @@ final class ColumnTypes {
   private static final Set<String> TIMES = Set.of("TIME", "CURRENT_TIME", "LOCALTIME");
 
   final Work work;
+  final boolean hasPostgresTexts;
 
   private final boolean definesTable;
   private final boolean isPreparedLate;
@@ -23,7 +24,12 @@ final class ColumnTypes {
   private boolean mentionsTime;
   private boolean mentionsZone;
 
-  ColumnTypes(List<Node> statement, Function<String, List<Dialect.Column>> columnsOf, Work work) {
+  ColumnTypes(
+      List<Node> statement,
+      Function<String, List<Dialect.Column>> columnsOf,
+      Work work,
+      boolean hasPostgresTexts) {
+    this.hasPostgresTexts = hasPostgresTexts;
     this.work = work;
     this.definesTable = Clauses.definesColumns(statement) && !convertsColumn(statement);
     this.isPreparedLate =

@@ -77,9 +77,16 @@ public final class Dialect {
   private final Function<String, List<Column>> columns;
 
   private final String schema;
+  private final boolean hasPostgresTexts;
 
   /// @param schema where all tables are
   public Dialect(String schema, Function<String, List<Column>> columns) {
+    this(schema, columns, false);
+  }
+
+  /// @param hasPostgresTexts whether `MERIDIAN_TEXT` converts values of all types
+  public Dialect(String schema, Function<String, List<Column>> columns, boolean hasPostgresTexts) {
+    this.hasPostgresTexts = hasPostgresTexts;
     this.schema = schema;
     this.columns = columns;
   }
@@ -139,7 +146,7 @@ public final class Dialect {
     statement = Node.everywhere(statement, work::spendOnKeys);
     VolatileQueries.check(statement);
     var joins = new Joins(columns);
-    var types = new ColumnTypes(statement, columns, work);
+    var types = new ColumnTypes(statement, columns, work, hasPostgresTexts);
     OuterAggregates.check(statement, joins);
     statement = Subqueries.withExactRows(statement, false, work.bounded(level -> level));
     statement = Node.everywhere(statement, level -> MergedColumns.qualified(level, joins));

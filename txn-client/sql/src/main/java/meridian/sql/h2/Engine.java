@@ -74,7 +74,7 @@ public final class Engine implements AutoCloseable {
   private boolean dropsWithViews;
   private boolean keepsForeignKeys;
   private boolean isBulkLoad;
-  private boolean sharesJoinMemory;
+  private Optional<Class<?>> postgresTextCast = Optional.empty();
   private boolean hasReadCatalog;
 
   /// While something is renamed.
@@ -131,22 +131,33 @@ public final class Engine implements AutoCloseable {
     return copy;
   }
 
-  /// Sorts NULL after all values, as PostgreSQL does, and shares one memory budget for joins with
-  /// all such engines. Call it before the first statement.
-  public void usePostgresDefaults() throws SQLException {
-    sharesJoinMemory = true;
-    database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
+  /// Follows PostgreSQL where JDBC applications may rely on H2's behavior: NULL sorts last, a JSON
+  /// column takes only valid JSON, and casts give PostgreSQL's texts. All such engines share one
+  /// memory budget for joins. Call it before the first statement.
+  ///
+  /// @param textCast has a static method `text` that replaces [TextFunctions#text]
+  public void usePostgresDefaults(Class<?> textCast) throws SQLException {
+    postgresTextCast = Optional.of(textCast);
+    applyPostgresDefaults(textCast);
     if (!catalog.all(ViewDefinition.class).isEmpty()) {
-      install(catalog); // the plan of a view may rely on the order of an index
+      install(catalog); // views were planned with the earlier defaults
     }
+  }
+
+  private void applyPostgresDefaults(Class<?> textCast) {
+    database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
+    withMeta(() -> FunctionAliases.replaceTextCast(session(), textCast));
+  }
+
+  boolean hasPostgresDefaults() {
+    return postgresTextCast.isPresent();
   }
 
   /// Begins anew, without definitions, after H2 has closed its database.
   public void restart() throws SQLException {
     TimeZoneProvider zone = session().currentTimeZone();
-    DefaultNullOrdering nulls = database().getDefaultNullOrdering();
     h2 = H2.start();
-    database().setDefaultNullOrdering(nulls);
+    postgresTextCast.ifPresent(this::applyPostgresDefaults);
     session().setTimeZone(zone);
     h2.database().setEventListener(corrections);
     schema = Optional.empty();
@@ -430,7 +441,7 @@ public final class Engine implements AutoCloseable {
   }
 
   JoinMemory joinMemory() {
-    return sharesJoinMemory ? JoinMemory.SHARED : new JoinMemory();
+    return hasPostgresDefaults() ? JoinMemory.SHARED : new JoinMemory();
   }
 
   Corrections corrections() {

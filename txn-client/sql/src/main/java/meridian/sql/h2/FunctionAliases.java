@@ -98,27 +98,29 @@ final class FunctionAliases {
   }
 
   static void create(SessionLocal admin) {
-    Database database = admin.getDatabase();
     admin.lock();
     try {
-      Stream.of(REPLACED, ADDED, IN_TABLES)
-          .flatMap(List::stream)
-          .forEach(
-              one -> {
-                FunctionAlias alias =
-                    FunctionAlias.newInstance(
-                        database.getMainSchema(),
-                        database.allocateObjectId(),
-                        one.name(),
-                        one.method(),
-                        false);
-                alias.setDeterministic(true);
-                database.addSchemaObject(admin, alias);
-              });
+      Stream.of(REPLACED, ADDED, IN_TABLES).flatMap(List::stream).forEach(one -> add(admin, one));
       admin.commit(true);
     } finally {
       admin.unlock();
     }
+  }
+
+  static void replaceTextCast(SessionLocal session, Class<?> owner) {
+    Alias cast = of(owner, "MERIDIAN_TEXT").getFirst();
+    Database database = session.getDatabase();
+    database.removeSchemaObject(session, database.getMainSchema().findFunction(cast.name()));
+    add(session, cast);
+  }
+
+  private static void add(SessionLocal session, Alias one) {
+    Database database = session.getDatabase();
+    FunctionAlias alias =
+        FunctionAlias.newInstance(
+            database.getMainSchema(), database.allocateObjectId(), one.name(), one.method(), false);
+    alias.setDeterministic(true);
+    database.addSchemaObject(session, alias);
   }
 
   /// A view's query as it is stored. Earlier releases resolve the plain names to H2's functions.

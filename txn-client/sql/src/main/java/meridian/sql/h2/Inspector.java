@@ -84,7 +84,7 @@ final class Inspector {
     }
     String standard = ExpiryClause.translate(bare, engine.catalog()).orElse(written);
     Dialect.Spoken spoken =
-        new Dialect(Engine.SCHEMA, table -> columns(engine, table))
+        new Dialect(Engine.SCHEMA, table -> columns(engine, table), engine.hasPostgresDefaults())
             .translate(ConstraintNames.resolved(standard, engine.catalog()));
     String sql = TypedParameters.sql(spoken.text(), parameters);
     if (sql.equals(Dialect.BEGIN_READ_ONLY)) {

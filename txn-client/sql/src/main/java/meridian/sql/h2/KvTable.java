@@ -231,14 +231,14 @@ final class KvTable extends TableBase {
 
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
-    TextInput.convert(getColumns(), row, session);
+    TextInput.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     super.convertInsertRow(session, row, overridingSystem);
     TextInput.convertGuards(getColumns(), row, session);
   }
 
   @Override
   public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
-    TextInput.convert(getColumns(), row, session);
+    TextInput.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     super.convertUpdateRow(session, row, fromTrigger);
     TextInput.convertGuards(getColumns(), row, session);
   }

@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.dialect.H2Text;
+import org.h2.command.dml.Insert;
 import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.BinaryOperation;
@@ -19,8 +21,10 @@ import org.h2.expression.ExpressionList;
 import org.h2.expression.Parameter;
 import org.h2.expression.SearchedCase;
 import org.h2.expression.function.CastSpecification;
+import org.h2.expression.function.JavaFunction;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
+import org.h2.table.Column;
 import org.h2.util.HasSQL;
 import org.h2.value.DataType;
 import org.h2.value.TypeInfo;
@@ -36,6 +40,23 @@ public final class ParameterTypes {
 
   private static final Pattern LOGICAL = Pattern.compile("Condition(AndOrN?|Not)");
   private static final Pattern QUANTIFIED = Pattern.compile("ConditionIn(Array|Parameter)");
+
+  /// The functions that the dialect puts around operands of these types.
+  private static final Map<String, TypeInfo> ARGUMENTS =
+      Map.of(
+          "MERIDIAN_BYTEA",
+          TypeInfo.TYPE_VARBINARY,
+          "MERIDIAN_JSON",
+          TypeInfo.TYPE_JSON,
+          "MERIDIAN_JSON_EQUAL",
+          TypeInfo.TYPE_JSON,
+          "MERIDIAN_JSON_CONTAINS",
+          TypeInfo.TYPE_JSON,
+          "MERIDIAN_JSON_CONCAT",
+          TypeInfo.TYPE_JSON);
+
+  private static final Field INSERT_COLUMNS = H2Release.field(Insert.class, "columns");
+  private static final Field INSERT_QUERY = H2Release.field(Insert.class, "query");
 
   private final H2Text text;
   private final Map<Integer, String> types;
@@ -87,19 +108,37 @@ public final class ParameterTypes {
           .filter(Objects::nonNull)
           .forEach(count -> assign(count, TypeInfo.TYPE_BIGINT));
     }
-    if (!(part instanceof Expression expression)) {
-      return;
+    if (part instanceof Insert insert) {
+      H2Release.<Query>read(INSERT_QUERY, insert).ifPresent(query -> visitInsert(insert, query));
     }
+    if (part instanceof Expression expression) {
+      visitExpression(expression);
+    }
+  }
+
+  private void visitInsert(Insert insert, Query query) {
+    Column[] targets =
+        H2Release.<Column[]>read(INSERT_COLUMNS, insert)
+            .orElseGet(() -> insert.getTable().getVisibleColumns());
+    for (int i = 0; i < Math.min(targets.length, query.getExpressions().size()); i++) {
+      assign(query.getExpressions().get(i).getNonAliasExpression(), targets[i].getType());
+    }
+  }
+
+  private void visitExpression(Expression expression) {
     List<Expression> operands = PlanTree.operands(expression);
-    String kind = part.getClass().getSimpleName();
-    if (part instanceof SearchedCase) {
+    String kind = expression.getClass().getSimpleName();
+    if (expression instanceof SearchedCase) {
       for (int i = 0; i < operands.size(); i++) {
         boolean isCondition = i % 2 == 0 && i + 1 < operands.size();
         assign(operands.get(i), isCondition ? TypeInfo.TYPE_BOOLEAN : typeOf(expression));
       }
     } else if (LOGICAL.matcher(kind).matches()) {
       operands.forEach(operand -> assign(operand, TypeInfo.TYPE_BOOLEAN));
-    } else if (part instanceof CastSpecification) {
+    } else if (expression instanceof JavaFunction call) {
+      TypeInfo type = ARGUMENTS.getOrDefault(call.getName(), TypeInfo.TYPE_UNKNOWN);
+      operands.forEach(operand -> assign(operand, type));
+    } else if (expression instanceof CastSpecification) {
       operands.forEach(operand -> assign(operand, typeOf(expression)));
     } else if (QUANTIFIED.matcher(kind).matches()) {
       TypeInfo element = commonType(operands);
@@ -108,7 +147,7 @@ public final class ParameterTypes {
             operand -> assign(operand, TypeInfo.getTypeInfo(Value.ARRAY, -1, 0, element)));
       }
     } else if (UNIFORM.matcher(kind).matches()
-        || (part instanceof BinaryOperation
+        || (expression instanceof BinaryOperation
             && DataType.isNumericType(commonType(operands).getValueType()))) {
       unify(operands);
     }

@@ -37,13 +37,19 @@ final class TextInput {
 
   private TextInput() {}
 
-  static void convert(Column[] columns, Row row, SessionLocal session) {
+  /// @param requiresJson whether a JSON column refuses every text that is not JSON
+  static void convert(Column[] columns, Row row, SessionLocal session, boolean requiresJson) {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
       if (value == null && hasConvertedDefault(columns[i])) {
         value = columns[i].getDefaultExpression().getValue(session);
       }
       if (value != null) {
+        if (requiresJson
+            && value instanceof ValueVarchar
+            && columns[i].getType().getValueType() == Value.JSON) {
+          value = ValueJson.fromJson(value.getString());
+        }
         ComputedScales.check(value, columns[i]);
         row.setValue(
             i,
