@@ -31,6 +31,7 @@ import meridian.model.Change;
 import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -227,5 +228,23 @@ class ExpiryAndLeasesTest {
     assertEquals(
         List.of("sh/a", "sh/c"),
         db.scan(KeyRange.prefix(Key.utf8("sh/"))).stream().map(row -> row.key().toUtf8()).toList());
+  }
+
+  @Test
+  void oneReaperPassEndsManyLeasesAndALargeOne() {
+    List<Lease> leases;
+    try (Database dead = Meridian.connect(address)) {
+      leases = Stream.generate(() -> dead.leases().grant(LONG)).limit(20).toList();
+    }
+    db.transact(
+        tx -> {
+          IntStream.range(0, 1_100)
+              .forEach(i -> tx.put(Key.tuple("reaped", i), ONE, leases.get(Math.min(i, 19))));
+          leases.forEach(lease -> tx.delete(LeaseSpace.keepAlive(lease.id())));
+        });
+    // The pass reads what has been applied.
+    assertEquals(Optional.empty(), db.leases().deadline(leases.getFirst().id()));
+    db.leases().reap(KeyRange.ALL);
+    assertEquals(List.of(), db.scan(KeyRange.tuple("reaped")).list());
   }
 }

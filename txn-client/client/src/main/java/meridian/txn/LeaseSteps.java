@@ -21,7 +21,7 @@ public final class LeaseSteps {
   public static final int KEYS_PER_END = 1_000;
 
   /// Keys are read with their values, which must stay within a transaction's limit.
-  private static final int KEYS_PER_READ = 50;
+  private static final int KEYS_PER_READ = 25;
 
   private static final long READ_BYTES_MAX = 8L * 1024 * 1024;
   private static final Value ENDING = Value.number(0);
@@ -135,7 +135,7 @@ public final class LeaseSteps {
                   attempt,
                   lease,
                   some,
-                  0,
+                  attempt.buffer().bytesRead() + READ_BYTES_MAX,
                   Steps.then(
                       done,
                       isAll -> {
@@ -161,9 +161,9 @@ public final class LeaseSteps {
       Attempt attempt,
       LeaseId lease,
       List<Entry> rows,
-      long bytesRead,
+      long bytesMax,
       Consumer<Answer<Boolean>> done) {
-    if (rows.isEmpty() || bytesRead > READ_BYTES_MAX) {
+    if (rows.isEmpty() || attempt.buffer().bytesRead() > bytesMax) {
       done.accept(new Answer.Ok<>(rows.isEmpty()));
       return;
     }
@@ -185,13 +185,8 @@ public final class LeaseSteps {
                 }
               }
               next.forEach(row -> attempt.delete(row.key()));
-              long bytes =
-                  found.stream()
-                      .flatMap(Optional::stream)
-                      .mapToLong(entry -> entry.value().size())
-                      .sum();
-              detach(
-                  attempt, lease, rows.subList(next.size(), rows.size()), bytesRead + bytes, done);
+
+              detach(attempt, lease, rows.subList(next.size(), rows.size()), bytesMax, done);
             }));
   }
 }

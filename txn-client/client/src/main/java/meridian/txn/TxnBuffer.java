@@ -306,6 +306,10 @@ public final class TxnBuffer {
     return digest.value();
   }
 
+  long bytesRead() {
+    return bytesRead;
+  }
+
   Coverage coverage() {
     return coverage;
   }

@@ -66,4 +66,13 @@ class KeepAlivesTest extends SessionBench {
     world.run(SECOND);
     assertInstanceOf(TxnEnd.Failed.class, result().end());
   }
+
+  /// X7: the reaper's search may have been stale.
+  @Test
+  void aLeaseThatIsKeptAliveIsNotReaped() {
+    LeaseId lease = grant(1).getFirst();
+    transact(attempt -> LeaseSteps.endIfExpired(attempt, lease, 1, answer -> attempt.commit()));
+    world.run(10 * SECOND);
+    assertEquals(List.of(), lost);
+  }
 }
