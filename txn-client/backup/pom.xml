@@ -21,6 +21,10 @@
       <artifactId>meridian-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.meridian.internal</groupId>
+      <artifactId>meridian-sql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.backup.BackupCommand;
+import meridian.backup.ChangesCommand;
 import meridian.backup.ExportCommand;
 import meridian.backup.ImportCommand;
 import meridian.backup.RestoreCommand;
@@ -54,6 +55,7 @@ public final class Main implements Runnable {
           RestoreCommand.class,
           ExportCommand.class,
           ImportCommand.class,
+          ChangesCommand.class,
           QuickStart.class);
 
   /// Commands of modules that depend on this one. The release has all of them.

@@ -13,6 +13,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.storage.Feature;
+import meridian.txn.ClientMessage;
 
 /// Creates, advances and drops change feeds. Methods wait for the directory.
 public final class FeedAdmin {
@@ -25,6 +26,28 @@ public final class FeedAdmin {
 
   public FeedAdmin(Host host) {
     this.host = host;
+  }
+
+  /// Answers a client whose rights were checked.
+  public ClientMessage.FeedReply answer(ClientMessage.FeedRequest request) throws Refused {
+    ChangeFeed feed = request.feed();
+    return new ClientMessage.FeedReply(
+        request.id(),
+        switch (request.action()) {
+          case FIND -> find(feed.name());
+          case CREATE -> {
+            create(feed);
+            yield find(feed.name());
+          }
+          case CONFIRM -> {
+            confirm(feed);
+            yield Optional.empty();
+          }
+          case DROP -> {
+            drop(feed);
+            yield Optional.empty();
+          }
+        });
   }
 
   public List<ChangeFeed> list() {

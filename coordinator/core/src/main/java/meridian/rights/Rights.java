@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.model.AccessChange;
+import meridian.model.ChangeFeed;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
@@ -58,12 +59,28 @@ public final class Rights {
       case ClientMessage.CreateProcedure m -> complaintUnlessAdmin(user);
       case ClientMessage.RemoveProcedure m -> complaintUnlessAdmin(user);
       case ClientMessage.ChangeAccess m -> complaint(user, m);
+      case ClientMessage.FeedRequest m -> complaintAboutFeed(user, m);
       case ClientMessage.OfMetadata m ->
           user.isAdmin()
               ? Optional.empty()
               : Optional.of(
                   "user %s may not back up or restore users, settings and procedures: ask an administrator"
                       .formatted(user.name()));
+    };
+  }
+
+  /// A feed can fill disks for days, so reading its keys does not suffice to create one.
+  private static Optional<String> complaintAboutFeed(User user, ClientMessage.FeedRequest request) {
+    List<ChangeFeed> feed = List.of(request.feed());
+    return switch (request.action()) {
+      case FIND ->
+          user.mayReadAny()
+              ? Optional.empty()
+              : Optional.of(
+                  "user %s may not read any feed: an administrator can allow it"
+                      .formatted(user.name()));
+      case CONFIRM -> complaint(user, Right.READ, feed, ChangeFeed::keys);
+      case CREATE, DROP -> complaint(user, Right.ADMIN, feed, ChangeFeed::keys);
     };
   }
 

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ChangeCursor;
+import meridian.model.ChangeFeed;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
@@ -60,6 +61,7 @@ class EveryRequestTest {
           new ClientMessage.FindProcedure(1, "f", 0),
           new ClientMessage.ListProcedures(1),
           new ClientMessage.ChangeAccess(1, "eve", List.of(AccessChange.atLeast(KEY, Access.READ))),
+          feed(ClientMessage.FeedRequest.Action.FIND),
           new ClientMessage.ReadMetadata(1, Timestamp.ZERO, KEY),
           new ClientMessage.RestoreMetadata(1, ClientMessage.RestoreMetadata.Step.CHECK, List.of()),
           new ClientMessage.CreateProcedure(1, Procedure.parse("f() { add \"a\" 1 }")),
@@ -76,6 +78,26 @@ class EveryRequestTest {
         .filter(request -> Rights.complaint(user, request).isEmpty())
         .map(request -> request.getClass().getSimpleName())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static Request feed(ClientMessage.FeedRequest.Action action) {
+    return new ClientMessage.FeedRequest(
+        1, action, new ChangeFeed("f", KeyRange.prefix(KEY), Timestamp.ZERO, 0));
+  }
+
+  private static String feedActionsWith(Right right, Key prefix) {
+    User user = new User("ada", "hash", false, new TreeSet<>(List.of(new Grant(right, prefix))));
+    return Stream.of(ClientMessage.FeedRequest.Action.values())
+        .filter(action -> Rights.complaint(user, feed(action)).isEmpty())
+        .toList()
+        .toString();
+  }
+
+  @Test
+  void aFeedNeedsRightsToAllItsKeys() {
+    assertEquals("[FIND]", feedActionsWith(Right.ADMIN, KEY.next()));
+    assertEquals("[FIND, CONFIRM]", feedActionsWith(Right.WRITE, KEY));
+    assertEquals("[FIND, CREATE, CONFIRM, DROP]", feedActionsWith(Right.ADMIN, KEY));
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.config.RightsConfig;
+import meridian.control.FeedAdmin;
 import meridian.login.AccessHandler;
 import meridian.login.Audit;
 import meridian.login.Logins;
@@ -14,6 +15,7 @@ import meridian.login.UserChanges;
 import meridian.login.UserStore;
 import meridian.metadata.MetadataHandler;
 import meridian.metadata.MetadataStore;
+import meridian.model.ChangeFeed;
 import meridian.model.NodeId;
 import meridian.procedure.ProcedureHandler;
 import meridian.rights.Grant;
@@ -33,6 +35,9 @@ public final class DirectoryServices implements AutoCloseable {
   private final CompletableFuture<Overseer> overseer = new CompletableFuture<>();
   private final ProcedureHandler procedures;
   private final MetadataHandler metadata;
+  private final CompletableFuture<FeedAdmin> feeds = new CompletableFuture<>();
+  private final RequestExecutor feedRequests =
+      new RequestExecutor("feeds", ChangeFeed.COUNT_MAX, this::send);
   private final RequestExecutor procedureRequests =
       new RequestExecutor("procedures", 100, this::send);
   private final RequestExecutor accessRequests = new RequestExecutor("rights", 16, this::send);
@@ -54,7 +59,8 @@ public final class DirectoryServices implements AutoCloseable {
   }
 
   /// The node listens.
-  void begin(NodeServer server, Overseer passesOn) {
+  void begin(NodeServer server, Overseer passesOn, FeedAdmin feedAdmin) {
+    feeds.complete(feedAdmin);
     node.complete(server);
     overseer.complete(passesOn);
     store.start();
@@ -79,6 +85,8 @@ public final class DirectoryServices implements AutoCloseable {
           procedures.cached(m).or(() -> procedureRequests.submit(m, client, procedures::answer));
       case ClientMessage.ChangeAccess m ->
           accessRequests.submit(m, client, new AccessHandler(store, logins, client)::answer);
+      case ClientMessage.FeedRequest m ->
+          feedRequests.submit(m, client, asked -> feeds.join().answer(asked));
       case ClientMessage.OfMetadata m -> metadataRequests.submit(m, client, metadata::answer);
     };
   }

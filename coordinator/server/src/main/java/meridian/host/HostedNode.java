@@ -102,7 +102,7 @@ public final class HostedNode {
     this.server = server;
     this.overseer = overseer;
     this.directory = directory;
-    directory.begin(server, overseer);
+    directory.begin(server, overseer, map.feedAdmin());
     this.map = map;
     map.begin(server, () -> overseer.view().replicas(), this::tellAll, overseer.census());
     if (config.node().isPresent()) {
@@ -198,6 +198,7 @@ public final class HostedNode {
     DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);
     shards.followListing(map::listsSelf);
+    shards.followFeeds(map.feeds()::current);
     Coordinator coordinator = coordinator(self, config, hlc, features, directory, map);
     ServerNode node = new ServerNode(shards, coordinator);
     Connections connections = new Connections(config.others());

@@ -340,6 +340,12 @@ public final class Logins implements Authenticator, Gate {
       if (complaint.isEmpty() && request instanceof ClientMessage.OfMetadata) {
         audit.note("metadata", now.name(), address, JsonObject.of("request", request.toString()));
       }
+      if (complaint.isEmpty()
+          && request instanceof ClientMessage.FeedRequest m
+          && m.isChange()
+          && m.action() != ClientMessage.FeedRequest.Action.CONFIRM) {
+        audit.note("feed", now.name(), address, JsonObject.of("request", request.toString()));
+      }
       return complaint;
     }
 

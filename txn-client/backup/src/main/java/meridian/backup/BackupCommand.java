@@ -2,12 +2,14 @@ package meridian.backup;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.zip.Deflater;
 import meridian.client.Database;
 import meridian.exit.ExitCode;
+import meridian.model.ChangeFeed;
 import meridian.model.KeyRange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,13 +33,14 @@ import picocli.CommandLine.Spec;
       "69:the cluster is unreachable or refuses the request",
       "73:the directory contains other data",
       "74:a file could not be written or read",
-      "75:the cluster no longer has the snapshot of an unfinished backup",
+      "75:the cluster no longer has the snapshot of an unfinished backup, or the changes for --follow",
       ExitCode.HELP_NO_PERMISSION
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian backup --connect localhost:7101 --to /backups/monday --codec zstd",
       "  meridian backup --connect localhost:7101 --to s3://backups/monday --key-file backup.key",
+      "  meridian backup --connect localhost:7101 --to /backups/week --follow",
       "  meridian backup --connect localhost:7101 --to /backups/tuesday --since /backups/monday"
     })
 public final class BackupCommand implements Callable<Integer> {
@@ -102,12 +105,34 @@ public final class BackupCommand implements Callable<Integer> {
       description = "Omit users, settings and procedures, as --prefix does.")
   private boolean skipsMetadata;
 
+  @Option(
+      names = "--follow",
+      description =
+          "Then append every change until stopped, for `restore --at`. Repeat the command to resume.")
+  private boolean follows;
+
+  @Option(
+      names = "--interval",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description = "How often --follow stores the changes, 100ms to 10m (default: 10s).")
+  private Optional<Duration> interval = Optional.empty();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "TIME",
+      converter = DurationConverter.class,
+      description =
+          "How long the cluster retains changes while --follow is down, 1h to 7d (default: 1d).")
+  private Optional<Duration> keep = Optional.empty();
+
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
     String goOn =
-        "; run the same command again: it resumes if the cause is fixed within 30 seconds";
+        "; run the same command again: it resumes if the cause is fixed within 30 seconds"
+            + (follows ? " or, once the snapshot is finished, within --keep" : "");
     return Attempt.of(spec, goOn, this::run);
   }
 
@@ -118,13 +143,22 @@ public final class BackupCommand implements Callable<Integer> {
     if (compression < Deflater.NO_COMPRESSION || compression > Deflater.BEST_COMPRESSION) {
       throw new BackupException(ExitCode.USAGE, "--compression must be from 0 to 9");
     }
+    checkFollowOption(
+        "--interval must be from 100ms to 10m",
+        interval,
+        Duration.ofMillis(100),
+        Duration.ofMinutes(10));
+    checkFollowOption(
+        "--keep must be from 1h to 7d",
+        keep,
+        Duration.ofHours(1),
+        Duration.ofMillis(ChangeFeed.KEEP_MILLIS_MAX));
     var keys = KeyRange.prefix(Keys.prefix(prefix, err));
     Folder folder = storage.folder(location);
     Optional<Backup> base =
         since.isPresent()
             ? Optional.of(base(storage.folder(since.get()), keys, err))
             : Optional.empty();
-    Manifest written;
     try (Database database = connection.open()) {
       var effort =
           new BackupRun.Effort(
@@ -134,17 +168,43 @@ public final class BackupCommand implements Callable<Integer> {
               compression,
               PART_BYTES,
               HANDS);
-      written =
-          new BackupRun(database, folder, keys, base, effort, err)
-              .run(!skipsMetadata && keys.equals(KeyRange.ALL));
+      var run = new BackupRun(database, folder, keys, base, effort, err);
+      Optional<Manifest> finished = follows ? run.finished() : Optional.empty();
+      Manifest written =
+          finished.isPresent()
+              ? finished.get()
+              : run.run(!skipsMetadata && keys.equals(KeyRange.ALL));
+      report(folder, written, out);
+      if (follows) {
+        new FollowRun(
+                database,
+                folder,
+                written,
+                interval.orElse(Duration.ofSeconds(10)),
+                compression,
+                err)
+            .run(keep.orElse(Duration.ofDays(1)), out);
+      }
     }
+  }
+
+  private void checkFollowOption(
+      String rule, Optional<Duration> given, Duration min, Duration max) {
+    if (given
+        .filter(time -> !follows || time.compareTo(min) < 0 || time.compareTo(max) > 0)
+        .isPresent()) {
+      throw new BackupException(ExitCode.USAGE, rule + ", and requires --follow");
+    }
+  }
+
+  private static void report(Folder folder, Manifest written, PrintWriter out) {
     out.printf(
         Locale.ROOT,
         "%s has a backup of %s: %,d %s, %,d bytes%s%n",
         folder,
         Moments.text(written.head().moment()),
         written.rows(),
-        base.isPresent() ? "changes" : "keys",
+        written.head().base().isPresent() ? "changes" : "keys",
         written.bytes(),
         written.head().metadata().isPresent() ? "; and its users, settings and procedures" : "");
   }

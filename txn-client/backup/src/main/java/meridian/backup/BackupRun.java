@@ -90,6 +90,16 @@ final class BackupRun {
     return ManifestFile.read(folder);
   }
 
+  /// The backup in the folder, if an earlier run with the same options has finished it.
+  Optional<Manifest> finished() throws IOException {
+    try (ManifestFile file = ManifestFile.open(folder)) {
+      Optional<Base> link = link();
+      return file.begun()
+          .filter(Manifest::isFinished)
+          .filter(done -> done.head().keys().equals(keys) && done.head().base().equals(link));
+    }
+  }
+
   /// A user who is no administrator still gets the keys, and so does one of an earlier release.
   private Optional<Manifest.Checksum> copyMetadata(Timestamp at) throws IOException {
     try {

@@ -238,6 +238,11 @@ public final class Database implements AutoCloseable {
     return new Metadata(driver, micros(options.timeout()));
   }
 
+  /// Returns the change feeds, which retain history for watchers that are away.
+  public ChangeFeeds feeds() {
+    return new ChangeFeeds(driver, micros(options.timeout()));
+  }
+
   /// Begins a transaction that the caller must commit or roll back within one minute.
   public OpenTransaction begin() {
     return begin(Duration.ofMillis(Limits.TXN_MILLIS_MAX));

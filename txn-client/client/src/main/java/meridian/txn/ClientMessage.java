@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ChangeCursor;
+import meridian.model.ChangeFeed;
 import meridian.model.ChangePage;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
@@ -165,6 +166,7 @@ public sealed interface ClientMessage extends Message {
         case CreateProcedure m -> true;
         case RemoveProcedure m -> true;
         case ReadMetadata m -> false;
+        case FeedRequest m -> m.action() != FeedRequest.Action.FIND;
         case FindProcedure m -> false;
         case ListProcedures m -> false;
       };
@@ -185,6 +187,22 @@ public sealed interface ClientMessage extends Message {
       now = List.copyOf(now);
     }
   }
+
+  /// Concerns a change feed. A coordinator that knows watches also knows this message.
+  ///
+  /// @param feed FIND uses only its name
+  record FeedRequest(long id, Action action, ChangeFeed feed) implements OfDirectory {
+    /// What to do with the feed.
+    public enum Action {
+      FIND,
+      CREATE,
+      CONFIRM,
+      DROP
+    }
+  }
+
+  /// Answers FeedRequest, after FIND and CREATE with the feed if it exists.
+  record FeedReply(long id, Optional<ChangeFeed> feed) implements Reply {}
 
   /// Backs up or restores users, settings and procedures. Only a coordinator that has said so in
   /// its Welcome knows these messages.

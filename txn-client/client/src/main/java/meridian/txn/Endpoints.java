@@ -262,6 +262,7 @@ final class Endpoints {
               && canExpire(index, create.procedure().program());
       case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
       case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
+      case ClientMessage.FeedRequest feed -> endpoints.get(index).knowsWatches;
       case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
       case ClientMessage.Poll poll -> endpoints.get(index).knowsWatches;
       case ClientMessage.Hello hello -> true;

@@ -143,6 +143,7 @@ public final class Session {
       case ClientMessage.ProceduresListed listed -> {}
       case ClientMessage.AccessChanged changed -> {}
       case ClientMessage.MetadataPage page -> {}
+      case ClientMessage.FeedReply feed -> {}
     }
     requests.onReply(endpoint, reply);
   }
@@ -253,6 +254,24 @@ public final class Session {
                         ? Optional.of(page.rows())
                         : Optional.empty(),
                 rows -> {},
+                done));
+  }
+
+  /// Finds or changes a change feed.
+  public void askFeed(
+      LongFunction<ClientMessage.OfDirectory> request,
+      long timeoutMicros,
+      Consumer<Answer<ClientMessage.FeedReply>> done) {
+    new Questions(this, requests, "has no change feeds")
+        .ask(
+            request,
+            timeoutMicros,
+            new Questions.Asked<>(
+                reply ->
+                    reply instanceof ClientMessage.FeedReply feed
+                        ? Optional.of(feed)
+                        : Optional.empty(),
+                feed -> {},
                 done));
   }
 

@@ -68,6 +68,8 @@ public final class ClientCodec {
       case ReadMetadata read -> out.message(19, read, MetadataCodec::read);
       case RestoreMetadata restore -> out.message(20, restore, MetadataCodec::restore);
       case MetadataPage page -> out.message(21, page, MetadataCodec::page);
+      case ClientMessage.FeedRequest feed -> out.message(40, feed, FeedCodec::request);
+      case ClientMessage.FeedReply feed -> out.message(41, feed, FeedCodec::reply);
       case ClientMessage.Poll poll -> out.message(30, poll, WatchCodec::poll);
       case ClientMessage.Changes changes -> out.message(31, changes, WatchCodec::changes);
       case Welcome welcome -> out.message(5, welcome, ClientCodec::welcome);
@@ -101,6 +103,8 @@ public final class ClientCodec {
       case 19 -> in.message(19, MetadataCodec::read);
       case 20 -> in.message(20, MetadataCodec::restore);
       case 21 -> in.message(21, MetadataCodec::page);
+      case 40 -> in.message(40, FeedCodec::request);
+      case 41 -> in.message(41, FeedCodec::reply);
       case 30 -> in.message(30, WatchCodec::poll);
       case 31 -> in.message(31, WatchCodec::changes);
       default -> throw ModelCodec.unknownCase(in);

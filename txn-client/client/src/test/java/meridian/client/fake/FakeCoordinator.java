@@ -108,6 +108,8 @@ public final class FakeCoordinator {
       case ClientMessage.ChangeAccess change ->
           throw new IllegalStateException("it was not offered");
       case OfProcedures any -> store.procedures().answer(any);
+      case ClientMessage.FeedRequest any ->
+          throw new AssertionError("its Welcome did not offer " + any);
       case ClientMessage.OfMetadata any ->
           throw new AssertionError("its Welcome did not offer " + any);
       case Resolve resolve -> {

@@ -1,0 +1,231 @@
+package meridian.backup;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import meridian.client.Database;
+import meridian.client.From;
+import meridian.client.PermanentException;
+import meridian.client.Revision;
+import meridian.client.Watch;
+import meridian.exit.ExitCode;
+import meridian.model.ChangeFeed;
+import meridian.model.KeyRange;
+import meridian.model.Timestamp;
+import meridian.txn.InvalidRequest;
+import meridian.txn.WatchToken;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/// `meridian changes`: change data capture for other programs.
+@Command(
+    name = "changes",
+    description = "Writes the committed changes of keys or SQL tables as JSON lines.",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    exitCodeOnInvalidInput = ExitCode.USAGE,
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      " 0:all changes up to the present were written",
+      "64:invalid arguments",
+      "65:a table definition cannot be read",
+      "69:the cluster is unreachable or refuses the request",
+      "73:the file has other content, or is in use",
+      "74:the output could not be written",
+      "75:the cluster no longer has the changes",
+      ExitCode.HELP_NO_PERMISSION
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  meridian changes --connect localhost:7101 --prefix order/ --follow",
+      "  meridian changes --connect localhost:7101 --feed search --to changes.jsonl",
+      "  meridian changes --connect localhost:7101 --table orders --snapshot --follow"
+    })
+public final class ChangesCommand implements Callable<Integer> {
+  private static final Duration SYNC_INTERVAL = Duration.ofSeconds(5);
+
+  @Mixin private Connection connection = new Connection();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      description = "Only the keys with this prefix; 0x and hexadecimal digits for bytes.")
+  private Optional<String> prefix = Optional.empty();
+
+  @Option(
+      names = "--table",
+      paramLabel = "NAME",
+      description = "The rows of this SQL table, in Debezium's envelope. Repeatable.")
+  private List<String> tables = new ArrayList<>();
+
+  @Option(
+      names = "--feed",
+      paramLabel = "NAME",
+      description = "Start at this feed's position, and advance it behind the output.")
+  private Optional<String> feedName = Optional.empty();
+
+  @Option(
+      names = "--no-confirm",
+      description = "Advance the feed only to --after, not behind the output.")
+  private boolean skipsConfirm;
+
+  @Option(
+      names = "--after",
+      paramLabel = "TOKEN|TIME",
+      description =
+          "Start after a token from the output, or after a time such as 2026-12-22T04:00:00Z.")
+  private Optional<String> after = Optional.empty();
+
+  @Option(names = "--snapshot", description = "Start with the present contents.")
+  private boolean hasSnapshot;
+
+  @Option(names = "--follow", description = "Keep waiting for new changes.")
+  private boolean follows;
+
+  @Option(
+      names = "--resolved",
+      description = "Also write a line with a fresh token every few seconds.")
+  private boolean reportsProgress;
+
+  @Option(
+      names = "--to",
+      paramLabel = "FILE",
+      description =
+          "Append to this file, and sync it before advancing the feed (default: standard output).")
+  private Optional<Path> file = Optional.empty();
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() {
+    return Attempt.of(spec, "", (_, err) -> run(err));
+  }
+
+  private void run(PrintWriter err) throws IOException {
+    refuseIf(
+        prefix.isPresent() && (!tables.isEmpty() || feedName.isPresent()),
+        "--table and --feed select their own keys: omit --prefix");
+    refuseIf(hasSnapshot && after.isPresent(), "specify only one of --snapshot and --after");
+    refuseIf(skipsConfirm && feedName.isEmpty(), "--no-confirm requires --feed");
+    refuseIf(
+        !follows && !hasSnapshot && after.isEmpty() && feedName.isEmpty(),
+        "specify --follow, or a start: --feed, --after or --snapshot");
+    Optional<WatchToken> start = after.map(ChangesCommand::position);
+    try (Database database = connection.open()) {
+      Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
+      From from =
+          from(start.or(() -> feed.map(named -> WatchToken.after(named.position()))))
+              .withOldValues();
+      try (Watch watch = database.watch(keys(feed, err), from);
+          var out = new EventOutput(file)) {
+        copy(database, watch, feed, out, err);
+        err.println("continue with --after " + watch.token());
+        err.flush();
+      }
+    } catch (PermanentException never) {
+      throw FeedReader.explained(never, "start again with --snapshot");
+    }
+  }
+
+  private void copy(
+      Database database, Watch watch, Optional<ChangeFeed> feed, EventOutput out, PrintWriter err)
+      throws IOException {
+    Timestamp end = follows ? Timestamp.MAX : Moment.next(database);
+    try (EventFormat format =
+        tables.isEmpty() ? new KeyEvents(out) : new TableEvents(database, tables, out)) {
+      if (format instanceof TableEvents rows) {
+        rows.start(watch.start(), hasSnapshot);
+        out.endRevision(watch::token);
+      }
+      if (skipsConfirm && after.isPresent()) {
+        database.feeds().confirm(feed.orElseThrow(), watch.start());
+      }
+      new FeedReader(database, watch, feed.filter(_ -> !skipsConfirm), Timestamp.ZERO, err)
+          .copy(new Lines(format, out, reportsProgress), SYNC_INTERVAL, end);
+    }
+  }
+
+  private From from(Optional<WatchToken> start) {
+    if (hasSnapshot) {
+      // TableEvents scans only its own tables.
+      return tables.isEmpty() ? From.snapshot() : From.now();
+    }
+    return start.map(token -> From.after(token.format())).orElse(From.now());
+  }
+
+  private KeyRange keys(Optional<ChangeFeed> feed, PrintWriter err) {
+    KeyRange keys =
+        feed.map(ChangeFeed::keys)
+            .orElseGet(() -> KeyRange.prefix(Keys.prefix(prefix.orElse(""), err)));
+    if (tables.isEmpty()) {
+      return keys;
+    }
+    refuseIf(
+        !keys.covers(TableEvents.KEYS),
+        "the feed does not cover tables: create one with --prefix sql");
+    return TableEvents.KEYS;
+  }
+
+  private static ChangeFeed feed(Database database, String name) {
+    return database
+        .feeds()
+        .find(name)
+        .orElseThrow(
+            () ->
+                new BackupException(
+                    ExitCode.USAGE,
+                    "there is no feed %s: see `meridian admin feed`".formatted(name)));
+  }
+
+  private static WatchToken position(String text) {
+    try {
+      WatchToken token =
+          text.startsWith("w") ? WatchToken.parse(text) : WatchToken.after(Moments.parse(text));
+      refuseIf(
+          token.isInSnapshot() || token.cursor().key().isPresent(),
+          "the token is from the middle of a revision: use one that this command has written");
+      return token;
+    } catch (InvalidRequest damaged) {
+      throw new BackupException(ExitCode.USAGE, String.valueOf(damaged.getMessage()));
+    }
+  }
+
+  private static void refuseIf(boolean isWrong, String why) {
+    if (isWrong) {
+      throw new BackupException(ExitCode.USAGE, why);
+    }
+  }
+
+  private record Lines(EventFormat format, EventOutput out, boolean reportsProgress)
+      implements FeedReader.Sink {
+    @Override
+    public void add(Revision revision) throws IOException {
+      format.write(revision);
+      if (revision.isComplete()) {
+        out.endRevision(revision::token);
+      }
+    }
+
+    @Override
+    public void idle() throws IOException {
+      out.flush();
+    }
+
+    @Override
+    public void sync(Timestamp through, String token) throws IOException {
+      if (reportsProgress && WatchToken.parse(token).cursor().timestamp().equals(through)) {
+        KeyEvents.stamp(out.add("resolved"), through);
+        out.endRevision(() -> token);
+      }
+      out.sync();
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package meridian.backup;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.client.ChangeFeeds;
+import meridian.client.Database;
+import meridian.client.From;
+import meridian.client.PermanentException;
+import meridian.client.RetriableException;
+import meridian.client.Revision;
+import meridian.client.Watch;
+import meridian.model.Change;
+import meridian.model.ChangeFeed;
+import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
+import meridian.model.Timestamp;
+import meridian.txn.MetadataRow;
+
+/// Appends a cluster's changes to the log of a finished backup, until it is stopped.
+final class FollowRun implements FeedReader.Sink {
+  private static final long SEGMENT_HEAP_BYTES = 16L * 1024 * 1024;
+  private static final int NAME_DIGITS = 12;
+
+  /// Metadata cannot be watched, and the audit log records each read, so it is read less often.
+  private static final int INTERVALS_PER_SAMPLE = 6;
+
+  private final Database database;
+  private final Folder folder;
+  private final Manifest base;
+  private final Duration interval;
+  private final int compression;
+  private final PrintWriter err;
+  private final ChangeLog log;
+  private final List<Segment.Version> versions = new ArrayList<>();
+  private long heapBytes;
+  private Timestamp sampleDue = Timestamp.ZERO;
+  private Optional<List<MetadataRow>> loggedMetadata = Optional.empty();
+
+  FollowRun(
+      Database database,
+      Folder folder,
+      Manifest base,
+      Duration interval,
+      int compression,
+      PrintWriter err)
+      throws IOException {
+    this.database = database;
+    this.folder = folder;
+    this.base = base;
+    this.interval = interval;
+    this.compression = compression;
+    this.err = err;
+    this.log = new ChangeLog(folder, base);
+  }
+
+  /// @param keep the retention of the feed, if this run creates it
+  void run(Duration keep, PrintWriter out) throws IOException {
+    Optional<Segment> last = log.last();
+    Timestamp through = last.map(Segment::through).orElse(base.head().moment());
+    From from = last.map(segment -> From.after(segment.token())).orElse(From.after(through));
+    KeyRange keys = base.head().keys();
+    try (Watch watch = new Patience().retry(() -> database.watch(keys, from.batched()))) {
+      if (last.isEmpty()) { // Later, the token identifies the cluster.
+        ClusterWitness.refuseAnotherCluster(database, folder, base);
+      }
+      // Servers still retain the snapshot of a backup that has just finished (rule G5).
+      String name = "backup-" + base.seal().orElseThrow().substring(0, NAME_DIGITS);
+      ChangeFeeds feeds = database.feeds();
+      ChangeFeed feed = feeds.find(name).orElseGet(() -> feeds.create(name, keys, keep, through));
+      sync(through, watch.token());
+      out.printf("following changes after %s, with the feed %s%n", Moments.text(through), name);
+      out.flush();
+      new FeedReader(database, watch, Optional.of(feed), through, err)
+          .copy(this, interval, Timestamp.MAX);
+    } catch (PermanentException never) {
+      throw FeedReader.explained(never, "begin a new backup; this one remains valid up to its end");
+    }
+  }
+
+  @Override
+  public void add(Revision revision) {
+    for (Change change : revision.changes()) {
+      if (!change.key().startsWith(LeaseSpace.ROOT)) {
+        versions.add(
+            new Segment.Version(
+                revision.timestamp(), Row.of(change.key(), change.value(), change.lifetime())));
+        heapBytes += versions.getLast().heapBytes();
+      }
+    }
+  }
+
+  @Override
+  public boolean isFull() {
+    return heapBytes >= SEGMENT_HEAP_BYTES;
+  }
+
+  @Override
+  public void sync(Timestamp through, String token) throws IOException {
+    log.append(new Segment(through, token, changedMetadata(through), versions), compression);
+    versions.clear();
+    heapBytes = 0;
+  }
+
+  /// Reads the present, because feeds retain no history of the directory.
+  private Optional<Segment.Sample> changedMetadata(Timestamp through) {
+    Timestamp at = Timestamp.max(through, database.now());
+    if (base.head().metadata().isEmpty() || at.isBefore(sampleDue)) {
+      return Optional.empty();
+    }
+    sampleDue = at.plusMillis(INTERVALS_PER_SAMPLE * interval.toMillis());
+    Optional<List<MetadataRow>> before = loggedMetadata;
+    try {
+      loggedMetadata = Optional.of(database.metadata().read(at));
+    } catch (RetriableException notNow) {
+      err.println(
+          "warning: users, settings and procedures will be read later: " + notNow.getMessage());
+      err.flush();
+    }
+    return loggedMetadata.equals(before)
+        ? Optional.empty()
+        : loggedMetadata.map(rows -> new Segment.Sample(at, rows));
+  }
+}

@@ -1,0 +1,85 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.time.format.DateTimeFormatter;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import meridian.model.KeyRange;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Guards;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Keys;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.codec.TupleWriter;
+import org.h2.result.Row;
+import org.h2.table.Column;
+import org.h2.util.JSR310Utils;
+import org.h2.value.Value;
+
+/// Decodes stored rows outside of any statement, for change data capture.
+public final class RowDecoder implements AutoCloseable {
+  private final Engine engine = new Engine();
+
+  public RowDecoder() throws SQLException {}
+
+  /// The definitions that it decodes by.
+  public Catalog catalog() {
+    return engine.catalog();
+  }
+
+  public void install(Catalog definitions) throws SQLException {
+    engine.install(definitions);
+  }
+
+  /// The keys of a table's rows, without its index entries.
+  public static KeyRange rowsOf(TableDefinition table) {
+    return Keys.under(
+        new TupleWriter().raw(Keys.table(table.number())).integer(IndexDefinition.ROWS).toBytes());
+  }
+
+  /// The visible columns of a row, in order. Values are booleans, numbers and strings: decimals are
+  /// exact text, binary data is Base64, and times follow ISO 8601. NULL is empty.
+  public Map<String, Optional<Object>> decode(String tableName, meridian.model.Value stored) {
+    var table =
+        (KvTable)
+            engine
+                .session()
+                .getDatabase()
+                .getSchema(Engine.SCHEMA)
+                .getTableOrView(engine.session(), tableName);
+    Row row = table.format().decode(stored);
+    var columns = new LinkedHashMap<String, Optional<Object>>();
+    for (Column column : table.getColumns()) {
+      Value value = row.getValue(column.getColumnId());
+      if (!Guards.isGuard(column.getName())) {
+        columns.put(
+            column.getName(),
+            value.getValueType() == Value.NULL ? Optional.empty() : Optional.of(plain(value)));
+      }
+    }
+    return columns;
+  }
+
+  private Object plain(Value value) {
+    return switch (value.getValueType()) {
+      case Value.BOOLEAN -> value.getBoolean();
+      case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> value.getLong();
+      case Value.REAL -> value.getFloat();
+      case Value.DOUBLE -> value.getDouble();
+      case Value.BINARY, Value.VARBINARY ->
+          Base64.getEncoder().encodeToString(value.getBytesNoCopy());
+      case Value.TIMESTAMP ->
+          DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+              JSR310Utils.valueToLocalDateTime(value, engine.session()));
+      case Value.TIMESTAMP_TZ -> JSR310Utils.valueToInstant(value, engine.session()).toString();
+      default -> value.getString();
+    };
+  }
+
+  @Override
+  public void close() throws SQLException {
+    engine.close();
+  }
+}
