@@ -133,10 +133,11 @@ class ChangeReadsTest {
   @Test
   void aRangeDeletionDeletesEachKey() {
     bench.written("a", "1");
-    request(ChangeCursor.after(bench.written("b", "1")), false);
+    request(ChangeCursor.after(bench.written("b", "1")), true);
+    bench.from(LeaderBench.SELF, bench.takeOne(ParticipantMessage.CloseWanted.class));
     bench.prepare(bench.part(bench.txn(), List.of(SHARD), List.of(), new Write.DeleteRange(RANGE)));
     bench.chooseAll();
-    close();
+    bench.tick(); // No sweep has stored the deletions yet.
     assertEquals(List.of("a", "b"), keys());
   }
 
