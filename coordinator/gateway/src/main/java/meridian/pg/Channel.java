@@ -32,6 +32,7 @@ final class Channel implements AutoCloseable {
   private final Deadline transfer = new Deadline();
   private DataInputStream in;
   private OutputStream out;
+  private long traffic;
 
   private interface Transfer<T> {
     T run() throws IOException;
@@ -49,6 +50,11 @@ final class Channel implements AutoCloseable {
 
   String address() {
     return socket.getInetAddress().getHostAddress();
+  }
+
+  /// The bytes of all messages so far.
+  long traffic() {
+    return traffic;
   }
 
   Opening opening() throws SQLException {
@@ -124,6 +130,7 @@ final class Channel implements AutoCloseable {
       }
       body.write(chunk, 0, count);
     }
+    traffic += length;
     return body.toByteArray();
   }
 
@@ -136,6 +143,7 @@ final class Channel implements AutoCloseable {
   }
 
   private void write(byte[] bytes) {
+    traffic += bytes.length;
     timed(
         () -> {
           out.write(bytes);

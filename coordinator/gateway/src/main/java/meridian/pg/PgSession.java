@@ -20,6 +20,7 @@ import meridian.pg.dialect.Tree;
 import meridian.pg.wire.Backend;
 import meridian.pg.wire.Format;
 import meridian.sql.SqlSession;
+import meridian.sql.h2.QueryCaches;
 import org.h2.value.Value;
 import org.h2.value.ValueVarchar;
 
@@ -36,6 +37,7 @@ final class PgSession implements AutoCloseable {
   private final Describer describer;
   private final Cursors cursors;
   private final Copy copy;
+  private final CachePressure pressure = new CachePressure();
 
   // The settings that the engine has been given.
   private String zoneName = "";
@@ -82,6 +84,13 @@ final class PgSession implements AutoCloseable {
   void cancellable(Canceller.Action action) throws SQLException {
     applySettings();
     canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
+  }
+
+  void trimCaches() {
+    if (pressure.isHigh(channel.traffic())) {
+      planner.clearCache();
+      QueryCaches.clear(sql.h2());
+    }
   }
 
   /// Reports an error, and aborts the transaction.

@@ -213,6 +213,10 @@ final class Planner implements AutoCloseable {
     return statement;
   }
 
+  void clearCache() {
+    cache.clear();
+  }
+
   @Override
   public void close() throws SQLException {
     for (PreparedStatement statement : cache.values()) {

@@ -74,6 +74,7 @@ final class QueryProtocol {
 
   void ready() throws SQLException {
     session.applySettings();
+    session.trimCaches();
     for (Setting setting : Setting.REPORTED) {
       String value = settings.get(setting);
       if (!value.equals(reported.put(setting, value))) {

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
+import meridian.gateway.access.Callers;
 import meridian.gateway.access.MessageBudget;
 import meridian.sql.Local;
 import org.junit.jupiter.api.Tag;
@@ -249,9 +250,18 @@ class LimitsTest {
       first.ask(
           "create table t(id int primary key, s text); insert into t values (1, 'a'); select * from t");
       long before = liveBytes();
-      while (clients.size() < 20) {
+      while (clients.size() < 8) {
         clients.add(WireClient.login(gateway));
-        for (int i = 0; i < 70; i++) {
+        for (String large :
+            List.of(
+                "select repeat(s, 1000) || n from t, generate_series(1, 1500) g(n) order by 1",
+                "> P - select id from t where s <> $1 | B - - "
+                    + "x".repeat(1 << 20)
+                    + " | E - 0 | S",
+                "select id from t where s <> '" + "x".repeat(1 << 20) + "'")) {
+          assertTrue(clients.getLast().ask(large).contains("C SELECT"));
+        }
+        for (int i = 0; i < 50; i++) {
           assertEquals(ONE, clients.getLast().ask("select id from t where id > -" + i));
         }
       }
@@ -260,6 +270,22 @@ class LimitsTest {
       for (WireClient client : clients) {
         client.close();
       }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aResultBeyondTheReadLimitIsStreamed() throws Exception {
+    try (var gateway = new TestGateway(new Callers((_, _) -> new Local(1).database()));
+        var client = WireClient.login(gateway)) {
+      client.ask("create table t(s text)");
+      for (int i = 0; i < 7; i++) {
+        client.ask("insert into t select repeat('x', 1000000) from generate_series(1, 10) g(n)");
+      }
+      assertEquals(
+          "1, 2, D x, s, Z I", client.ask("> P - select left(s, 1) from t | B - - | E - 1 | S"));
+      assertEquals("D x, ".repeat(70) + "C SELECT 70, Z I", client.ask("select left(s, 1) from t"));
+      assertEquals("C BEGIN, E 54000, Z E", client.ask("begin; select left(s, 1) from t"));
     }
   }
 
