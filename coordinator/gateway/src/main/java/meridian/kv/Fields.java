@@ -89,8 +89,10 @@ final class Fields {
       throw CallFailure.invalid(complaint.get());
     }
     boolean isTuple = optional(message, TUPLE + "prefix", List.class).isPresent();
-    return bounds.intersect(
-        isTuple ? KeyRange.tuple(prefix.toTuple().toArray()) : KeyRange.prefix(prefix));
+    KeyRange range =
+        bounds.intersect(
+            isTuple ? KeyRange.tuple(prefix.toTuple().toArray()) : KeyRange.prefix(prefix));
+    return range.isEmpty() ? KeyRange.NONE : range;
   }
 
   static Duration duration(String name, String text) {

@@ -3,7 +3,9 @@ package meridian.kv;
 import com.google.protobuf.Message;
 import java.util.Optional;
 import meridian.client.Database;
+import meridian.client.PermanentException;
 import meridian.client.Result;
+import meridian.client.Tokens;
 import meridian.model.Timestamp;
 
 /// The result of a write call, before the fields that all such responses share are set.
@@ -18,7 +20,16 @@ record Written(Message response, Optional<Timestamp> version, boolean isReplayed
     return response.toBuilder()
         .setField(Fields.field(response, "version"), version.orElse(Timestamp.ZERO).packed())
         .setField(Fields.field(response, "replayed"), isReplayed)
-        .setField(Fields.field(response, "session"), db.sessionToken())
+        .setField(Fields.field(response, "session"), sessionToken(db))
         .build();
+  }
+
+  /// The write has committed, so a connection that has closed since then must not fail the call.
+  private String sessionToken(Database db) {
+    try {
+      return db.sessionToken();
+    } catch (PermanentException closed) {
+      return version.map(Tokens::format).orElseThrow(() -> closed);
+    }
   }
 }

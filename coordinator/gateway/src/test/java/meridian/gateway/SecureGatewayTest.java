@@ -199,16 +199,18 @@ class SecureGatewayTest {
   void revokedRightsAndPasswordsEndOnOpenConnections() throws Exception {
     JsonClient eve = plain.client().as("eve", SECRET);
     try (Connection root = plain.sql("root", SECRET);
-        Connection open = plain.sql("eve", SECRET);
         var watch = eve.watch("{'prefix': 'cart/'}")) {
       root.createStatement().execute("create table t (id int primary key)");
       root.createStatement().execute("grant select on t to eve");
-      open.createStatement().execute("select * from t");
-      root.createStatement().execute("revoke select on t from eve");
-      assertEquals(
-          "42501",
-          assertThrows(SQLException.class, () -> open.createStatement().execute("select * from t"))
-              .getSQLState());
+      try (Connection open = plain.sql("eve", SECRET)) {
+        open.createStatement().execute("select * from t");
+        root.createStatement().execute("revoke select on t from eve");
+        assertEquals(
+            "42501",
+            assertThrows(
+                    SQLException.class, () -> open.createStatement().execute("select * from t"))
+                .getSQLState());
+      }
 
       server.node().directory().store().change(UserChanges.password("eve", "battery-staple"));
       assertEquals(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.meridian.v1.GetRequest;
 import dev.meridian.v1.GetResponse;
 import dev.meridian.v1.PutRequest;
+import dev.meridian.v1.WriteResponse;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
@@ -25,11 +26,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
 import meridian.gateway.access.Callers;
+import meridian.gateway.access.Claim;
 import meridian.gateway.access.MessageBudget;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.runtime.grpc.NodeServer;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
@@ -51,7 +57,7 @@ class HttpPortTest {
   @Test
   void aLostAnswerIsAnUnknownOutcomeThatCanBeResolved() throws Exception {
     try (var port = new TestPort(callers)) {
-      port.client.ok("put", "{'key': 'a', 'value': '0', 'requestId': 'first'}");
+      port.client.ok("put", "{'key': 'a', 'value': '0'}");
       loseOutcomes(true);
       String token =
           port.client
@@ -62,6 +68,21 @@ class HttpPortTest {
       assertTrue(
           port.client.ok("outcome", "{'outcomeToken': '" + token + "'}").getBoolean("committed"));
     }
+  }
+
+  @Test
+  void aCommitIsReportedEvenIfItsConnectionHasClosed() {
+    Database db = callers.lease(Claim.ANONYMOUS, "127.0.0.1").database();
+    Timestamp version = db.put(Key.utf8("a"), Value.EMPTY);
+    var expected =
+        WriteResponse.newBuilder()
+            .setVersion(version.packed())
+            .setSession(db.sessionToken())
+            .build();
+    callers.close();
+    assertEquals(
+        expected,
+        new Written(WriteResponse.getDefaultInstance(), Optional.of(version), false).complete(db));
   }
 
   @Test

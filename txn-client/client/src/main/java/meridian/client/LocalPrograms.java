@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import meridian.model.Key;
+import meridian.model.Lifetime;
 import meridian.model.Value;
 import meridian.program.ProgramBatch;
 import meridian.program.ProgramCall;
@@ -16,6 +17,13 @@ import meridian.program.ProgramEnd.Returning;
 /// Internal: runs a program in the client, as part of a transaction.
 public final class LocalPrograms {
   private LocalPrograms() {}
+
+  /// An addition keeps the key's lifetime (rule X5).
+  private static Lifetime lifetime(Key key, ProgramBatch batch, Transaction tx) {
+    return Optional.ofNullable(batch.lifetimes().get(key))
+        .or(() -> tx.lifetime(key))
+        .orElse(Lifetime.none());
+  }
 
   /// Runs the program, and adds its writes to the transaction.
   ///
@@ -37,7 +45,9 @@ public final class LocalPrograms {
           batch
               .written()
               .forEach(
-                  (key, value) -> value.ifPresentOrElse(v -> tx.put(key, v), () -> tx.delete(key)));
+                  (key, value) ->
+                      value.ifPresentOrElse(
+                          v -> tx.write(key, v, lifetime(key, batch, tx)), () -> tx.delete(key)));
           return Returned.of(call.program(), values, 0, Optional.empty());
         }
       }

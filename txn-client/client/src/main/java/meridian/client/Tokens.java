@@ -43,8 +43,8 @@ public final class Tokens {
     return HexFormat.of().toHexDigits((int) crc.getValue());
   }
 
-  /// A session's token: the largest timestamp that it has read or committed.
-  static String format(Timestamp seen) {
+  /// Formats the token of a session that has read or committed up to this timestamp.
+  public static String format(Timestamp seen) {
     return SESSION + Long.toHexString(seen.packed());
   }
 
