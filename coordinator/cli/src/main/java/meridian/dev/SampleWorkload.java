@@ -1,10 +1,6 @@
 package meridian.dev;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -15,8 +11,8 @@ import meridian.model.Key;
 
 /// Transfers between accounts in all shards, so that the console has something to show.
 final class SampleWorkload {
-  private static final int CLIENTS = 8;
-  private static final int ACCOUNTS_PER_SHARD = 500;
+  private static final int CLIENTS = 12;
+  private static final int ACCOUNTS_PER_LETTER = 100;
   private static final Duration PAUSE = Duration.ofMillis(40);
   private static final Key HOT_KEY = Key.utf8("sample-workload/hot");
   private static final System.Logger LOG = System.getLogger("meridian.dev");
@@ -33,12 +29,8 @@ final class SampleWorkload {
     stop();
     Database database = Meridian.connect(Banner.uri(cluster));
     running = Optional.of(database);
-    List<Key> prefixes =
-        cluster.layout().map().shards().stream()
-            .map(shard -> prefixNear(shard.range().start()))
-            .toList();
     for (int i = 0; i < CLIENTS; i++) {
-      Thread.startVirtualThread(() -> run(database, prefixes));
+      Thread.startVirtualThread(() -> run(database));
     }
   }
 
@@ -60,17 +52,10 @@ final class SampleWorkload {
     hasHotKey = isOn;
   }
 
-  /// Only the first byte of a boundary is used: a longer part could lie within a user's table.
-  private static Key prefixNear(Key boundary) {
-    return append(
-        Key.of(Arrays.copyOf(boundary.isEmpty() ? new byte[] {'!'} : boundary.toByteArray(), 1)),
-        "~sample-workload/");
-  }
-
-  private void run(Database database, List<Key> prefixes) {
+  private void run(Database database) {
     while (running.equals(Optional.of(database))) {
-      Key from = hasHotKey ? HOT_KEY : account(prefixes);
-      Key to = account(prefixes);
+      Key from = hasHotKey ? HOT_KEY : account();
+      Key to = account();
       try {
         database.transact(
             tx -> {
@@ -84,19 +69,13 @@ final class SampleWorkload {
     }
   }
 
-  private static Key account(List<Key> prefixes) {
+  /// The default shards divide tuples and text by their first letter.
+  private static Key account() {
     var random = ThreadLocalRandom.current();
-    return append(
-        prefixes.get(random.nextInt(prefixes.size())),
-        Integer.toString(random.nextInt(ACCOUNTS_PER_SHARD)));
-  }
-
-  private static Key append(Key prefix, String text) {
-    byte[] suffix = text.getBytes(StandardCharsets.UTF_8);
-    return Key.of(
-        ByteBuffer.allocate(prefix.size() + suffix.length)
-            .put(prefix.toByteArray())
-            .put(suffix)
-            .array());
+    String name =
+        Character.toString(random.nextInt('a', 'z' + 1))
+            + "-sample-workload/"
+            + random.nextInt(ACCOUNTS_PER_LETTER);
+    return random.nextBoolean() ? Key.utf8(name) : Key.tuple(name);
   }
 }

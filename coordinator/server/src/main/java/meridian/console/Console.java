@@ -21,6 +21,7 @@ import meridian.admin.Routes;
 import meridian.client.MeridianException;
 import meridian.host.HostedNode;
 import meridian.http.ApiRouter;
+import meridian.http.VirtualThreads;
 import meridian.model.ErrorReason;
 
 /// Serves the web console of a node below `/console/`.
@@ -39,7 +40,6 @@ public final class Console {
   private static final Route<ConsoleRequest.Control, Buttons> CONTROLS =
       route("controls", Access.ADMIN, ConsoleRequest.Control.class, Format.compact(Buttons.class));
 
-  private final Vertx vertx;
   private final HostedNode node;
   private final Controls controls;
   private final ApiRouter router;
@@ -48,7 +48,6 @@ public final class Console {
   private final Semaphore reader = new Semaphore(1);
 
   public Console(Vertx vertx, HostedNode node, Controls controls) {
-    this.vertx = vertx;
     this.node = node;
     this.controls = controls;
     this.router = ApiRouter.ofHealthAddress(vertx, node);
@@ -96,7 +95,7 @@ public final class Console {
               http,
               sql -> read(() -> QueryProcess.run(DataAccess.uri(node, http), sql.text())));
       case "controls" ->
-          router.serve(CONTROLS, http, request -> vertx.executeBlocking(() -> press(request)));
+          router.serve(CONTROLS, http, request -> VirtualThreads.call(() -> press(request)));
       default -> ApiRouter.fail(http, new AdminException(ErrorReason.NOT_FOUND, "unknown path"));
     }
   }
@@ -108,8 +107,7 @@ public final class Console {
               ErrorReason.RESOURCE_EXHAUSTED,
               "a server runs one console query at a time: try again"));
     }
-    return vertx
-        .executeBlocking(work, false)
+    return VirtualThreads.call(work)
         .andThen(_ -> reader.release())
         .recover(
             failure ->

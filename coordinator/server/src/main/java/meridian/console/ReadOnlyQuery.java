@@ -16,6 +16,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
+import meridian.sql.dialect.Script;
 
 /// The child of a [QueryProcess]. It reads a URI and a query, and prints [Rows] or an error.
 final class ReadOnlyQuery {
@@ -42,6 +43,10 @@ final class ReadOnlyQuery {
   }
 
   static Rows run(Database database, String sql) throws SQLException {
+    // A script could end the read-only transaction, and then write.
+    if (Script.of(sql).statements().size() != 1) {
+      throw new SQLException("enter exactly one query");
+    }
     try (Connection connection = MeridianDriver.connect(database);
         Statement statement = connection.createStatement()) {
       statement.execute("BEGIN READ ONLY");

@@ -3,14 +3,12 @@ package meridian.http;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.client.AdminClient;
@@ -53,16 +51,7 @@ final class Peers {
 
   <Q extends Request, A> Future<A> send(
       HostPort address, Route<Q, A> route, Q request, Map<String, String> headers) {
-    Promise<A> answer = Promise.promise();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            answer.complete(client(address).send(route, request, headers));
-          } catch (AdminException | InterruptedException | RuntimeException failure) {
-            answer.tryFail(failure);
-          }
-        });
-    return answer.future();
+    return VirtualThreads.call(() -> client(address).send(route, request, headers));
   }
 
   private AdminClient client(HostPort address) {

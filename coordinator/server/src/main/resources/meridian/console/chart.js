@@ -24,6 +24,7 @@ export function chart(id, lines) {
     width: 0,
     height: HEIGHT,
     ms: 1,
+    padding: [10, 30, 0, 0],
     cursor: { drag: { x: false } },
     scales: { y: { range: [0, null] } },
     axes: [{ ...axis, values, space: 90, size: 30 }, axis],

@@ -28,7 +28,6 @@ function settingTable({ automation, settings, policies }) {
   return table(["Setting", "Value"], rows);
 }
 
-/** @type {Page} */
 export async function events() {
   /** @param {Error} error */
   const refusal = (error) => html("p", "muted", error.message);

@@ -9,7 +9,7 @@ const HEIGHT = 240;
 /** @type {(tag: string, attributes: Record<string, string | number>, ...children: (Node | string)[]) => Element} */
 function svg(tag, attributes, ...children) {
   const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, String(value)));
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
   element.append(...children);
   return element;
 }
@@ -58,7 +58,7 @@ function link(from, to, links) {
   const measured = duration(trips.length > 0 ? Math.min(...trips) : undefined);
   return {
     line: svg("path", { d, class: links.length > 0 ? "notice" : "unavailable" }),
-    label: svg("text", { x, y: y - rise + 4 }, links.length > 0 ? measured : "no link"),
+    label: svg("text", { x, y: y - rise - 6 }, links.length > 0 ? measured : "no link"),
   };
 }
 

@@ -152,7 +152,9 @@ class HttpApiTest {
               route.path());
           request.header("authorization", new Login("ada", "long enough").authorization());
           assertEquals(
-              route.path().equals("/tokens") ? 200 : 403, send(request).statusCode(), route.path());
+              List.of("/tokens", "/report", "/status").contains(route.path()) ? 200 : 403,
+              send(request).statusCode(),
+              route.path());
         }
       }
     }

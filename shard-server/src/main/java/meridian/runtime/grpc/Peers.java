@@ -284,7 +284,14 @@ final class Peers {
   SortedMap<NodeId, PeerStatus> status() {
     // The copy constructor and putAll read the size first, and omit entries if the map grows.
     SortedMap<NodeId, PeerStatus> copy = new TreeMap<>();
-    status.forEach(copy::put);
+    status.forEach(
+        (peer, known) ->
+            copy.put(
+                peer,
+                wan.isCut(us.node(), peer)
+                    ? new PeerStatus(
+                        peer, known.region(), false, Optional.empty(), "emulated partition")
+                    : known));
     return copy;
   }
 
