@@ -284,7 +284,10 @@ public final class Coordinator implements Node {
   }
 
   private void onRequest(ClientMessage.Request request, NodeId client, Now now, Effects out) {
-    Optional<Complaint> refusal = gate.refusal(client, request).or(() -> refusalOfExpiry(request));
+    Optional<Complaint> refusal =
+        gate.refusal(client, request)
+            .or(() -> RangeDeletionChecks.beforeUpgrade(request, isInUse))
+            .or(() -> refusalOfExpiry(request));
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
       out.send(client, ClientMessage.Refused.of(request.id(), refusal.get(), 0, clock));

@@ -2,15 +2,30 @@ package meridian.coordinate;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import meridian.model.Complaint;
 import meridian.model.KeyRange;
+import meridian.model.ReservedKeys;
 import meridian.model.Write;
+import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
 /// Validates the range deletions of a commit (rule X15).
 final class RangeDeletionChecks {
   private RangeDeletionChecks() {}
+
+  /// A server of an earlier release could not read a range deletion from its log.
+  static Optional<Complaint> beforeUpgrade(
+      ClientMessage.Request request, Predicate<Feature> isInUse) {
+    return request instanceof ClientMessage.Commit commit
+            && !Write.deletedRanges(commit.writes()).isEmpty()
+            && !isInUse.test(Feature.RANGE_DELETION)
+        ? Optional.of(
+            Complaint.invalid(
+                "ranges can be deleted only once the cluster's upgrade is finished: see `meridian admin upgrade finish`"))
+        : Optional.empty();
+  }
 
   static Optional<Complaint> complaint(ClientMessage.Commit commit) {
     List<KeyRange> ranges = Write.deletedRanges(commit.writes());
@@ -31,7 +46,8 @@ final class RangeDeletionChecks {
   }
 
   private static Optional<Complaint> complaint(KeyRange range) {
-    return Complaint.about(new Write.DeleteRange(range));
+    return Complaint.about(new Write.DeleteRange(range))
+        .or(() -> ReservedKeys.complaintAboutDeleting(range));
   }
 
   private static boolean areAscending(List<KeyRange> ranges) {

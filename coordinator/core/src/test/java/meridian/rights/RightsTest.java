@@ -62,6 +62,17 @@ class RightsTest {
   }
 
   @Test
+  void aRangeDeletionNeedsTheRightToWriteAllOfIt() {
+    Key cart = Key.utf8("cart/");
+    assertEquals(
+        Optional.empty(),
+        committing(ADA, List.of(), List.of(new Write.DeleteRange(KeyRange.prefix(cart)))));
+    assertTrue(
+        committing(ADA, List.of(), List.of(new Write.DeleteRange(KeyRange.from(cart))))
+            .isPresent());
+  }
+
+  @Test
   void mayReadWhatBeginsWithAPrefixAndNothingBesides() {
     assertEquals(Optional.empty(), reading(ADA, KeyRange.prefix(Key.utf8("price/"))));
     assertEquals(Optional.empty(), reading(ADA, KeyRange.point(Key.utf8("cart/7"))));

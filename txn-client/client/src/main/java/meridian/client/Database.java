@@ -412,6 +412,21 @@ public final class Database implements AutoCloseable {
     return execute(new Batch().delete(key)).commitTimestamp().orElseThrow();
   }
 
+  /// Atomically deletes all keys in a range. It takes one commit, however many keys there are; see
+  /// [Transaction#deleteRange].
+  ///
+  /// @return the commit timestamp, or [#seen] if the range contains no possible key
+  public Timestamp deleteRange(KeyRange range) {
+    return this.<Boolean, RuntimeException>run(
+            within(options.timeout()),
+            tx -> {
+              tx.deleteRange(range);
+              return true;
+            })
+        .commitTimestamp()
+        .orElseGet(this::seen);
+  }
+
   /// Adds `delta` to a counter and returns the new value. An absent key counts as 0. Concurrent
   /// additions to the same counter are queued and do not abort each other.
   ///
@@ -601,6 +616,14 @@ public final class Database implements AutoCloseable {
       throw new PermanentException(String.valueOf(notAToken.getMessage()));
     }
     saw(ts);
+  }
+
+  /// Internal: starts a background service of this connection, unless it has one of that name. All
+  /// views and sessions share it, and it is stopped when the connection closes.
+  ///
+  /// @param start starts the service, and returns what stops it
+  public void startOnce(String name, Supplier<Runnable> start) {
+    driver.services().startOnce(name, start);
   }
 
   /// Closes the connection for all threads and sessions. Operations in progress end by their

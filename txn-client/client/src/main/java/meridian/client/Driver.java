@@ -23,6 +23,7 @@ import meridian.txn.Underway;
 /// Lets the application's threads use a session, and wait for what it calls back.
 final class Driver implements AutoCloseable {
   private final SessionHost host;
+  private final BackgroundServices services = new BackgroundServices();
   private final List<ClientListener> listeners;
   private final Optional<ClientTrace> trace;
 
@@ -203,8 +204,13 @@ final class Driver implements AutoCloseable {
     return host.lastTrouble();
   }
 
+  BackgroundServices services() {
+    return services;
+  }
+
   @Override
   public void close() {
+    services.stop();
     host.close();
   }
 }

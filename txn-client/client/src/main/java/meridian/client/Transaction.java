@@ -1,15 +1,19 @@
 package meridian.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import meridian.history.Op;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.Lifetime;
+import meridian.model.ReservedKeys;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Attempt;
+import meridian.txn.Entry;
 import meridian.txn.LeaseSteps;
 import meridian.txn.LockSteps;
 
@@ -97,6 +101,25 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     if (isRecorded()) {
       record(new Op.Write(text(key), Optional.empty()));
     }
+  }
+
+  /// Deletes all keys in a range, however many, without reading them. Later writes of this
+  /// transaction to the range take effect. Keys that Meridian reserves are left out.
+  ///
+  /// With a recorder, the range is read first and recorded key by key, so the limit on reads
+  /// applies.
+  ///
+  /// @throws PermanentException if the range is invalid, or exceeds a limit. The commit fails if
+  ///   the transaction has read at a snapshot isolation level
+  public void deleteRange(KeyRange range) {
+    List<Entry> recorded =
+        isRecorded()
+            ? ReservedKeys.outside(range).stream()
+                .flatMap(part -> scan(part).list().stream())
+                .toList()
+            : List.of();
+    driver().enter(session -> attempt().deleteRange(range));
+    recorded.forEach(entry -> record(new Op.Write(text(entry.key()), Optional.empty())));
   }
 
   /// Adds `delta` to a counter and returns the new value. An absent key counts as 0.

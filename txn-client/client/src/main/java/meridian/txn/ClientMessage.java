@@ -289,7 +289,8 @@ public sealed interface ClientMessage extends Message {
   /// @param knowsAccess whether it knows ChangeAccess
   /// @param knowsMetadata whether it backs up and restores metadata
   /// @param knowsTuples whether it can read programs with computed tuples
-  /// @param knowsExpiry whether it can read lifetimes and programs that expire keys
+  /// @param knowsExpiry whether it can read lifetimes, range deletions and programs that expire
+  ///   keys
   /// @param user whom the stream is logged in as; empty in a cluster without users
   record Welcome(
       long id,

@@ -14,10 +14,10 @@ import meridian.model.Write;
 record DeletedRanges(List<KeyRange> ranges) {
   static final DeletedRanges NONE = new DeletedRanges(List.of());
 
-  DeletedRanges with(KeyRange added) {
+  DeletedRanges with(List<KeyRange> added) {
     List<KeyRange> merged = new ArrayList<>();
     for (KeyRange next :
-        Stream.concat(ranges.stream(), Stream.of(added))
+        Stream.concat(ranges.stream(), added.stream())
             .sorted(Comparator.comparing(KeyRange::start))
             .toList()) {
       if (merged.isEmpty() || endsBefore(merged.getLast(), next.start())) {

@@ -269,7 +269,8 @@ final class Endpoints {
       case ClientMessage.Read read -> true;
       case ClientMessage.Commit commit ->
           endpoints.get(index).knowsExpiry
-              || commit.writes().stream().noneMatch(Write::setsLifetime);
+              || (commit.writes().stream().noneMatch(Write::setsLifetime)
+                  && Write.deletedRanges(commit.writes()).isEmpty());
       case ClientMessage.Resolve resolve -> true;
       case ClientMessage.KeepSnapshot keep -> true;
     };

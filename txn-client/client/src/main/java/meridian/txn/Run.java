@@ -265,6 +265,13 @@ final class Run implements Underway {
       end(
           attempt,
           error.<TxnEnd>map(TxnEnd.Failed::new).orElse(new TxnEnd.Committed(Optional.empty())));
+    } else if (!Write.deletedRanges(writes).isEmpty()
+        && requests.endpoints().lackExpiry(nowMicros())) {
+      // Both came with the same release.
+      end(
+          attempt,
+          aborted(
+              Kind.INVALID, "the coordinator runs a release without range deletion: upgrade it"));
     } else if (nowMicros() >= deadlineMicros) {
       end(attempt, aborted(Kind.DEADLINE, "timed out before the commit" + skewNote()));
     } else {

@@ -15,6 +15,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.ReservedKeys;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.txn.Reading.Row;
@@ -148,25 +149,28 @@ public final class TxnBuffer {
     write(new Write.Delete(key));
   }
 
-  /// Deletes all keys of a range without reading them.
+  /// Deletes all keys of a range without reading them, except [ReservedKeys].
   ///
   /// @throws InvalidRequest if the range is invalid, or the transaction becomes too large
   public void deleteRange(KeyRange range) {
     require(Complaint.about(range));
-    // The start may become the anchor of an outcome token, which must be a valid key.
-    KeyRange keys = range.intersect(KeyRange.from(Key.EMPTY.next()));
-    if (keys.isEmpty()) {
+    List<KeyRange> parts = ReservedKeys.outside(range);
+    if (parts.isEmpty()) {
+      require(ReservedKeys.complaintAboutDeleting(range));
       return;
     }
-    DeletedRanges after = deleted.with(keys);
+    DeletedRanges after = deleted.with(parts);
     require(Complaint.aboutDeletedRanges(after.ranges().size()));
     requireRoom(
         after.ranges().size() - deleted.ranges().size(), after.sizeBytes() - deleted.sizeBytes());
-    Map<Key, Write> overwritten = within(writes, keys);
-    remember(keys.start());
-    overwritten.keySet().forEach(this::remember);
-    bytesWritten -= overwritten.values().stream().mapToLong(Write::sizeBytes).sum();
-    overwritten.clear();
+    List<Write> overwritten =
+        parts.stream().flatMap(part -> within(writes, part).values().stream()).toList();
+    remember(range.start());
+    overwritten.forEach(write -> remember(write.key()));
+    for (Write write : overwritten) {
+      writes.remove(write.key());
+      bytesWritten -= write.sizeBytes();
+    }
     setDeleted(after);
   }
 

@@ -31,7 +31,10 @@ final class Help {
               List.of(
                   "get alice", "get (\"order\", 42)", "get alice nearest", "get alice stale 5s")),
           new Topic(
-              List.of("delete", "del"), "delete KEY", "deletes a key", List.of("delete alice")),
+              List.of("delete", "del"),
+              "delete [prefix] KEY",
+              "deletes a key, or atomically all keys with a prefix",
+              List.of("delete alice", "delete prefix session/")),
           new Topic(
               List.of("add"),
               "add KEY NUMBER",

@@ -19,6 +19,7 @@ import meridian.client.Transaction;
 import meridian.exit.ExitCode;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -242,6 +243,9 @@ final class Interpreter implements AutoCloseable {
         case Change.PutLeased put ->
             throw new IllegalArgumentException("needs a transaction: " + put);
         case Change.Delete(Key key) -> batch.delete(key);
+        case Change.DeletePrefix prefix -> {
+          return alone(statement.name(), statement);
+        }
         case Change.Add(Key key, long delta) -> batch.add(key, delta);
       }
     }
@@ -296,6 +300,7 @@ final class Interpreter implements AutoCloseable {
         case Change.PutExpiring(Key key, Value value, Duration ttl) -> tx.put(key, value, ttl);
         case Change.PutLeased put -> tx.put(put.key(), put.value(), leases.id(put.lease()));
         case Change.Delete(Key key) -> tx.delete(key);
+        case Change.DeletePrefix(Key prefix) -> tx.deleteRange(KeyRange.prefix(prefix));
         case Change.Add(Key key, long delta) ->
             sums.add(List.of(text.of(key), Long.toString(tx.add(key, delta))));
       }

@@ -221,7 +221,7 @@ final class Parser {
   private Change change(String verb) {
     return switch (verb) {
       case "put" -> put(key(), next().value());
-      case "delete", "del" -> new Change.Delete(key());
+      case "delete", "del" -> deletion();
       case "add" -> new Change.Add(key(), next().number("the increment"));
       default -> throw ShellError.usage("'" + verb + "' is not allowed in a batch; " + usage());
     };
@@ -254,6 +254,19 @@ final class Parser {
     } catch (IllegalArgumentException notAnId) {
       throw ShellError.usage(String.valueOf(notAnId.getMessage()));
     }
+  }
+
+  /// Without a further word, `prefix` is an ordinary key.
+  private Change deletion() {
+    Word first = next();
+    if (!first.is("prefix") || words.isEmpty() || words.getFirst().is(",")) {
+      return new Change.Delete(first.key());
+    }
+    Key prefix = key();
+    if (prefix.isEmpty()) {
+      throw ShellError.usage("an empty prefix would delete all keys: give at least one byte");
+    }
+    return new Change.DeletePrefix(prefix);
   }
 
   private Program program() {

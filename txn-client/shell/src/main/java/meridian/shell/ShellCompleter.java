@@ -34,6 +34,7 @@ final class ShellCompleter implements Completer {
       case "scan" -> Stream.of("limit", "reverse", "prefix", "nearest");
       case "get" -> Stream.of("nearest");
       case "create", "drop" -> Stream.of("procedure");
+      case "delete", "del" -> Stream.of("prefix");
       case "batch" -> Stream.of("put", "delete", "add");
       case "\\timing", "\\trace" -> Stream.of("on", "off");
       case "\\format" ->

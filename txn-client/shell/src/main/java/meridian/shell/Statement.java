@@ -119,6 +119,8 @@ sealed interface Statement {
 
     record Delete(Key key) implements Change {}
 
+    record DeletePrefix(Key prefix) implements Change {}
+
     record Add(Key key, long delta) implements Change {}
   }
 }

@@ -44,16 +44,8 @@ public final class MeridianDriver implements Driver {
   private static Connection open(Database database, String url, Runnable whenClosed)
       throws SQLException {
     var session = new SqlSession(database);
-    var expiry = new RowExpiry(database);
-    session.reportCatalogTo(expiry::startIfNeeded);
-    return new ConnectionHandler(
-            session,
-            url,
-            () -> {
-              expiry.close();
-              whenClosed.run();
-            })
-        .proxy();
+    session.reportCatalogTo(new RowExpiry(database));
+    return new ConnectionHandler(session, url, whenClosed).proxy();
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.util.TreeSet;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.PermanentException;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
@@ -60,6 +61,9 @@ final class Sweeper {
         keys.add(entry.key());
         bytes += entry.key().size();
         if (keys.size() == engine.steps().rows() || bytes >= Steps.BYTES) {
+          if (deleted == 0 && deleteAtOnce(dropped)) {
+            return true;
+          }
           deleted += delete(keys);
           bytes = 0;
           engine.steps().report("deleting old keys", deleted);
@@ -74,6 +78,18 @@ final class Sweeper {
       delete(keys);
     }
     return true;
+  }
+
+  /// Only for more keys than one step takes, since a shard holds few range tombstones.
+  ///
+  /// @return false if the cluster refuses, as it does until its upgrade is finished
+  private boolean deleteAtOnce(Definition.Dropped dropped) {
+    try {
+      kv.deleteRange(dropped.range());
+      return true;
+    } catch (PermanentException refused) {
+      return false;
+    }
   }
 
   private boolean mustStop(boolean isOwn) {

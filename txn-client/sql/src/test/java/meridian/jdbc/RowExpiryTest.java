@@ -57,14 +57,13 @@ class RowExpiryTest {
 
   @Test
   @Timeout(60)
-  void anIdleConnectionDeletesExpiredRowsAndTheirChildren() throws SQLException {
+  void aShortConnectionStartsDeletingExpiredRowsAndTheirChildren() throws SQLException {
     run(
         "create table page(id int references visit on delete cascade)",
         "insert into page values (1), (3)");
-    try (Connection idle = MeridianDriver.connect(database)) {
-      while (ids("visit").size() > 2) {
-        assertFalse(idle.isClosed());
-      }
+    MeridianDriver.connect(database).close();
+    while (ids("visit").size() > 2) {
+      Thread.onSpinWait();
     }
     assertEquals(List.of(3, 4), ids("visit"));
     assertEquals(List.of(3), ids("page"));

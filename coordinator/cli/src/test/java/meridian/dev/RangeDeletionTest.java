@@ -1,0 +1,174 @@
+package meridian.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.From;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
+import meridian.client.Revision;
+import meridian.client.Watch;
+import meridian.config.ClusterFile;
+import meridian.history.Event;
+import meridian.history.Op;
+import meridian.history.Recorder;
+import meridian.jdbc.MeridianDriver;
+import meridian.model.Change;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Lifetime;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.Timestamp;
+import meridian.model.UserSpace;
+import meridian.model.Value;
+import meridian.paxos.FastPath;
+import meridian.runtime.Cluster;
+import meridian.shell.ShellCommand;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.Keys;
+import meridian.txn.Entry;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// Range deletion as users see it, on a server with two shards.
+@Timeout(120)
+class RangeDeletionTest {
+  private static final Value ONE = Value.number(1);
+
+  private static DevCluster cluster;
+  private static Database db;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    var member = new Cluster.Member(new NodeId(1), new RegionId("oregon"), "127.0.0.1", 0);
+    var plan =
+        new DevPlan(
+            ClusterFile.anew("ranges", List.of(member), 2, 1),
+            folder,
+            Optional.empty(),
+            FastPath.OFF);
+    cluster = DevCluster.start(plan, Throwable::printStackTrace);
+    assertEquals(List.of(), cluster.awaitLeaders(30_000));
+    db = Meridian.connect(address());
+  }
+
+  @AfterAll
+  static void stop() {
+    db.close();
+    cluster.close();
+  }
+
+  @BeforeEach
+  void empty() {
+    db.deleteRange(KeyRange.ALL);
+  }
+
+  @Test
+  void readersAndWatchersSeePlainDeletions() {
+    List<Key> keys = List.of(Key.utf8("a"), Key.utf8("z"));
+    db.put(keys.getFirst(), ONE, Duration.ofHours(1));
+    Timestamp before = db.put(keys.getLast(), ONE);
+    try (Watch live = db.watch(KeyRange.ALL, From.after(before).withOldValues())) {
+      Timestamp deleted = db.deleteRange(KeyRange.ALL);
+      for (ReadOptions how : List.of(ReadOptions.STRICT, ReadOptions.NOW, ReadOptions.SESSION)) {
+        assertEquals(List.of(), db.scan(KeyRange.of(Key.EMPTY, Key.utf8("zz")), how).list());
+      }
+      assertEquals(2, db.getAll(keys, ReadOptions.at(before)).size());
+      assertEquals(5, db.add(keys.getFirst(), 5));
+      assertTrue(db.lifetime(keys.getFirst()).orElseThrow().isNone());
+      List<Change> expected =
+          keys.stream()
+              .map(
+                  key ->
+                      new Change(key, deleted, Optional.empty(), Optional.of(ONE), Lifetime.none()))
+              .toList();
+      assertEquals(expected, nextChanges(live));
+      try (Watch late =
+          db.watch(KeyRange.from(keys.getFirst()), From.after(before).withOldValues())) {
+        assertEquals(expected, nextChanges(late));
+      }
+    }
+  }
+
+  @Test
+  void reservedKeysStay() {
+    Key receipt = UserSpace.RECEIPTS.key("ada", 1);
+    db.put(receipt, ONE);
+    db.deleteRange(KeyRange.ALL);
+    assertThrows(PermanentException.class, () -> db.deleteRange(KeyRange.point(receipt)));
+    assertEquals(Optional.of(ONE), db.get(receipt));
+  }
+
+  @Test
+  void aHistoryHasEachDeletedKey() {
+    db.put(Key.utf8("h/1"), ONE);
+    List<Event> events = new ArrayList<>();
+    Options options = Options.defaults().withRecorder(Recorder.forwarding(() -> 1, events::add));
+    try (Database recorded = Meridian.connect(address(), options)) {
+      recorded.deleteRange(KeyRange.prefix(Key.utf8("h/")));
+    }
+    assertEquals(new Op.Write("h/1", Optional.empty()), events.getLast().ops().getLast());
+  }
+
+  @Test
+  void theShellDeletesAPrefix() {
+    String script = "put p/1 1; put p/2 1; put q 1; put prefix 1; delete prefix; delete prefix p/";
+    var shell = new CommandLine(new ShellCommand()).setOut(new PrintWriter(new StringWriter()));
+    assertEquals(0, shell.execute("--connect", address(), "-e", script));
+    assertEquals(
+        List.of(Key.utf8("q")),
+        db.scan(KeyRange.of(Key.utf8("p"), Key.utf8("r"))).list().stream()
+            .map(Entry::key)
+            .toList());
+  }
+
+  @Test
+  void aLargeTableIsDeletedInOneRevision() throws SQLException {
+    try (var connection = MeridianDriver.connect(db);
+        var sql = connection.createStatement()) {
+      SqlSession session = connection.unwrap(SqlSession.class);
+      session.upkeep().steps().setRows(5);
+      sql.execute("create table t(id int primary key)");
+      for (String statement : List.of("truncate table t", "drop table t")) {
+        sql.execute("insert into t select * from generate_series(1, 200)");
+        long table = session.catalog().named("t").orElseThrow().number();
+        KeyRange rows = new KeyRange(Keys.stamp(table).next(), Keys.under(Keys.table(table)).end());
+        try (Watch watch = db.watch(rows, From.now())) {
+          sql.execute(statement);
+          assertEquals(200, nextChanges(watch).size());
+        }
+      }
+    }
+  }
+
+  private static List<Change> nextChanges(Watch watch) {
+    return Stream.generate(watch::next)
+        .map(Revision::changes)
+        .filter(changes -> !changes.isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String address() {
+    return cluster.members().getFirst().address().toString();
+  }
+}

@@ -1,0 +1,39 @@
+package meridian.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Internal: the prefixes that no range deletion touches (rule X15). Leased keys would never end
+/// without their leases' rows, and requests would run twice without their receipts.
+public final class ReservedKeys {
+  /// In key order.
+  private static final List<KeyRange> RANGES =
+      List.of(KeyRange.prefix(LeaseSpace.ROOT), KeyRange.prefix(UserSpace.RECEIPTS.root()));
+
+  private ReservedKeys() {}
+
+  /// The parts of a range that are not reserved.
+  public static List<KeyRange> outside(KeyRange range) {
+    List<KeyRange> parts = new ArrayList<>();
+    Key start = Key.EMPTY.next(); // It may become the anchor of a token, which must be a valid key.
+    for (KeyRange reserved : RANGES) {
+      parts.add(KeyRange.of(start, reserved.start()));
+      start = reserved.end().orElseThrow();
+    }
+    parts.add(KeyRange.from(start));
+    return parts.stream().map(range::intersect).filter(part -> !part.isEmpty()).toList();
+  }
+
+  /// Why a range cannot be deleted as a whole, if it cannot.
+  public static Optional<Complaint> complaintAboutDeleting(KeyRange range) {
+    return RANGES.stream()
+        .filter(range::overlaps)
+        .findFirst()
+        .map(
+            reserved ->
+                Complaint.invalid(
+                    "the prefix %s is reserved: delete a range outside it"
+                        .formatted(reserved.start())));
+  }
+}
