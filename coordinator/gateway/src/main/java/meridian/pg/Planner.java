@@ -22,6 +22,7 @@ import meridian.pg.dialect.PgDialect;
 import meridian.pg.dialect.SessionValues;
 import meridian.pg.dialect.Translation;
 import meridian.pg.dialect.Tree;
+import meridian.pg.dialect.TruncateOrder;
 import meridian.pg.wire.Column;
 import meridian.pg.wire.PgType;
 import meridian.sql.SqlSession;
@@ -135,7 +136,12 @@ final class Planner implements AutoCloseable {
           Job.Effect.READS,
           Prepared.bytes(nodes) + Result.bytes(values));
     }
-    Translation translation = PgDialect.translate(nodes, session);
+    Translation translation =
+        PgDialect.translate(
+            nodes.getFirst().is("truncate")
+                ? TruncateOrder.apply(nodes, session, sql.catalog())
+                : nodes,
+            session);
     translation.warnings().forEach(warnings);
     String text = String.join("; ", translation.statements());
     return new Job(

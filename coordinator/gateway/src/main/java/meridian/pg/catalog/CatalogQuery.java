@@ -36,6 +36,9 @@ final class CatalogQuery {
       Pattern.compile("(?:to_)?(regclass|regtype|regnamespace)(?:in)?");
   private static final Set<String> TEXT_TYPES = Tree.words("text varchar name");
 
+  /// Boolean columns, which clients compare with `'t'`.
+  private static final Pattern FLAG = Pattern.compile("(ind|rel|att)(is|has|notnull)[a-z]*");
+
   /// asyncpg's recursive query of types has correlated WITH queries, which H2 lacks. Without
   /// domains, ranges and composite types, it asks for the given types and for their elements.
   private static final String TYPEINFO_TREE =
@@ -57,7 +60,8 @@ final class CatalogQuery {
     }
     List<Node> nodes = Tree.rewrite(query, level -> tables(level, session));
     nodes = Tree.rewrite(nodes, SetFunctions::asJoins);
-    return Tree.text(Tree.rewrite(nodes, level -> selectingNames(operators(operands(level)))));
+    return Tree.text(
+        Tree.rewrite(nodes, level -> selectingNames(withNames(operators(operands(level)), false))));
   }
 
   private static List<Node> tables(List<Node> level, SessionValues session) throws SQLException {
@@ -123,6 +127,8 @@ final class CatalogQuery {
         yield cast(arguments.subList(0, as), tail(arguments, as + 1));
       }
       case "any", "all" -> List.of(function, Node.group(array(arguments)));
+      case "array_agg", "string_agg", "concat", "concat_ws", "coalesce", "min", "max" ->
+          List.of(function, Node.group(withNames(arguments, true)));
       case "generate_series" -> sql("system_range($1)", arguments);
       case "array_upper" ->
           sql(
@@ -190,6 +196,26 @@ final class CatalogQuery {
         : value;
   }
 
+  /// Converts OIDs to names where they are concatenated or the result of a CASE.
+  ///
+  /// @param everywhere whether to convert all others of the level too
+  private static List<Node> withNames(List<Node> level, boolean everywhere) throws SQLException {
+    var out = new ArrayList<Node>();
+    for (int i = 0; i < level.size(); i++) {
+      boolean isShown =
+          everywhere
+              || has(level, i + 2, "||")
+              || at(level, i - 1).isAny(Set.of("||", "then", "else"));
+      if (isShown && has(level, i + 1, "(")) {
+        out.addAll(asName(level.subList(i, i + 2)));
+        i++;
+      } else {
+        out.add(level.get(i));
+      }
+    }
+    return out;
+  }
+
   private static List<Node> operators(List<Node> level) throws SQLException {
     var out = new ArrayList<Node>();
     for (int i = 0; i < level.size(); i++) {
@@ -204,6 +230,10 @@ final class CatalogQuery {
                 removeOperand(out),
                 level.subList(i + 1, end)));
         i = end - 1;
+      } else if (level.get(i).kind() == Node.Kind.STRING
+          && has(level, i - 1, "=")
+          && FLAG.matcher(at(level, i - 2).text()).matches()) {
+        out.addAll(sql("cast($1 as boolean)", List.of(level.get(i))));
       } else {
         Refusals.checkSyntax(level, i);
         out.add(level.get(i));

@@ -13,11 +13,11 @@ import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.catalog.ConstraintDefinition.Check;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import org.h2.util.StringUtils;
 
 /// Fills the system tables with the indexes and constraints of one table.
 record KeyRows(Connection database, Catalog catalog, TableDefinition table) {
@@ -109,7 +109,8 @@ record KeyRows(Connection database, Catalog catalog, TableDefinition table) {
   private Row check(Check check) {
     List<Integer> places =
         table.columns().stream()
-            .filter(column -> check.expression().contains(Ddl.quoted(column.name())))
+            .filter(
+                column -> check.expression().contains(StringUtils.quoteIdentifier(column.name())))
             .map(ColumnDefinition::place)
             .toList();
     String condition = Expressions.shown(check.expression());

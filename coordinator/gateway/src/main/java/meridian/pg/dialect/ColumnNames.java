@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 /// The names that PostgreSQL gives to the columns of a result.
 
 public final class ColumnNames {
-  private static final String UNNAMED = "?column?";
+  static final String UNNAMED = "?column?";
   private static final Set<String> NO_ALIASES = Tree.words("end null true false isnull notnull");
 
   private ColumnNames() {}
@@ -74,6 +74,7 @@ public final class ColumnNames {
         || (Tree.last(item).isName()
             && !item.getLast().isAny(NO_ALIASES)
             && Operands.endsOperand(at(item, size - 2))
+            && !item.getLast().isAny(Operands.INTERVAL_FIELDS)
             && !has(item, size - 2, "collate")
             && !has(item, size - 4, "at", "time", "zone")
             && finalCast(item) < 0);

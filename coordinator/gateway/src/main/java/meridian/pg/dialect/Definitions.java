@@ -77,9 +77,7 @@ final class Definitions {
 
   private static List<List<Node>> statements(List<Node> nodes) throws SQLException {
     if (has(nodes, 0, "truncate")) {
-      if (nodes.getLast().is("cascade")) {
-        throw SqlStates.unsupported("TRUNCATE ... CASCADE", "delete the referencing rows first");
-      }
+
       return forEachObject(nodes, has(nodes, 1, "table") ? 2 : 1);
     }
     if (has(nodes, 0, "drop") && !has(nodes, 1, "table")) {

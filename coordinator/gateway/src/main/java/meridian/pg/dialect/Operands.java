@@ -16,8 +16,7 @@ public final class Operands {
       all and as between by case default distinct else escape except from having ilike in intersect
       is join like limit not offset on or over returning select set then union using values when where
       """);
-  private static final Set<String> INTERVAL_FIELDS =
-      Tree.words("year month day hour minute second to");
+  static final Set<String> INTERVAL_FIELDS = Tree.words("year month day hour minute second to");
 
   private Operands() {}
 

@@ -22,9 +22,6 @@ public final class PgDialect {
   private static final Set<String> CLOCKS =
       Tree.words("now transaction_timestamp statement_timestamp");
   private static final Set<String> COLLATIONS = Tree.words("default C POSIX ucs_basic");
-  private static final Set<String> SERIES = Tree.words("generate_series unnest");
-  private static final Set<String> AFTER_TABLE =
-      Tree.words("with cross left right inner full natural group order window fetch for");
   private static final Map<String, String> LIKE_OPERATORS =
       Map.of("~~", "like", "!~~", "not like", "~~*", "ilike", "!~~*", "not ilike");
 
@@ -42,7 +39,8 @@ public final class PgDialect {
           "user, current_user or another session function in a definition",
           "use a literal, or quote the name");
     }
-    List<Node> nodes = Tree.rewrite(normalize(statement, session), PgDialect::forEngine);
+    List<Node> nodes =
+        Tree.rewrite(Aliases.added(normalize(statement, session)), PgDialect::forEngine);
     return isDefinition
         ? Definitions.translate(nodes)
         : new Translation(List.of(Tree.text(nodes)), List.of());
@@ -101,8 +99,7 @@ public final class PgDialect {
         i++;
       } else if (has(level, i - 1, "::") && (node.is("name") || node.is("bpchar"))) {
         out.add(Node.word(has(level, i + 1, "(") ? "char" : "text"));
-      } else if (isAliasOfSeries(level, i)) {
-        out.addAll(sql("$1($1)", List.of(node)));
+
       } else if (node.kind() == Node.Kind.WORD
           && has(level, i - 1, "as")
           && has(level, 0, "select")
@@ -141,16 +138,5 @@ public final class PgDialect {
     return (function.is("nextval") || function.is("currval"))
         && at(arguments, 0).kind() == Node.Kind.STRING
         && arguments.size() == (has(arguments, 1, "::", "regclass") ? 3 : 1);
-  }
-
-  /// In `FROM generate_series(1, 9) n`, the alias also names the column.
-  private static boolean isAliasOfSeries(List<Node> level, int index) {
-    int call = index - (has(level, index - 1, "as") ? 3 : 2);
-    return at(level, call).isAny(SERIES)
-        && has(level, call + 1, "(")
-        && at(level, call - 1).isAny(Set.of("from", "join", ","))
-        && Operands.isIdentifier(level.get(index))
-        && !level.get(index).isAny(AFTER_TABLE)
-        && !has(level, index + 1, "(");
   }
 }

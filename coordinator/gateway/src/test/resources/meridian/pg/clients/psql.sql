@@ -39,7 +39,14 @@ select name from only public.customer where name operator(pg_catalog.~~) 'A%' co
 
 select 1 as order, current_setting('server_' || 'encoding');
 
+select * from generate_series(1, 2), unnest(array[3]), (values (4, 5)) v order by 1;
+select count, rank from (select count(*), rank() over (order by id) from customer group by id) s order by 2;
+create view summary as select count(*), max(name), id::text from customer where id < 10 group by id;
+select * from summary order by id;
+drop view summary;
+
 -- casts
+select ('{a,b}'::text)::text[], cast('{a,b}' as text[]), cast('{a,b}' as text)::text[];
 set timezone = 'Asia/Kolkata';
 select "Sent At"::text, details::text, cast(scan as varchar), interval '2 days'::text, array[number, null]::text from invoice order by total;
 select * from unnest(('{"a b",c}')::varchar[], ('{1,2}'::int2[])::integer[]) u(a, b);
@@ -48,6 +55,7 @@ select * from unnest(('{"a b",c}')::varchar[], ('{1,2}'::int2[])::integer[]) u(a
 select 'customer'::regclass, to_regclass('missing'), 'int4'::regtype, pg_get_serial_sequence('customer', 'id');
 select indexrelid::regclass, indkey, indkey[0], indkey[7] from pg_index where indrelid = 'invoice'::regclass order by indisprimary;
 select count(*) from pg_policy;
+select array_agg(indrelid::regclass), max(indexrelid::regclass || '!') from pg_index where indisunique = 'f' and indrelid > 16383;
 select * from pg_indexes where schemaname = 'public' order by indexname;
 select table_name, table_type from information_schema.tables where table_schema = 'public' order by 1;
 select column_name, data_type, is_nullable, column_default, character_maximum_length, numeric_precision, numeric_scale, is_identity
@@ -77,5 +85,14 @@ drop table customer;
 selec 1;
 update invoice set details = 'not JSON';
 select current_setting('no_' || 'setting');
-truncate invoice;
+
+-- TRUNCATE follows foreign keys
+set client_min_messages = warning;
+truncate customer;
+begin;
+truncate customer cascade;
+select count(*) from invoice;
+rollback;
+truncate only public.customer, invoice restrict;
+select count(*) from customer;
 vacuum analyze invoice;

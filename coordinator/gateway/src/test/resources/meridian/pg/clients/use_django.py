@@ -58,4 +58,6 @@ with connection.cursor() as cursor:
         print(*sorted(connection.introspection.get_constraints(cursor, table).items()), sep="\n")
         print(connection.introspection.get_sequences(cursor, table))
 call_command("inspectdb", "customer", "invoice")
+call_command("flush", interactive=False, reset_sequences=False)
+print(User.objects.count())
 call_command("migrate", "auth", "zero")

@@ -212,7 +212,7 @@ final class Casts {
 
   /// A literal such as `'{a,b}'` as an array; any other term as it is.
   static List<Node> array(Term written) throws SQLException {
-    Term term = bare(written);
+    Term term = Term.of(withoutTextCast(written.nodes()), SqlType.UNKNOWN);
     if (!term.is(Node.Kind.STRING)) {
       return written.nodes();
     }
@@ -222,6 +222,20 @@ final class Casts {
       elements.addAll(element.isPresent() ? List.of(Node.string(element.get())) : Node.sql("NULL"));
     }
     return Node.sql("ARRAY[#]", elements);
+  }
+
+  private static List<Node> withoutTextCast(List<Node> value) {
+    if (value.size() == 1 && value.getFirst().is("(")) {
+      return withoutTextCast(value.getFirst().children());
+    }
+    if (value.size() == 2 && Node.startsWith(value, 0, "CAST", "(")) {
+      return withoutTextCast(value.getLast().children());
+    }
+    boolean isCast =
+        value.size() == 3
+            && value.get(1).isAny(Set.of("::", "AS"))
+            && value.getLast().isAny(Set.of("TEXT", "VARCHAR"));
+    return isCast ? withoutTextCast(value.subList(0, 1)) : value;
   }
 
   /// A cast to an array. H2 folds a constant one before the plan can be corrected, so this reads
