@@ -427,15 +427,8 @@ public final class Gatekeeper {
   ///
   /// @return why that is not possible yet, if it is not
   public Optional<String> finishUpgrade() {
-    Set<Feature> wanted = EnumSet.allOf(Feature.class);
-    wanted.removeIf(feature -> !feature.isForAll() || feature == Feature.AUTOMATION);
-    wanted.add(Feature.IDENTITIES);
-    // The roster must have the disks that the servers have now, so a remembered one will not do.
-    List<NodeId> absent = absent();
-    Optional<String> complaint =
-        roster().hasIdentity() || absent.isEmpty()
-            ? wanted.stream().flatMap(one -> complaintAboutBeginning(one).stream()).findFirst()
-            : Optional.of(FeatureUse.unheard(absent));
+    UpgradeState state = upgradeState();
+    Optional<String> complaint = state.obstacle();
     if (complaint.isEmpty()) {
       if (!roster().hasIdentity()) {
         // A disk that was just confirmed has not noted the greetings that confirmed it.
@@ -445,8 +438,23 @@ public final class Gatekeeper {
         }
         keep(memory.with(own().with(new Roster(Long.reverse(own().disk()), current.disks()))));
       }
-      wanted.forEach(features::use);
+      state.pending().forEach(features::use);
     }
     return complaint;
+  }
+
+  /// What [#finishUpgrade] would do now.
+  public UpgradeState upgradeState() {
+    Set<Feature> wanted = EnumSet.allOf(Feature.class);
+    wanted.removeIf(feature -> !feature.isForAll() || feature == Feature.AUTOMATION);
+    wanted.add(Feature.IDENTITIES);
+    // The roster must have the disks that the servers have now, so a remembered one will not do.
+    List<NodeId> absent = absent();
+    Optional<String> complaint =
+        roster().hasIdentity() || absent.isEmpty()
+            ? wanted.stream().flatMap(one -> complaintAboutBeginning(one).stream()).findFirst()
+            : Optional.of(FeatureUse.unheard(absent));
+    wanted.removeAll(features.inUse());
+    return new UpgradeState(memory.known(), absent, List.copyOf(wanted), complaint);
   }
 }

@@ -12,6 +12,8 @@ public enum Access {
   USER,
   /// Any user, also one that another node names over TLS.
   PEER,
+  /// A cluster administrator, also one that another node names over TLS.
+  PEER_ADMIN,
   /// The user that the path names.
   OWNER,
   /// An administrator of every prefix in the request, which must name no role.

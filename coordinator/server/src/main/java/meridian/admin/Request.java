@@ -7,6 +7,8 @@ public sealed interface Request
         UserRequest,
         AutomationSettings,
         HistoryRequest,
+        DebugRequest,
+        VerifyRequest,
         ConsoleRequest {
   /// The request of a route without parameters.
   record None() implements Request {}

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// One operation of the API, and the encoding of its request.
 ///
 /// @param path a segment such as `:name` holds the request's field of that name. The other fields
-///   are a JSON body for a [UserRequest] or [ConsoleRequest], and query parameters otherwise.
+///   are a JSON body if it [#hasBody], and query parameters otherwise.
 /// @param isAudited whether the route can change the cluster
 public record Route<Q extends Request, A>(
     String method,
@@ -28,7 +28,8 @@ public record Route<Q extends Request, A>(
 
   public boolean hasBody() {
     return UserRequest.class.isAssignableFrom(request)
-        || ConsoleRequest.class.isAssignableFrom(request);
+        || ConsoleRequest.class.isAssignableFrom(request)
+        || VerifyRequest.class.isAssignableFrom(request);
   }
 
   /// Matches the raw paths of this route.

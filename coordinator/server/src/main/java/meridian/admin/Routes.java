@@ -91,6 +91,51 @@ public final class Routes {
           Request.None.class,
           Format.TEXT,
           "Finish upgrade");
+  public static final Route<Request.None, UpgradeStatus> UPGRADE =
+      add(
+          "GET",
+          "/upgrade",
+          Access.ADMIN,
+          READ_ONLY,
+          Request.None.class,
+          Format.compact(UpgradeStatus.class),
+          "Versions and pending features");
+  public static final Route<DebugRequest, SortedMap<String, String>> DEBUG =
+      add(
+          "GET",
+          "/debug",
+          Access.PEER_ADMIN,
+          READ_ONLY,
+          DebugRequest.class,
+          Format.STRING_MAP,
+          "Diagnostic files");
+  public static final Route<VerifyRequest.Compare, Comparison> VERIFY =
+      add(
+          "POST",
+          "/verify",
+          Access.ADMIN,
+          READ_ONLY,
+          VerifyRequest.Compare.class,
+          Format.compact(Comparison.class),
+          "Compare replicas");
+  public static final Route<VerifyRequest.Position, Comparison.Position> REPLICA_POSITION =
+      add(
+          "POST",
+          "/verify/position",
+          Access.PEER_ADMIN,
+          READ_ONLY,
+          VerifyRequest.Position.class,
+          Format.compact(Comparison.Position.class),
+          "Position of a local replica");
+  public static final Route<VerifyRequest.Hashes, Comparison.Hashes> REPLICA_HASHES =
+      add(
+          "POST",
+          "/verify/hashes",
+          Access.PEER_ADMIN,
+          READ_ONLY,
+          VerifyRequest.Hashes.class,
+          Format.compact(Comparison.Hashes.class),
+          "Hashes of a local replica");
   public static final Route<Request.None, MapView> MAP =
       add(
           "GET",

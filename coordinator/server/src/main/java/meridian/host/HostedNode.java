@@ -488,6 +488,10 @@ public final class HostedNode {
     return telemetry;
   }
 
+  public Inspections inspections() {
+    return overseer.inspections();
+  }
+
   /// How old that view is: more than a moment only if the node stands still.
   public long viewAgeMicros() {
     return server.clock().now().monotonicMicros() - overseer.lookedMicros();

@@ -1,6 +1,7 @@
 package meridian.host;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -29,12 +30,18 @@ final class Overseer implements ForwardingNode {
   private final ShardNews news = new ShardNews();
   private final Traffic traffic = new Traffic();
   private final Census census = new Census();
+  private final Inspections inspections;
   private volatile NodeView view;
 
   /// When the view was taken, by the monotonic clock of whoever steps the node.
   private volatile long lookedMicros;
 
   Overseer(Node node, Supplier<NodeView> look) {
+    this(node, look, new Inspections(_ -> Optional.empty()));
+  }
+
+  private Overseer(Node node, Supplier<NodeView> look, Inspections inspections) {
+    this.inspections = inspections;
     this.node = node;
     this.look = look;
     this.view = look.get();
@@ -49,7 +56,8 @@ final class Overseer implements ForwardingNode {
                 self,
                 region,
                 server.shards().replicas().stream().map(NodeView.Replica::of).toList(),
-                server.coordinator()));
+                server.coordinator()),
+        new Inspections(server.shards()::replica));
   }
 
   static Overseer of(NodeId self, RegionId region, CoordinatorNode node) {
@@ -75,6 +83,10 @@ final class Overseer implements ForwardingNode {
     return census;
   }
 
+  Inspections inspections() {
+    return inspections;
+  }
+
   /// Tells a node what an operator wants. Any thread.
   void wish(NodeId node, Message wanted) {
     wishes.add(new Effects.Send(node, wanted));
@@ -87,6 +99,7 @@ final class Overseer implements ForwardingNode {
       traffic.count(deliver.message());
       census.overhear(deliver.from(), deliver.message());
     } else if (input instanceof Input.Tick) {
+      inspections.tick();
       for (Effects.Send wish = wishes.poll(); wish != null; wish = wishes.poll()) {
         out.send(wish.to(), wish.message());
       }

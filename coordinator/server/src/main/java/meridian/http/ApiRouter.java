@@ -46,6 +46,7 @@ public final class ApiRouter {
     MetricsRoutes.register(handlers, monitoring, node);
     StatsRoutes.register(handlers, monitoring, node);
     NodeRoutes.register(handlers, node);
+    new DiagnosticRoutes(node).register(handlers);
     new StatusRoutes(vertx, node).register(handlers);
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);

@@ -21,7 +21,7 @@ final class MetricsRoutes {
     handlers.async(Routes.METRICS, (_, _) -> worker.executeBlocking(() -> text(node)));
   }
 
-  private static String text(HostedNode node) {
+  static String text(HostedNode node) {
     try (Scrape scrape = new Scrape()) {
       node.counters()
           .counts()

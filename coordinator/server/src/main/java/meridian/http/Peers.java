@@ -54,7 +54,7 @@ final class Peers {
     return VirtualThreads.call(() -> client(address).send(route, request, headers));
   }
 
-  private AdminClient client(HostPort address) {
+  AdminClient client(HostPort address) {
     Optional<Credentials> credentials =
         node.config().tls().certificates().map(Certificates::current);
     return clients.get(

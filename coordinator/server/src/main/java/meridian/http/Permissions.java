@@ -22,7 +22,7 @@ final class Permissions {
           case PUBLIC, MONITOR, STATUS, USER, PEER -> true;
           case OWNER -> request.get() instanceof UserRequest own && own.name().equals(user.name());
           case PREFIX_ADMIN -> administers(user, request.get());
-          case ADMIN -> false;
+          case PEER_ADMIN, ADMIN -> false;
         };
   }
 

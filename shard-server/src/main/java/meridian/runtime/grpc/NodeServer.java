@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.grpc.Dialling;
 import meridian.identity.Gatekeeper;
+import meridian.identity.UpgradeState;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -330,6 +331,10 @@ public final class NodeServer {
   /// @return why that cannot be, if it cannot
   public Future<Optional<String>> finishUpgrade() {
     return askWithAll(Gatekeeper::finishUpgrade);
+  }
+
+  public Future<UpgradeState> upgradeState() {
+    return onLoop(loop, () -> Future.succeededFuture(features().apply(Gatekeeper::upgradeState)));
   }
 
   /// Why the cluster cannot have something that is only used when somebody asks for it, if so.

@@ -26,6 +26,9 @@ import picocli.CommandLine.Spec;
     subcommands = {
       StatusCommand.class,
       TopCommand.class,
+      VerifyCommand.class,
+      DebugBundleCommand.class,
+      UpgradeCommand.class,
       UserCommand.class,
       RoleCommand.class,
       TokenCommand.class,
@@ -97,35 +100,6 @@ public final class AdminCommand implements Runnable {
           client(at).send(Routes.PIN_LEADER, new ClusterRequest.PinLeader(shard, node));
           spec.commandLine().getOut().println(shard + ": request sent");
         });
-  }
-
-  /// `meridian admin upgrade finish`.
-  @Command(
-      name = "upgrade",
-      description = {
-        "Enables this release's features, once all servers run it.",
-        "Until then, old and new servers can run together, and you can downgrade."
-      },
-      mixinStandardHelpOptions = true,
-      exitCodeOnInvalidInput = ExitCode.USAGE)
-  int upgrade(
-      @Option(
-              names = "--at",
-              required = true,
-              paramLabel = "HOST:PORT",
-              description = "The health address of any server.")
-          String at,
-      @Parameters(paramLabel = "finish", description = "This step is irreversible.") String step)
-      throws InterruptedException {
-    if (!step.equals("finish")) {
-      throw new ParameterException(spec.commandLine(), "expected: meridian admin upgrade finish");
-    }
-    return Failures.report(
-        spec,
-        () ->
-            spec.commandLine()
-                .getOut()
-                .println("the upgrade is " + client(at).send(Routes.FINISH_UPGRADE)));
   }
 
   /// `meridian admin hot-keys`.

@@ -9,6 +9,7 @@ import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.directory.MapText;
+import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/// The base of the commands that show or change the cluster map.
+/// The base of the commands that show or change the cluster.
 abstract class ClusterCommand implements Callable<Integer> {
   static final String DRY_RUN = "Show the plan without changing anything.";
 
@@ -41,7 +42,13 @@ abstract class ClusterCommand implements Callable<Integer> {
   public final Integer call() throws InterruptedException {
     format.validate(spec);
     hasChanged = false;
-    return Failures.report(spec, this::run);
+    int code = Failures.report(spec, this::run);
+    return code == ExitCode.OK ? exitCode() : code;
+  }
+
+  /// The exit code after [#run] has returned.
+  int exitCode() {
+    return ExitCode.OK;
   }
 
   /// An accepted change continues without this command, so any later error leaves its outcome

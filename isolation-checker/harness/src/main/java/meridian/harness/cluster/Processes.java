@@ -70,6 +70,17 @@ public final class Processes implements AutoCloseable {
     spawn(name, environment, input, command);
   }
 
+  /// Starts a command of another release, given the directory of its jars.
+  public void startRelease(
+      String name, Path libraries, Map<String, String> environment, String... arguments)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of(java()));
+    command.addAll(JVM);
+    command.addAll(List.of("-cp", libraries.toAbsolutePath() + "/*", "meridian.Main"));
+    command.addAll(List.of(arguments));
+    spawn(name, environment, NO_INPUT, command);
+  }
+
   /// Starts a script of `sh`. Signals reach only a command that it starts with `exec`.
   public void startScript(String name, Map<String, String> environment, String script)
       throws IOException {

@@ -27,6 +27,13 @@ public final class Progress {
     }
   }
 
+  /// Prints a line that stays, also without a terminal.
+  void log(String line) {
+    clear();
+    terminal.println(line);
+    terminal.flush();
+  }
+
   /// Takes the line away.
   public void clear() {
     if (isShown) {

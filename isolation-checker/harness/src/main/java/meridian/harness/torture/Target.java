@@ -1,10 +1,12 @@
 package meridian.harness.torture;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
+import meridian.client.Options;
 
 /// A cluster that is up, and what can be done to it.
 interface Target extends AutoCloseable {
@@ -13,6 +15,23 @@ interface Target extends AutoCloseable {
 
   /// Where its coordinators listen, as a client is told; a different one first for each client.
   String endpoints(int client);
+
+  /// The options with which clients connect to it.
+  default Options clientOptions(Options usual) {
+    return usual;
+  }
+
+  /// The maintenance that it undergoes during the run, if any.
+  default Optional<Script> script() {
+    return Optional.empty();
+  }
+
+  /// Planned maintenance. The run lasts until it ends, and no client operation may fail.
+  interface Script {
+    /// @param time how long to pause between the steps, in total
+    /// @param step is told each step as it begins
+    void run(Duration time, Consumer<String> step) throws IOException, InterruptedException;
+  }
 
   /// Breaks it, until the fault ends. One fault at a time.
   ///

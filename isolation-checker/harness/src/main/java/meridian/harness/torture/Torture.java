@@ -1,5 +1,6 @@
 package meridian.harness.torture;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +8,8 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
@@ -59,9 +62,10 @@ final class Torture {
     this.progress = progress;
     this.recorder = recorder;
     this.options =
-        Options.defaults()
-            .withTimeout(TIMEOUT)
-            .withConnectTimeout(settings.changes().isEmpty() ? CONNECT : CONNECT_IN_CHANGES);
+        target.clientOptions(
+            Options.defaults()
+                .withTimeout(TIMEOUT)
+                .withConnectTimeout(settings.changes().isEmpty() ? CONNECT : CONNECT_IN_CHANGES));
     this.pace = new Pace(settings.rate(), over);
   }
 
@@ -93,7 +97,11 @@ final class Torture {
       }
       Thread nemesis = strikes.start();
       changes.start(random);
-      watch(strikes, changes);
+      if (target.script().isPresent()) {
+        follow(target.script().get());
+      } else {
+        watch(strikes, changes);
+      }
       over.countDown();
       nemesis.join();
       progress.say("waiting for the changes that are under way");
@@ -172,6 +180,23 @@ final class Torture {
     }
   }
 
+  private void follow(Target.Script script) throws InterruptedException {
+    try {
+      script.run(settings.time(), step -> progress.log(step + ": " + counts()));
+    } catch (IOException failure) {
+      surprises.add(String.valueOf(failure.getMessage()));
+    }
+  }
+
+  private String counts() {
+    return "%,d committed, %,d aborted, %,d unknown"
+        .formatted(total(Tally::committed), total(Tally::aborted), total(Tally::unknown));
+  }
+
+  private long total(Function<Tally, AtomicLong> count) {
+    return workloads.stream().mapToLong(active -> count.apply(active.tally).get()).sum();
+  }
+
   private void watch(Strikes strikes, Changes changes) throws InterruptedException {
     long begun = System.nanoTime();
     long past = 0;
@@ -181,13 +206,11 @@ final class Torture {
           past < planned ? Math.min(LOOK_MILLIS, planned - past) : LOOK_MILLIS);
       past = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
       progress.say(
-          "%d of %d s: %,d committed, %,d aborted, %,d unknown %s"
+          "%d of %d s: %s %s"
               .formatted(
                   past / 1_000,
                   settings.time().toSeconds(),
-                  workloads.stream().mapToLong(active -> active.tally.committed().get()).sum(),
-                  workloads.stream().mapToLong(active -> active.tally.aborted().get()).sum(),
-                  workloads.stream().mapToLong(active -> active.tally.unknown().get()).sum(),
+                  counts(),
                   strikes.now().map(fault -> "(" + fault + ")").orElse("")));
     }
   }
@@ -216,6 +239,10 @@ final class Torture {
     target.casualties().stream().filter(t -> !troubles.contains(t)).forEach(troubles::add);
     troubles.addAll(changes.troubles());
     troubles.addAll(surprises);
+    long failed = total(Tally::aborted) + total(Tally::unknown);
+    if (target.script().isPresent() && failed > 0) {
+      troubles.add(failed + " client operations failed, although there was no fault");
+    }
     return new Result(done, strikes.struck(), changes.made(), troubles);
   }
 

@@ -53,6 +53,15 @@ final class TortureOptions {
   private Optional<Integer> inProcess = Optional.empty();
 
   @Option(
+      names = "--upgrade-from",
+      paramLabel = "DIR",
+      description =
+          "Test a rolling upgrade instead of faults. DIR has the jars of an earlier release: the"
+              + " lib directory of its archive. Three servers with TLS and users are upgraded, rolled"
+              + " back and upgraded again. No client operation may fail.")
+  private Optional<Path> upgradeFrom = Optional.empty();
+
+  @Option(
       names = "--workload",
       split = ",",
       paramLabel = "NAME",
@@ -218,6 +227,9 @@ final class TortureOptions {
   }
 
   private List<Nemesis> nemeses() {
+    if (upgradeFrom.isPresent()) {
+      return List.of();
+    }
     List<Nemesis> able = able();
     if (nemeses.isEmpty()) {
       return inProcess.isPresent() ? USUAL_IN_PROCESS : connect.isEmpty() ? USUAL : List.of();
@@ -274,6 +286,9 @@ final class TortureOptions {
   /// @param folder for its files
   /// @throws IOException if it does not start
   Target target(Path folder) throws IOException, InterruptedException {
+    if (upgradeFrom.isPresent()) {
+      return UpgradeTarget.start(folder, upgradeFrom.get());
+    }
     if (!connect.isEmpty()) {
       List<String> addresses =
           connect.stream().map(HostPort::parse).map(HostPort::toString).toList();
@@ -296,6 +311,7 @@ final class TortureOptions {
         Stream.of(!connect.isEmpty(), processes.isPresent(), inProcess.isPresent())
             .filter(given -> given)
             .count();
+    upgradeFrom.ifPresent(libraries -> checkUpgrade(libraries, ways > 0));
     if (ways > 1) {
       throw wrong("use only one of --connect, --processes and --in-process");
     }
@@ -312,6 +328,19 @@ final class TortureOptions {
       } catch (IllegalArgumentException bad) {
         throw wrong("--connect " + address + ": " + bad.getMessage());
       }
+    }
+  }
+
+  private void checkUpgrade(Path libraries, boolean hasCluster) {
+    if (hasCluster || isSql || !nemeses.isEmpty() || roundSeconds.isPresent()) {
+      throw wrong(
+          "--upgrade-from excludes --connect, --processes, --in-process, --sql, --nemesis and --round-seconds");
+    }
+    String[] jars = libraries.toFile().list((_, name) -> name.matches(".*meridian.*[.]jar"));
+    if (jars == null || jars.length == 0) {
+      throw wrong(
+          "--upgrade-from: %s has no jars of Meridian; specify the lib directory of a release"
+              .formatted(libraries));
     }
   }
 

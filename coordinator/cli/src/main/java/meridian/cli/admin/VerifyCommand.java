@@ -1,0 +1,124 @@
+package meridian.cli.admin;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import meridian.admin.AdminException;
+import meridian.admin.Comparison;
+import meridian.admin.RecordJson;
+import meridian.admin.Routes;
+import meridian.admin.VerifyRequest;
+import meridian.exit.ExitCode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// `meridian admin verify`. It walks the keys, not a list of shards, so that a concurrent split or
+/// merge cannot make it miss any.
+@Command(
+    name = "verify",
+    description = {
+      "Compares the replicas of every shard, and names the keys that differ.",
+      "Clients can keep working. It changes nothing."
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      " 0:all replicas match",
+      " 1:replicas differ",
+      ExitCode.HELP_USAGE,
+      "69:no difference was found, but a shard is not verified",
+      ExitCode.HELP_NO_PERMISSION
+    },
+    footerHeading = "%nExample:%n",
+    footer = "  meridian admin verify --at 127.0.0.1:8101",
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = ExitCode.USAGE)
+final class VerifyCommand extends ClusterCommand {
+  private static final int DIFFERENCES_MAX = 10_000;
+  private static final int ATTEMPTS_MAX = 10;
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--max-differences",
+      paramLabel = "N",
+      description = "Go on to the next shard after this many differing keys (default: 100).")
+  private int differencesMax = 100;
+
+  private final Map<String, ShardVerdict> shards = new LinkedHashMap<>();
+  private long progressNanos;
+
+  @Override
+  void run() throws AdminException, InterruptedException {
+    if (differencesMax < 1 || differencesMax > DIFFERENCES_MAX) {
+      throw new IllegalArgumentException("--max-differences expects 1 to " + DIFFERENCES_MAX);
+    }
+    shards.clear();
+    progressNanos = System.nanoTime();
+    try {
+      walk(true);
+      walk(false);
+    } catch (AdminException failure) {
+      if (shards.isEmpty()) {
+        throw failure;
+      }
+      // The differences that were found must not get lost.
+      shards.put("rest", ShardVerdict.unread("rest", at, failure.getMessage()));
+    }
+    List<List<String>> table = new ArrayList<>(List.of(ShardVerdict.TITLES));
+    shards.values().forEach(shard -> table.addAll(shard.rows()));
+    show(RecordJson.pretty(shards.values().stream().map(ShardVerdict::json).toList()), table);
+  }
+
+  @Override
+  int exitCode() {
+    if (shards.values().stream().anyMatch(ShardVerdict::differs)) {
+      return ExitCode.FAILED;
+    }
+    return shards.values().stream().allMatch(ShardVerdict::matches)
+        ? ExitCode.OK
+        : ExitCode.UNAVAILABLE;
+  }
+
+  private void walk(boolean directory) throws AdminException, InterruptedException {
+    Optional<String> from = Optional.of("");
+    List<String> skip = List.of();
+    while (from.isPresent()) {
+      Comparison part = compare(new VerifyRequest.Compare(directory, from.get(), skip));
+      ShardVerdict shard = shards.computeIfAbsent(part.shard(), ShardVerdict::new);
+      shard.add(part, differencesMax);
+      boolean continues = part.next().isPresent() && !shard.isTruncated();
+      from = continues ? part.next() : part.shardEnd();
+      // A silent server costs one timeout for each shard, not for each part.
+      skip = continues ? List.copyOf(part.unverified().keySet()) : List.of();
+      showProgress(part.shard());
+    }
+    shards.values().forEach(ShardVerdict::complete);
+  }
+
+  private Comparison compare(VerifyRequest.Compare request)
+      throws AdminException, InterruptedException {
+    Comparison part = send(Routes.VERIFY, request);
+    for (int attempt = 1;
+        part.isStale() && part.differences().isEmpty() && attempt < ATTEMPTS_MAX;
+        attempt++) {
+      Thread.sleep(RETRY_INTERVAL);
+      part = send(Routes.VERIFY, request);
+    }
+    return part;
+  }
+
+  private void showProgress(String shard) {
+    if (System.nanoTime() - progressNanos >= PROGRESS_INTERVAL.toNanos()) {
+      progressNanos = System.nanoTime();
+      long keys = shards.values().stream().mapToLong(ShardVerdict::keys).sum();
+      spec.commandLine()
+          .getErr()
+          .printf(Locale.ROOT, "compared %,d keys, now in %s%n", keys, shard)
+          .flush();
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package meridian.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/// The releases of all servers, and what finishing the upgrade would do.
+///
+/// @param pending the features that it would enable permanently; none if it is finished
+/// @param obstacle why it would be refused now
+public record UpgradeStatus(List<Server> servers, List<Change> pending, Optional<String> obstacle) {
+  /// A server that is not retired.
+  ///
+  /// @param version if it is down, as of its last connection
+  public record Server(String node, String region, boolean up, String version) {}
+
+  /// A feature, and what it means to an operator.
+  public record Change(String feature, String effect) {}
+}

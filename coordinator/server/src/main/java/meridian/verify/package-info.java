@@ -1,0 +1,2 @@
+/// Compares the contents of a shard's replicas while clients work.
+package meridian.verify;

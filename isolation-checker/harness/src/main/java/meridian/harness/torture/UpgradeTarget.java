@@ -1,0 +1,248 @@
+package meridian.harness.torture;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import meridian.admin.AdminException;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.admin.UserRequest;
+import meridian.admin.client.AdminClient;
+import meridian.client.Login;
+import meridian.client.Options;
+import meridian.exit.ExitCode;
+import meridian.harness.cluster.Processes;
+import meridian.harness.cluster.ServerCluster;
+import meridian.net.HostPort;
+import meridian.tls.TlsFiles;
+
+/// Three server processes of an earlier release, with TLS and users. Its script upgrades them as
+/// the manual says, rolls them back, upgrades them again, and finishes the upgrade.
+final class UpgradeTarget implements Target {
+  private static final List<Integer> NODES = List.of(1, 2, 3);
+  private static final String HOST = "127.0.0.1";
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  /// The clients work before each of the nine restarts, and before and after the finish.
+  private static final int PHASES = 11;
+
+  private enum Release {
+    EARLIER,
+    CURRENT
+  }
+
+  private final Path folder;
+  private final Path libraries;
+  private final List<Integer> ports;
+  private final Processes processes;
+  private final Login root = new Login("root", UUID.randomUUID().toString());
+  private final Login user = new Login("app", UUID.randomUUID().toString());
+
+  private UpgradeTarget(Path folder, Path libraries) throws IOException {
+    this.folder = folder.toAbsolutePath();
+    this.libraries = libraries;
+    this.ports = Processes.freePorts(2 * NODES.size());
+    this.processes = new Processes(folder);
+  }
+
+  /// @param libraries the directory of the earlier release's jars
+  static UpgradeTarget start(Path folder, Path libraries) throws IOException, InterruptedException {
+    var target = new UpgradeTarget(Files.createDirectories(folder), libraries);
+    try {
+      target.create();
+      target.addUsers();
+      return target;
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      target.close();
+      throw failure;
+    }
+  }
+
+  private void create() throws IOException, InterruptedException {
+    String members =
+        NODES.stream()
+            .map(
+                node ->
+                    "  - {id: %s, region: %s, host: %s, port: %s}\n"
+                        .formatted(node, ServerCluster.region(node), HOST, address(node).port()))
+            .collect(Collectors.joining());
+    Files.writeString(
+        folder.resolve("cluster.yaml"),
+        "cluster: upgrade\nnodes:\n" + members + "shards: {split: ['g', 'n', 't'], replicas: 3}\n");
+    run(Release.EARLIER, "cert ca --cluster cluster.yaml");
+    run(Release.EARLIER, "cert node --cluster cluster.yaml");
+    run(Release.EARLIER, "cert client app");
+    for (int node : NODES) {
+      startServer(node, Release.EARLIER);
+    }
+    awaitAll(Routes.HEALTH, _ -> true);
+  }
+
+  private void addUsers() throws IOException, InterruptedException {
+    try (AdminClient admin = admin(1)) {
+      admin.send(
+          Routes.INIT_USERS, new UserRequest.Password(root.user(), root.password()), Map.of());
+      awaitAll(Routes.USERS, users -> users.size() == 1);
+      admin.send(
+          Routes.ADD_USER,
+          new UserRequest.AddUser(
+              user.user(), user.password(), false, List.of(), List.of(""), List.of(), List.of()));
+      awaitAll(Routes.USERS, users -> users.size() == 2);
+    } catch (AdminException refused) {
+      throw new IOException("cannot create the users: " + refused.getMessage(), refused);
+    }
+  }
+
+  @Override
+  public Optional<Target.Script> script() {
+    return Optional.of(this::upgrade);
+  }
+
+  private void upgrade(Duration time, Consumer<String> step)
+      throws IOException, InterruptedException {
+    Duration phase = time.dividedBy(PHASES);
+    for (Release release : List.of(Release.CURRENT, Release.EARLIER, Release.CURRENT)) {
+      for (int node : NODES) {
+        Thread.sleep(phase);
+        step.accept((release == Release.CURRENT ? "upgrading n" : "rolling back n") + node);
+        processes.terminate(ServerCluster.name(node));
+        awaitSuccess(ServerCluster.name(node));
+        startServer(node, release);
+        awaitAll(Routes.HEALTH, _ -> true);
+      }
+    }
+    Thread.sleep(phase);
+    step.accept("finishing the upgrade");
+    run(Release.CURRENT, "admin upgrade finish --at " + health(1));
+    awaitAll(Routes.UPGRADE, status -> status.pending().isEmpty());
+    Thread.sleep(phase);
+    step.accept("comparing the replicas");
+    run(Release.CURRENT, "admin verify --at " + health(1));
+  }
+
+  private void startServer(int node, Release release) throws IOException {
+    launch(
+        ServerCluster.name(node),
+        release,
+        Map.of(),
+        "server --cluster cluster.yaml --node %1$s --data data-%1$s --tls certs/node%1$s --health %2$s"
+            .formatted(node, health(node)));
+  }
+
+  private void run(Release release, String command) throws IOException, InterruptedException {
+    launch(
+        "operator",
+        release,
+        Map.of("MERIDIAN_USER", root.user(), "MERIDIAN_PASSWORD", root.password()),
+        command);
+    awaitSuccess("operator");
+  }
+
+  private void launch(String name, Release release, Map<String, String> environment, String command)
+      throws IOException {
+    String[] arguments = command.split(" ", -1);
+    switch (release) {
+      case EARLIER -> processes.startRelease(name, libraries, environment, arguments);
+      case CURRENT -> processes.start(name, environment, arguments);
+    }
+  }
+
+  private void awaitSuccess(String name) throws IOException, InterruptedException {
+    int code = processes.exitCode(name, STEP_TIMEOUT.toSeconds());
+    if (code != ExitCode.OK) {
+      throw new IOException(name + " exited with code " + code + ": see " + processes.log(name));
+    }
+  }
+
+  /// Waits until each server gives a successful answer that meets a condition.
+  private <A> void awaitAll(Route<Request.None, A> route, Predicate<A> condition)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    for (int node : NODES) {
+      String name = ServerCluster.name(node);
+      try (AdminClient admin = admin(node)) {
+        while (ask(admin, route).filter(condition).isEmpty()) {
+          if (!processes.isAlive(name) || System.nanoTime() - start > STEP_TIMEOUT.toNanos()) {
+            throw new IOException(
+                "%s did not give the expected answer to %s: see %s"
+                    .formatted(name, route.path(), processes.log(name)));
+          }
+          Thread.sleep(POLL_INTERVAL);
+        }
+      }
+    }
+  }
+
+  private static <A> Optional<A> ask(AdminClient admin, Route<Request.None, A> route)
+      throws InterruptedException {
+    try {
+      return Optional.of(admin.send(route));
+    } catch (AdminException notYet) {
+      return Optional.empty();
+    }
+  }
+
+  private AdminClient admin(int node) {
+    return new AdminClient(health(node), Optional.empty(), Optional.of(root), STEP_TIMEOUT);
+  }
+
+  private HostPort address(int node) {
+    return new HostPort(HOST, ports.get(node - 1));
+  }
+
+  private HostPort health(int node) {
+    return new HostPort(HOST, ports.get(NODES.size() + node - 1));
+  }
+
+  @Override
+  public String about() {
+    return "a cluster that is being upgraded";
+  }
+
+  @Override
+  public String endpoints(int client) {
+    return "meridian://%s:%s@%s"
+        .formatted(
+            user.user(),
+            user.password(),
+            NODES.stream()
+                .map(node -> address((node + client) % NODES.size() + 1).toString())
+                .collect(Collectors.joining(",")));
+  }
+
+  /// The promise that no operation fails is for an application with the default timeouts.
+  @Override
+  public Options clientOptions(Options usual) {
+    return Options.defaults().withTls(TlsFiles.parse("certs/app", folder));
+  }
+
+  @Override
+  public Target.Fault strike(Nemesis nemesis, Random random) {
+    throw new IllegalArgumentException(about() + " does not support " + nemesis.label());
+  }
+
+  @Override
+  public List<String> casualties() {
+    return NODES.stream()
+        .map(ServerCluster::name)
+        .filter(name -> !processes.isAlive(name))
+        .map(name -> name + " is not running: see " + processes.log(name))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    processes.close();
+  }
+}
