@@ -95,15 +95,16 @@ final class Deadlines {
     shardState.scan(
         unscanned,
         false,
-        (key, version) -> {
-          if (budget.isSpent()) {
-            next.add(key);
-            return false;
-          }
-          budget.visited(key, version);
-          version.lifetime().deadline().ifPresent(at -> set(key, at));
-          return true;
-        });
+        budget.metering(
+            (key, version) -> {
+              if (budget.isSpent()) {
+                next.add(key);
+                return false;
+              }
+              budget.visited(key, version);
+              version.lifetime().deadline().ifPresent(at -> set(key, at));
+              return true;
+            }));
     unscanned = next.isEmpty() ? KeyRange.NONE : new KeyRange(next.getFirst(), unscanned.end());
     scanMillis = Math.max(0, clock.millis() - scanStart.millis());
   }

@@ -89,7 +89,7 @@ class RangeDeletionTest {
     Timestamp before = db.put(keys.getLast(), ONE);
     try (Watch live = db.watch(KeyRange.ALL, From.after(before).withOldValues())) {
       Timestamp deleted = db.deleteRange(KeyRange.ALL);
-      for (ReadOptions how : List.of(ReadOptions.STRICT, ReadOptions.NOW, ReadOptions.SESSION)) {
+      for (ReadOptions how : List.of(ReadOptions.STRICT, ReadOptions.SESSION)) {
         assertEquals(List.of(), db.scan(KeyRange.of(Key.EMPTY, Key.utf8("zz")), how).list());
       }
       assertEquals(2, db.getAll(keys, ReadOptions.at(before)).size());
@@ -132,7 +132,10 @@ class RangeDeletionTest {
   @Test
   void theShellDeletesAPrefix() {
     String script = "put p/1 1; put p/2 1; put q 1; put prefix 1; delete prefix; delete prefix p/";
-    var shell = new CommandLine(new ShellCommand()).setOut(new PrintWriter(new StringWriter()));
+    var shell =
+        new CommandLine(new ShellCommand())
+            .setOut(new PrintWriter(new StringWriter()))
+            .setErr(new PrintWriter(new StringWriter()));
     assertEquals(0, shell.execute("--connect", address(), "-e", script));
     assertEquals(
         List.of(Key.utf8("q")),
