@@ -1,0 +1,393 @@
+package meridian.e2e;
+
+import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import meridian.backup.BackupCommand;
+import meridian.backup.ChangesCommand;
+import meridian.backup.ExportCommand;
+import meridian.backup.ImportCommand;
+import meridian.backup.RestoreCommand;
+import meridian.cli.admin.AdminCommand;
+import meridian.client.Batch;
+import meridian.client.ChangeFeeds;
+import meridian.client.Database;
+import meridian.client.Lease;
+import meridian.client.Meridian;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
+import meridian.harness.cluster.LocalCluster;
+import meridian.model.ChangeFeed;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.program.Procedure;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Feeds, `changes`, continuous backup and point-in-time restore, by the commands.
+@Tag("slow")
+class ChangeCaptureTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Key EARLY = Key.utf8("ttl/early");
+  private static final Key LATE = Key.utf8("ttl/late");
+  private static final Key LEASED = Key.utf8("ttl/leased");
+  private static final Value ONE = Value.number(1);
+
+  @TempDir private static Path folder;
+  private static LocalCluster source;
+  private static String at;
+  private static Database db;
+
+  @BeforeAll
+  static void start() throws Exception {
+    source = LocalCluster.start(folder.resolve("source"), 1, Optional.of(List.of(Key.utf8("m"))));
+    at = source.endpoints();
+    db = Meridian.connect(at);
+  }
+
+  @AfterAll
+  static void stop() {
+    db.close();
+    source.close();
+  }
+
+  private static void sql(String... statements) throws SQLException {
+    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + at);
+        Statement statement = connection.createStatement()) {
+      for (String one : statements) {
+        statement.execute(one);
+      }
+    }
+  }
+
+  private static InProcessCommand follow(Path backup, Path key) throws Exception {
+    var command =
+        new InProcessCommand(
+            new BackupCommand(),
+            "-c",
+            at,
+            "--to",
+            backup,
+            "--key-file",
+            key,
+            "--follow",
+            "--interval=100ms");
+    Look.await("the backup follows", () -> command.hasSaid("following changes"));
+    return command;
+  }
+
+  private static String backupFeed() {
+    return Pattern.compile("backup-\\w+")
+        .matcher(run(0, new AdminCommand(), "feed", "list", "--at", at))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group();
+  }
+
+  private static Timestamp position(String feed) {
+    return db.feeds().find(feed).orElseThrow().position();
+  }
+
+  private static void transfer(AtomicBoolean isOver) {
+    for (int i = 0; !isOver.get(); i++) {
+      int account = i % 20;
+      db.transact(
+          tx -> {
+            tx.add(Key.utf8("a/" + account), 1);
+            tx.add(Key.utf8("z/" + account), -1);
+          });
+    }
+  }
+
+  private static Map<Key, Value> contents(Database of, ReadOptions how) {
+    var all = new TreeMap<Key, Value>();
+    of.scan(KeyRange.ALL, how).stream().forEach(row -> all.put(row.key(), row.value()));
+    return all;
+  }
+
+  @Test
+  void aMistakeUnderLoadIsUndoneByRestoringTheSecondBefore() throws Exception {
+    Path backup = folder.resolve("backup");
+    Path key = Files.writeString(folder.resolve("key"), "ab".repeat(32));
+    db.put(EARLY, ONE, Duration.ofHours(1));
+    db.put(LEASED, ONE);
+    var isOver = new AtomicBoolean();
+    Timestamp before;
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        Lease lease = db.leases().grant(Duration.ofMinutes(1));
+        AutoCloseable _ = () -> isOver.set(true)) {
+      var load = threads.submit(() -> transfer(isOver));
+      follow(backup, key).close();
+      db.put(LATE, ONE, Duration.ofHours(1));
+      db.put(LEASED, ONE, lease);
+      db.procedures().create(Procedure.parse("visit() { add \"visits\" 1 }"));
+      sql(
+          "CREATE TABLE kept (id INT PRIMARY KEY, name VARCHAR UNIQUE)",
+          "INSERT INTO kept VALUES (1, 'tea')");
+
+      try (InProcessCommand resumed = follow(backup, key)) {
+        String feed = backupFeed();
+        before = Timestamp.ofMillis(db.now().millis() + 2);
+        Look.await("a second of load", () -> db.now().isAfter(before.plusMillis(1_000)));
+        db.scan(KeyRange.prefix(Key.utf8("a/"))).list().forEach(row -> db.delete(row.key()));
+        db.procedures().remove("visit", 1);
+        sql("DROP TABLE kept");
+        Timestamp mistake = db.now();
+        Look.await("the mistake is backed up", () -> position(feed).isAfter(mistake));
+
+        // The next segment cannot be stored, so the feed must not advance beyond the log.
+        Look.await(
+            "the storage fails", () -> backup.resolve("log/incomplete/blocked").toFile().mkdirs());
+        resumed.awaitExit(ExitCode.IO);
+        run(
+            0,
+            new RestoreCommand(),
+            "--from",
+            backup,
+            "--key-file",
+            key,
+            "--check",
+            "--at",
+            millisecondBefore(position(feed)));
+      }
+      isOver.set(true);
+      load.get();
+    }
+
+    try (LocalCluster target = LocalCluster.start(folder.resolve("target"), 1);
+        Database restored = Meridian.connect(target.endpoints())) {
+      String there = target.endpoints();
+      run(
+          ExitCode.USAGE,
+          new RestoreCommand(),
+          "-c",
+          there,
+          "--from",
+          backup,
+          "--key-file",
+          key,
+          "--at",
+          Instant.now());
+      run(
+          0,
+          new RestoreCommand(),
+          "-c",
+          there,
+          "--from",
+          backup,
+          "--key-file",
+          key,
+          "--with=all",
+          "--at",
+          millisecondBefore(before));
+      assertRestored(restored, there, new Timestamp(before.packed() - 1));
+      String refusal =
+          run(
+              ExitCode.UNAVAILABLE,
+              new BackupCommand(),
+              "-c",
+              there,
+              "--to",
+              backup,
+              "--key-file",
+              key,
+              "--follow");
+      assertTrue(refusal.contains("another cluster"), refusal);
+    }
+  }
+
+  private static Instant millisecondBefore(Timestamp time) {
+    return Instant.ofEpochMilli(time.millis() - 1);
+  }
+
+  private static void assertRestored(Database restored, String endpoints, Timestamp time)
+      throws SQLException {
+    Map<Key, Value> expected = contents(db, ReadOptions.at(time));
+    assertTrue(
+        expected.keySet().removeIf(key -> key.equals(LEASED) || key.startsWith(LeaseSpace.ROOT)));
+    assertEquals(expected, contents(restored, ReadOptions.STRICT));
+    assertEquals(db.lifetime(EARLY), restored.lifetime(EARLY));
+    assertEquals(db.lifetime(LATE), restored.lifetime(LATE));
+    assertEquals(1, restored.procedures().find("visit").signature().version());
+    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + endpoints);
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("SELECT id FROM kept WHERE name = 'tea'")) {
+      assertTrue(rows.next());
+    }
+  }
+
+  @Test
+  void anExportKeepsDeadlinesAndOmitsLeasedKeys() throws Exception {
+    Key expiring = Key.utf8("export/expiring");
+    Timestamp deadline = Timestamp.ofMillis(db.now().millis() + 3_600_000);
+    db.batch(new Batch().putUntil(expiring, ONE, deadline));
+    List<Path> files = List.of(folder.resolve("export.jsonl"), folder.resolve("export.csv"));
+    try (Lease lease = db.leases().grant(Duration.ofMinutes(1))) {
+      db.put(Key.utf8("export/leased"), ONE, lease);
+      var lossy =
+          new InProcessCommand(
+              new ExportCommand(),
+              "-c",
+              at,
+              "--prefix=export/",
+              "--to",
+              folder.resolve("lossy.csv"));
+      files.stream()
+          .map(
+              file ->
+                  new InProcessCommand(
+                      new ExportCommand(),
+                      "-c",
+                      at,
+                      "--prefix=export/",
+                      "--deadlines",
+                      "--to",
+                      file))
+          .toList()
+          .forEach(export -> export.awaitExit(0));
+      lossy.awaitExit(ExitCode.USAGE);
+    }
+    for (Path file : files) {
+      assertFalse(Files.readString(file).contains("leased"));
+      db.delete(expiring);
+      run(0, new ImportCommand(), "-c", at, "--from", file);
+      assertEquals(Optional.of(new Lifetime.Deadline(deadline)), db.lifetime(expiring));
+    }
+  }
+
+  /// The given fields of each line, without quotes.
+  private static String lines(Path file, String... fields) throws IOException {
+    var text = new StringBuilder();
+    for (String line : Files.readAllLines(file)) {
+      text.append(((ObjectNode) JSON.readTree(line)).retain(fields)).append('\n');
+    }
+    return text.toString().replace("\"", "");
+  }
+
+  @Test
+  void eachRunOfAFeedContinuesAfterTheLast() throws Exception {
+    Path file = folder.resolve("keys.jsonl");
+    run(0, new AdminCommand(), "feed", "create", "keys", "--prefix=k/", "--at", at);
+    db.put(Key.utf8("k/1"), Value.utf8("ü"));
+    db.put(Key.utf8("other"), ONE);
+    db.put(Key.utf8("k/1"), Value.of(new byte[] {-1}));
+    run(0, new ChangesCommand(), "-c", at, "--feed=keys", "--to", file);
+    Files.writeString(file, "{\"op\":\"torn", StandardOpenOption.APPEND);
+    db.delete(Key.utf8("k/1"));
+    run(0, new ChangesCommand(), "-c", at, "--feed=keys", "--to", file);
+    assertEquals(
+        """
+        {op:put,key:k/1,value:ü}
+        {op:put,key:k/1,value_hex:ff,old:ü}
+        {op:delete,key:k/1,old_hex:ff}
+        """,
+        lines(file, "op", "key", "value", "value_hex", "old", "old_hex"));
+
+    run(0, new AdminCommand(), "feed", "drop", "keys", "--at", at);
+    run(ExitCode.USAGE, new ChangesCommand(), "-c", at, "--feed=keys");
+    run(ExitCode.USAGE, new ChangesCommand(), "-c", at, "--after=wrong");
+    run(
+        ExitCode.CANNOT_CREATE,
+        new ChangesCommand(),
+        "-c",
+        at,
+        "--follow",
+        "--to",
+        Files.writeString(file, "a letter"));
+  }
+
+  @Test
+  void feedsRefuseBadRequestsAndNeverMoveBack() {
+    ChangeFeeds feeds = db.feeds();
+    Duration day = Duration.ofDays(1);
+    ChangeFeed feed = feeds.create("strict", KeyRange.ALL, day);
+    feeds.confirm(feed, feed.position().minusMillis(1));
+    for (Executable bad :
+        List.<Executable>of(
+            () -> feeds.create("a b", KeyRange.ALL, day),
+            () -> feeds.create("long", KeyRange.ALL, Duration.ofDays(8)),
+            () -> feeds.create("empty", KeyRange.NONE, day),
+            () -> feeds.create("strict", KeyRange.point(EARLY), day),
+            () -> feeds.confirm(feed, feed.position().plusMillis(day.toMillis())),
+            () -> feeds.drop(new ChangeFeed("strict", KeyRange.point(EARLY), Timestamp.ZERO, 0)))) {
+      assertThrows(PermanentException.class, bad);
+    }
+    assertEquals(feed, feeds.create("strict", KeyRange.ALL, day));
+  }
+
+  @Test
+  void aTableIsFollowedThroughSchemaChanges() throws Exception {
+    Path file = folder.resolve("rows.jsonl");
+    sql("CREATE TABLE t (id INT PRIMARY KEY, n INT)", "INSERT INTO t VALUES (1, 10)");
+    try (var live =
+        new InProcessCommand(
+            new ChangesCommand(), "-c", at, "--table=T", "--snapshot", "--follow", "--to", file)) {
+      Look.await("the snapshot", () -> !live.hasSaid("error") && file.toFile().length() > 0);
+    }
+    sql(
+        "CREATE INDEX by_n ON t (n)",
+        "UPDATE t SET n = 11",
+        "ALTER TABLE t ADD price NUMERIC(5, 2) DEFAULT 1.5",
+        "ALTER TABLE t ALTER COLUMN n TYPE NUMERIC(9, 1)",
+        "UPDATE t SET id = 2",
+        "DROP INDEX by_n",
+        "ALTER TABLE t DROP COLUMN n",
+        "UPDATE t SET price = NULL",
+        "TRUNCATE TABLE t",
+        "INSERT INTO t VALUES (3, 2)",
+        "CREATE TABLE u (d DATE, z TIMESTAMP WITH TIME ZONE, b BYTEA)",
+        "INSERT INTO u VALUES ('2026-01-02', '2026-01-02 03:00:00+01', X'ff')",
+        "DROP TABLE t",
+        "ALTER TABLE u RENAME TO t");
+    String token = JSON.readTree(Files.readString(file)).at("/source/token").asText();
+    run(0, new ChangesCommand(), "-c", at, "--table=t", "--after", token, "--to", file);
+    assertEquals(
+        """
+        {op:r,before:null,after:{id:1,n:10}}
+        {op:u,before:{id:1,n:10},after:{id:1,n:11}}
+        {op:t,before:null,after:null}
+        {op:c,before:null,after:{id:1,n:11.0,price:1.50}}
+        {op:d,before:{id:1,n:11.0,price:1.50},after:null}
+        {op:c,before:null,after:{id:2,n:11.0,price:1.50}}
+        {op:u,before:{id:2,price:1.50},after:{id:2,price:null}}
+        {op:d,before:{id:2,price:null},after:null}
+        {op:c,before:null,after:{id:3,price:2.00}}
+        {op:t,before:null,after:null}
+        {op:c,before:null,after:{d:2026-01-02,z:2026-01-02T02:00:00Z,b:/w==}}
+        """,
+        lines(file, "op", "before", "after"));
+  }
+}

@@ -1,0 +1,160 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Optional;
+import meridian.control.FeedAdmin;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap;
+import meridian.model.ChangeFeed;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.node.Room;
+import meridian.participant.Settings;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Change feeds limit garbage collection, with the production control plane (rules W13, W14).
+class FeedRetentionTest {
+  private static final ShardId LEFT = new ShardId(1);
+  private static final ShardId RIGHT = new ShardId(2);
+  private static final KeyRange KEYS = KeyRange.of(Key.EMPTY, Key.utf8("m"));
+
+  /// Collects each second what is five seconds old.
+  private static final Tuning EAGER =
+      Tuning.DEFAULT.with(
+          new Settings(
+              SECONDS,
+              20_000,
+              SECONDS,
+              300,
+              300_000,
+              5_000,
+              Limits.AHEAD_MILLIS_MAX,
+              10_000,
+              50_000,
+              5_000));
+
+  private final ControlCluster cluster =
+      new ControlCluster(
+          Long.getLong("meridian.feeds.seed", 1),
+          ControlPlan.of(3, 3, EAGER, 10_000),
+          Trace.silent());
+  private final Operator operator = new Operator(cluster, 120 * SECONDS);
+
+  @BeforeEach
+  void start() {
+    operator.awaitSetup();
+    operator.change("no automation", map -> map.with(Automation.NONE));
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private ChangeFeed create() {
+    return operator.insist(
+        "a feed",
+        server -> {
+          var feeds = new FeedAdmin(server);
+          feeds.create(new ChangeFeed("f", KEYS, Timestamp.ZERO, ChangeFeed.KEEP_MILLIS_MAX));
+          return feeds.find("f").orElseThrow();
+        });
+  }
+
+  private boolean hasLost(KeyRange keys, ChangeFeed feed) {
+    return cluster
+        .replicas()
+        .filter(one -> !one.shard().id().equals(ShardId.DIRECTORY))
+        .anyMatch(
+            one ->
+                one.shard().range().overlaps(keys)
+                    && one.shardState().horizon().isAfter(feed.position()));
+  }
+
+  private static Operator.Command<ClusterMap> merge() {
+    return server ->
+        Operator.changed(
+            server, "a merge", map -> server.admin().splitPlanner(map).merge(LEFT, RIGHT));
+  }
+
+  @Test
+  void aFeedKeepsOnlyItsShardsThroughFaultsAndASplitUntilItIsConfirmed() {
+    ChangeFeed feed = create();
+    var faults = new ControlFaults(cluster, operator);
+    faults.start();
+    operator.repeat(
+        "a split",
+        server ->
+            Operator.changed(
+                server,
+                "a split",
+                map -> server.admin().splitPlanner(map).split(LEFT, Key.utf8("c"))),
+        map -> map.shardMap().shards().size() == 3);
+    operator.pause(10 * SECONDS);
+    faults.stop();
+    operator.restart(cluster.servers());
+    operator.await("collection elsewhere", () -> hasLost(KeyRange.ALL, feed));
+    operator.pause(10 * SECONDS);
+    assertFalse(hasLost(KEYS, feed));
+
+    ChangeFeed advanced = feed.at(feed.position().plusMillis(18_000));
+    operator.insist(
+        "a confirmation",
+        server -> {
+          new FeedAdmin(server).confirm(advanced);
+          return true;
+        });
+    operator.await("collection behind the feed", () -> hasLost(KEYS, feed));
+    assertFalse(hasLost(KEYS, advanced));
+  }
+
+  @Test
+  void scarceDiskSpaceEndsTheProtection() {
+    ChangeFeed feed = create();
+    operator.awaitService();
+    operator.pause(3 * SECONDS);
+    cluster
+        .servers()
+        .forEach(id -> cluster.world().machine(id).arrive(new Input.RoomLeft(Room.SCARCE)));
+    operator.await("collection past the feed", () -> hasLost(KEYS, feed));
+  }
+
+  @Test
+  void aMergeWithAnUncoveredShardIsRefused() {
+    ChangeFeed feed = create();
+    assertEquals(Optional.empty(), operator.ask(merge()));
+    operator.insist(
+        "a drop",
+        server -> {
+          new FeedAdmin(server).drop(feed);
+          return true;
+        });
+    assertTrue(operator.ask(merge()).isPresent());
+  }
+
+  @Test
+  void aFeedThatBeginsDuringAMergeCoversBothShards() {
+    // The source hears nothing, so the target goes on collecting without a plan in its log.
+    cluster.servers().forEach(id -> cluster.site(id).setWithheld(Optional.of(LEFT)));
+    NodeId server = cluster.servers().getFirst();
+    assertTrue(operator.ask(server, merge()).isPresent());
+    cluster.site(server).setWithheld(Optional.empty());
+    ChangeFeed feed = create();
+    operator.pause(40 * SECONDS);
+    assertEquals(2, operator.map().shardMap().shards().size());
+    assertFalse(hasLost(KeyRange.ALL, feed));
+  }
+}
