@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.control.FeedAdmin;
 import meridian.directory.Automation;
@@ -20,7 +21,9 @@ import meridian.node.Input;
 import meridian.node.Room;
 import meridian.participant.Settings;
 import meridian.shard.Tuning;
+import meridian.sim.Chance;
 import meridian.sim.Trace;
+import meridian.simulate.Episodes.Kind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,12 +67,12 @@ class FeedRetentionTest {
     cluster.close();
   }
 
-  private ChangeFeed create() {
+  private ChangeFeed create(KeyRange keys) {
     return operator.insist(
         "a feed",
         server -> {
           var feeds = new FeedAdmin(server);
-          feeds.create(new ChangeFeed("f", KEYS, Timestamp.ZERO, ChangeFeed.KEEP_MILLIS_MAX));
+          feeds.create(new ChangeFeed("f", keys, Timestamp.ZERO, ChangeFeed.KEEP_MILLIS_MAX));
           return feeds.find("f").orElseThrow();
         });
   }
@@ -92,7 +95,7 @@ class FeedRetentionTest {
 
   @Test
   void aFeedKeepsOnlyItsShardsThroughFaultsAndASplitUntilItIsConfirmed() {
-    ChangeFeed feed = create();
+    ChangeFeed feed = create(KEYS);
     var faults = new ControlFaults(cluster, operator);
     faults.start();
     operator.repeat(
@@ -121,9 +124,33 @@ class FeedRetentionTest {
     assertFalse(hasLost(KEYS, advanced));
   }
 
+  /// `-Dmeridian.feeds.seed` selects other faults and changes.
+  @Test
+  void aFeedOutlastsRandomChangesOfTheCluster() {
+    var faults = new ControlFaults(cluster, operator);
+    var episodes = new Episodes(cluster, operator, faults);
+    faults.start();
+    ChangeFeed feed = create(KeyRange.ALL);
+    List<Kind> kinds =
+        List.of(
+            Kind.JOIN,
+            Kind.MOVE,
+            Kind.REPLACE,
+            Kind.SPLIT,
+            Kind.CANCEL_SPLIT,
+            Kind.MERGE,
+            Kind.RESTART);
+    Chance chance = cluster.world().chance("feeds");
+    for (int i = 0; i < 4; i++) {
+      episodes.play(chance.pick(kinds));
+      operator.pause(8 * SECONDS);
+      assertFalse(hasLost(KeyRange.ALL, feed));
+    }
+  }
+
   @Test
   void scarceDiskSpaceEndsTheProtection() {
-    ChangeFeed feed = create();
+    ChangeFeed feed = create(KEYS);
     operator.awaitService();
     operator.pause(3 * SECONDS);
     cluster
@@ -134,7 +161,7 @@ class FeedRetentionTest {
 
   @Test
   void aMergeWithAnUncoveredShardIsRefused() {
-    ChangeFeed feed = create();
+    ChangeFeed feed = create(KEYS);
     assertEquals(Optional.empty(), operator.ask(merge()));
     operator.insist(
         "a drop",
@@ -152,7 +179,7 @@ class FeedRetentionTest {
     NodeId server = cluster.servers().getFirst();
     assertTrue(operator.ask(server, merge()).isPresent());
     cluster.site(server).setWithheld(Optional.empty());
-    ChangeFeed feed = create();
+    ChangeFeed feed = create(KEYS);
     operator.pause(40 * SECONDS);
     assertEquals(2, operator.map().shardMap().shards().size());
     assertFalse(hasLost(KeyRange.ALL, feed));
