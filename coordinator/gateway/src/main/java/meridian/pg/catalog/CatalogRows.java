@@ -57,7 +57,7 @@ final class CatalogRows {
     }
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       if (!sequence.isOfColumn()) {
-        sequence(sequence, sequence.name(), PgType.INT8.oid());
+        sequence(sequence, PgType.INT8.oid());
       }
     }
   }
@@ -182,7 +182,7 @@ final class CatalogRows {
         attribute.set("attidentity", identity.isAlways() ? "a" : "d");
         var sequence = (Definition.Sequence) catalog.get(identity.sequence());
         if (sequence.isOfColumn()) {
-          sequence(sequence, table.name() + "_" + column.name() + "_seq", Types.oid(column.type()));
+          sequence(sequence, Types.oid(column.type()));
         }
         new Row("pg_depend")
             .set("objid", oid(sequence))
@@ -196,8 +196,8 @@ final class CatalogRows {
     comment(table, number, column.comment());
   }
 
-  private void sequence(Definition.Sequence sequence, String name, int type) throws SQLException {
-    Row.relation(oid(sequence), name, "S", 0).insert(database);
+  private void sequence(Definition.Sequence sequence, int type) throws SQLException {
+    Row.relation(oid(sequence), sequence.name(), "S", 0).insert(database);
     new Row("pg_sequence")
         .set("seqrelid", oid(sequence))
         .set("seqtypid", type)
