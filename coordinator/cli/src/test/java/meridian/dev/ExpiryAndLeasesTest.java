@@ -247,4 +247,15 @@ class ExpiryAndLeasesTest {
     db.leases().reap(KeyRange.ALL);
     assertEquals(List.of(), db.scan(KeyRange.tuple("reaped")).list());
   }
+
+  @Test
+  void aFailedRequirementPreventsTheCommitEvenIfItIsCaught() {
+    Key key = Key.utf8("unfenced");
+    try (OpenTransaction tx = db.begin()) {
+      tx.put(key, ONE);
+      refused("is not held", () -> tx.requireLock(Key.utf8("free"), 1));
+      refused("is not held", tx::commit);
+    }
+    assertEquals(Optional.empty(), db.get(key));
+  }
 }

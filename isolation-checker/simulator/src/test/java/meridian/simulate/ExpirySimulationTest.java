@@ -3,9 +3,11 @@ package meridian.simulate;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ExpirySimulationTest {
   @ParameterizedTest
   @CsvSource({"expiry,1", "expiry,2", "locks,1", "locks,2"})

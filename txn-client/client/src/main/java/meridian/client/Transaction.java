@@ -73,9 +73,12 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     if (token < 0
         || !driver()
             .<Boolean>await(then -> LockSteps.isHeld(attempt(), key, new Timestamp(token), then))) {
-      throw new PermanentException(
-          ErrorReason.NOT_FOUND,
-          "lock " + key + " is not held with token " + token + ": take the lock again");
+      var lost =
+          new PermanentException(
+              ErrorReason.NOT_FOUND,
+              "lock " + key + " is not held with token " + token + ": take the lock again");
+      driver().enter(session -> attempt().veto(lost));
+      throw lost;
     }
   }
 

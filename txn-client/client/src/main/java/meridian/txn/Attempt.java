@@ -55,6 +55,11 @@ public final class Attempt {
 
   private boolean isOver;
 
+  /// Why it may not commit, even if its code has caught that error.
+  private Optional<RuntimeException> veto = Optional.empty();
+
+  private boolean mayLackLifetimes;
+
   Attempt(Run run, TxnId txn, Reading.Mode mode, Timestamp at, Expected expected) {
     this.expected = expected;
     this.run = run;
@@ -158,6 +163,19 @@ public final class Attempt {
     buffer.put(key, value, lifetime);
   }
 
+  /// Makes the commit fail with an error.
+  public void veto(RuntimeException why) {
+    veto = Optional.of(why);
+  }
+
+  /// Refuses to go on if a coordinator of an earlier release, which drops lifetimes, has answered a
+  /// read.
+  void requireLifetimes() {
+    if (mayLackLifetimes) {
+      throw new InvalidRequest(Endpoints.NO_EXPIRY);
+    }
+  }
+
   /// Refuses an operation that relies on a read which the commit would not validate (rule X10).
   void requireValidatedReads(String operation) {
     if (!run.isolation().validatesReads()) {
@@ -205,7 +223,7 @@ public final class Attempt {
   /// Ends the attempt: all of it is to happen. Run again if it cannot and another attempt might.
   public void commit() {
     end();
-    run.onCommit(this);
+    veto.ifPresentOrElse(why -> run.onFail(this, why), () -> run.onCommit(this));
   }
 
   /// Ends the attempt with an error, and writes nothing. If what was read does not hold, the code
@@ -390,6 +408,7 @@ public final class Attempt {
       at = how == Reading.Mode.NOW ? done.at() : at;
       reads++;
       isStrong &= done.strong();
+      mayLackLifetimes |= !run.knowsExpiry(endpoint);
       run.onRead(endpoint, done);
       try {
         pages(done, 0, missing).forEach(Attempt.this::learn);

@@ -287,6 +287,10 @@ final class Endpoints {
     return endpoints.get(index).knowsTuples || !program.computesTuples();
   }
 
+  boolean knowsExpiry(int index) {
+    return endpoints.get(index).knowsExpiry;
+  }
+
   private boolean canExpire(int index, Program program) {
     return endpoints.get(index).knowsExpiry || !program.expiresKeys();
   }

@@ -179,6 +179,7 @@ public final class LeaseSteps {
         Steps.then(
             done,
             found -> {
+              attempt.requireLifetimes();
               for (Key key : keys) {
                 if (attempt.buffer().lifetime(key).equals(new Lifetime.Leased(lease))) {
                   attempt.delete(key);

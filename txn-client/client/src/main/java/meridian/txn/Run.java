@@ -129,6 +129,10 @@ final class Run implements Underway {
         && pages.stream().anyMatch(page -> session.recent().isMissingFrom(page, session.now()));
   }
 
+  boolean knowsExpiry(int endpoint) {
+    return requests.endpoints().knowsExpiry(endpoint);
+  }
+
   boolean lacksExpiry() {
     return requests.endpoints().lackExpiry(nowMicros());
   }
