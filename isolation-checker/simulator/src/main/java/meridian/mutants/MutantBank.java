@@ -26,7 +26,8 @@ public final class MutantBank {
           "coordinator/server/src/main/java",
           "shard-server/src/main/java",
           "txn-client/backup/src/main/java",
-          "txn-client/client/src/main/java");
+          "txn-client/client/src/main/java",
+          "txn-client/sql/src/main/java");
 
   private static final String MUTANT = "=== ";
   private static final String FIND = "--- find";
