@@ -2,7 +2,6 @@ package meridian.model;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// How long a value stays before the cluster deletes its key. A put replaces a key's lifetime, and
 /// an addition keeps it.
@@ -29,9 +28,11 @@ public sealed interface Lifetime {
 
   /// Returns a time to live. A positive duration is rounded up to whole milliseconds.
   static Ttl of(Duration ttl) {
-    long millis = TimeUnit.MILLISECONDS.convert(ttl);
-    boolean hasFraction = millis < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(millis)) > 0;
-    return new Ttl(hasFraction ? millis + 1 : millis);
+    try {
+      return new Ttl(ttl.plusNanos(999_999).toMillis());
+    } catch (ArithmeticException overflow) {
+      return new Ttl(ttl.isNegative() ? Long.MIN_VALUE : Long.MAX_VALUE);
+    }
   }
 
   /// Returns whether the value stays until it is overwritten or deleted.

@@ -1,6 +1,6 @@
 package meridian.model;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
@@ -32,11 +32,13 @@ public enum UserSpace {
 
   /// A key of a user: the root, then a tuple of the name and the parts.
   public Key key(String user, Object... parts) {
-    var bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(root().unsafeBytes());
-    bytes.writeBytes(
-        Key.tuple(Stream.concat(Stream.of(user), Stream.of(parts)).toArray()).unsafeBytes());
-    return Key.wrap(bytes.toByteArray());
+    byte[] tuple =
+        Key.tuple(Stream.concat(Stream.of(user), Stream.of(parts)).toArray()).unsafeBytes();
+    return Key.wrap(
+        ByteBuffer.allocate(root.length() + tuple.length)
+            .put(root().unsafeBytes())
+            .put(tuple)
+            .array());
   }
 
   /// Whether all keys of a range are a user's own.

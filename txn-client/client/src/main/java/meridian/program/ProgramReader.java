@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import meridian.model.Value;
 import meridian.program.Tokens.Kind;
 import meridian.program.Tokens.Token;
@@ -114,19 +113,19 @@ final class ProgramReader {
   }
 
   private Datum millis(Datum amount) {
-    TimeUnit unit =
+    long unitMillis =
         switch (tokens.peek().text()) {
-          case "ms" -> TimeUnit.MILLISECONDS;
-          case "s" -> TimeUnit.SECONDS;
-          case "m" -> TimeUnit.MINUTES;
-          case "h" -> TimeUnit.HOURS;
-          case "d" -> TimeUnit.DAYS;
+          case "ms" -> 1;
+          case "s" -> 1_000;
+          case "m" -> 60_000;
+          case "h" -> 3_600_000;
+          case "d" -> 86_400_000;
           default -> throw tokens.wrong("expected a unit of time: ms, s, m, h or d");
         };
     tokens.take();
-    return unit == TimeUnit.MILLISECONDS
+    return unitMillis == 1
         ? amount
-        : new Datum.Arithmetic(Datum.Operator.TIMES, amount, Syntax.number(unit.toMillis(1)));
+        : new Datum.Arithmetic(Datum.Operator.TIMES, amount, Syntax.number(unitMillis));
   }
 
   private List<Step> block() {

@@ -108,7 +108,7 @@ public final class KeepAlives {
         TxnOptions.within(Math.clamp(leftMicros, TIMEOUT_MICROS_MIN, TIMEOUT_MICROS_MAX)),
         (attempt, done) -> LeaseSteps.renew(attempt, ids, done),
         ended -> {
-          ended.orElse(Set.of()).forEach(this::end);
+          ended.ifPresent(revoked -> revoked.forEach(this::end));
           for (Held lease : leases) {
             lease.isRenewing = false;
             if (ended.isPresent() && held.containsKey(lease.id)) {
