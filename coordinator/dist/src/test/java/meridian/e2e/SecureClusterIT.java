@@ -152,6 +152,8 @@ class SecureClusterIT {
         "./meridian server --cluster spare.yaml --node 1 --data ./spare --tls certs/node1"
             + " --health 127.0.0.1:8201");
     awaitHealth(health -> health.getBoolean("fit"), 8201);
+    page.skip("--follow", "it never ends; ChangeCaptureTest runs it");
+    page.skip("--from backups/week", "ChangeCaptureTest restores to a time");
     runner.save("orders.csv", "key,value\norder/1,pear\n");
     runner.run(page.takeRest());
     assertTrue(Files.readString(folder.resolve("all.jsonl")).contains("alice"));
