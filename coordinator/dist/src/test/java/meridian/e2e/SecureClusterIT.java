@@ -70,6 +70,7 @@ class SecureClusterIT {
     processes.terminate("gateway");
     assertEquals(0, processes.exitCode("gateway"));
     monitor(page("monitoring")); // It names n2, which the next page retires.
+    runner.run(page("diagnostics").takeRest());
     scale(page("scaling"));
     backUp(page("backup"));
     runner.run(page("upgrades").takeRest());

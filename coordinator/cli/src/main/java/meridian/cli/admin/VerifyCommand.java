@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import meridian.admin.AdminException;
 import meridian.admin.Comparison;
 import meridian.admin.RecordJson;
@@ -38,7 +40,8 @@ import picocli.CommandLine.Option;
     exitCodeOnInvalidInput = ExitCode.USAGE)
 final class VerifyCommand extends ClusterCommand {
   private static final int DIFFERENCES_MAX = 10_000;
-  private static final int ATTEMPTS_MAX = 10;
+  private static final int ATTEMPTS_AFTER_FAILURE = 3;
+  private static final int ATTEMPTS_DURING_CHANGE = 20;
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
@@ -49,6 +52,10 @@ final class VerifyCommand extends ClusterCommand {
   private int differencesMax = 100;
 
   private final Map<String, ShardVerdict> shards = new LinkedHashMap<>();
+
+  /// The servers whose last part is not verified.
+  private final Set<String> failing = new TreeSet<>();
+
   private long progressNanos;
 
   @Override
@@ -57,6 +64,7 @@ final class VerifyCommand extends ClusterCommand {
       throw new IllegalArgumentException("--max-differences expects 1 to " + DIFFERENCES_MAX);
     }
     shards.clear();
+    failing.clear();
     progressNanos = System.nanoTime();
     try {
       walk(true);
@@ -102,13 +110,21 @@ final class VerifyCommand extends ClusterCommand {
   private Comparison compare(VerifyRequest.Compare request)
       throws AdminException, InterruptedException {
     Comparison part = send(Routes.VERIFY, request);
-    for (int attempt = 1;
-        part.isStale() && part.differences().isEmpty() && attempt < ATTEMPTS_MAX;
-        attempt++) {
+    for (int attempt = 1; attempt < attemptsFor(part); attempt++) {
       Thread.sleep(RETRY_INTERVAL);
       part = send(Routes.VERIFY, request);
     }
+    part.compared().forEach(failing::remove);
+    failing.addAll(part.unverified().keySet());
     return part;
+  }
+
+  /// One late answer must not spoil hours of work, but a dead server must not delay every part.
+  private int attemptsFor(Comparison part) {
+    if (!part.differences().isEmpty() || failing.containsAll(part.unverified().keySet())) {
+      return 1;
+    }
+    return part.isStale() ? ATTEMPTS_DURING_CHANGE : ATTEMPTS_AFTER_FAILURE;
   }
 
   private void showProgress(String shard) {

@@ -126,6 +126,11 @@ public final class AdminClient implements AutoCloseable {
     credentials.forEach(request::header);
     boolean isChange = route.isChange(parameters);
     HttpResponse<String> response = exchange(request.build(), isChange);
+    if (isUnknownRoute(response)) {
+      throw new AdminException(
+          ErrorReason.NOT_FOUND,
+          address + " does not serve " + route.path() + ": it may run an earlier release");
+    }
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
       throw AdminException.ofResponse(
           response.statusCode(),
@@ -139,6 +144,13 @@ public final class AdminClient implements AutoCloseable {
       throw AdminException.unconfirmed(
           isChange, "unexpected response from " + address + ": " + malformed.getMessage());
     }
+  }
+
+  /// On the client port, gRPC refuses such a request for its content type.
+  private static boolean isUnknownRoute(HttpResponse<String> response) {
+    return response.statusCode() == HttpURLConnection.HTTP_UNSUPPORTED_TYPE
+        || (response.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
+            && (response.body().isBlank() || response.body().contains("/healthz")));
   }
 
   private HttpRequest.Builder request(String uri) {

@@ -16,6 +16,7 @@ import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
+import meridian.admin.UserInfo;
 import meridian.admin.UserRequest;
 import meridian.admin.client.AdminClient;
 import meridian.client.Login;
@@ -90,18 +91,33 @@ final class UpgradeTarget implements Target {
   }
 
   private void addUsers() throws IOException, InterruptedException {
+    addUser(Routes.INIT_USERS, new UserRequest.Password(root.user(), root.password()));
+    addUser(
+        Routes.ADD_USER,
+        new UserRequest.AddUser(
+            user.user(), user.password(), false, List.of(), List.of(""), List.of(), List.of()));
+  }
+
+  /// Servers that have just started may be too slow to confirm the first attempt.
+  private <Q extends UserRequest> void addUser(Route<Q, String> route, Q request)
+      throws IOException, InterruptedException {
+    Predicate<List<UserInfo>> exists =
+        users -> users.stream().anyMatch(one -> one.name().equals(request.name()));
+    long start = System.nanoTime();
     try (AdminClient admin = admin(1)) {
-      admin.send(
-          Routes.INIT_USERS, new UserRequest.Password(root.user(), root.password()), Map.of());
-      awaitAll(Routes.USERS, users -> users.size() == 1);
-      admin.send(
-          Routes.ADD_USER,
-          new UserRequest.AddUser(
-              user.user(), user.password(), false, List.of(), List.of(""), List.of(), List.of()));
-      awaitAll(Routes.USERS, users -> users.size() == 2);
-    } catch (AdminException refused) {
-      throw new IOException("cannot create the users: " + refused.getMessage(), refused);
+      while (ask(admin, Routes.USERS).filter(exists).isEmpty()) {
+        try {
+          admin.send(route, request);
+          break;
+        } catch (AdminException failure) {
+          if (System.nanoTime() - start > STEP_TIMEOUT.toNanos()) {
+            throw new IOException("cannot create a user: " + failure.getMessage(), failure);
+          }
+          Thread.sleep(POLL_INTERVAL);
+        }
+      }
     }
+    awaitAll(Routes.USERS, exists);
   }
 
   @Override
