@@ -1,0 +1,52 @@
+package meridian.chain;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/// A certificate, with all handovers that lead to its signers.
+public record Head(List<Handover> handovers, Certificate certificate) {
+  public Head {
+    handovers = List.copyOf(handovers);
+  }
+
+  public Header header() {
+    return certificate.header();
+  }
+
+  public SignerSet signers() {
+    return Handover.signersAfter(handovers);
+  }
+
+  /// Checks every signature.
+  ///
+  /// @param isTrusted decides on each unendorsed set: the first, and any after the loss of a quorum
+  /// @throws InvalidChain naming the shard and block
+  public void verify(Predicate<SignerSet> isTrusted) {
+    SignerSet signers = SignerSet.NONE;
+    for (Handover handover : handovers) {
+      handover.problemAfter(header().shard(), signers).ifPresent(this::reject);
+      signers = handover.next();
+      if (!handover.isEndorsed() && !isTrusted.test(signers)) {
+        reject(
+            "signer set "
+                + signers.epoch()
+                + " ("
+                + signers.hash()
+                + ") is neither trusted nor endorsed by earlier signers");
+      }
+    }
+    certificate.problemUnder(signers).ifPresent(this::reject);
+  }
+
+  private void reject(String problem) {
+    throw new InvalidChain(header().shard(), header().height(), problem);
+  }
+
+  public static Head read(Decoder in) {
+    return new Head(in.list(Handover.PER_CHAIN_MAX, Handover::read), Certificate.read(in));
+  }
+
+  public void write(Encoder out) {
+    certificate.write(out.list(handovers, Handover::write));
+  }
+}
