@@ -66,6 +66,7 @@ record Fingerprint(long high, long low) {
           "meridian.changes.ChangeReads",
           "meridian.participant.QuickClosing",
           "meridian.watch.Watches",
+          "meridian.shard.LiveLayout.feeds",
           "meridian.state.VersionStore.observer",
           "meridian.coordinate.Coordinator.clusterIdentity",
           // For people alone.

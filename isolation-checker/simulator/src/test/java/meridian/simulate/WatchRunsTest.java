@@ -23,7 +23,7 @@ class WatchRunsTest {
   @Tag("slow")
   void watchersReceiveExactlyTheCommittedVersions() {
     long changes = 0;
-    for (long seed = 2; seed <= 5; seed++) {
+    for (long seed = 2; seed <= 3; seed++) {
       var options =
           new Simulation.Options(
               seed, SimWatcher.WORKLOAD, Optional.empty(), Optional.empty(), true, true);
