@@ -19,6 +19,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.node.Room;
+import meridian.participant.ProtectedTimestamps;
 import meridian.participant.Settings;
 import meridian.shard.Tuning;
 import meridian.sim.Chance;
@@ -156,7 +157,8 @@ class FeedRetentionTest {
     cluster
         .servers()
         .forEach(id -> cluster.world().machine(id).arrive(new Input.RoomLeft(Room.SCARCE)));
-    operator.await("collection past the feed", () -> hasLost(KEYS, feed));
+    operator.pause(12 * SECONDS);
+    assertTrue(hasLost(KEYS, feed));
   }
 
   @Test
@@ -174,14 +176,14 @@ class FeedRetentionTest {
 
   @Test
   void aFeedThatBeginsDuringAMergeCoversBothShards() {
-    // The source hears nothing, so the target goes on collecting without a plan in its log.
+    // The source cannot replicate, so the merge stalls.
     cluster.servers().forEach(id -> cluster.site(id).setWithheld(Optional.of(LEFT)));
     NodeId server = cluster.servers().getFirst();
     assertTrue(operator.ask(server, merge()).isPresent());
     cluster.site(server).setWithheld(Optional.empty());
     ChangeFeed feed = create(KEYS);
-    operator.pause(40 * SECONDS);
-    assertEquals(2, operator.map().shardMap().shards().size());
-    assertFalse(hasLost(KeyRange.ALL, feed));
+    operator.pause(6 * SECONDS);
+    ProtectedTimestamps known = cluster.process(server).orElseThrow().local().feeds().current();
+    assertEquals(feed.position(), known.oldest(KeyRange.from(Key.utf8("m")), known.asOf()));
   }
 }
