@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.admin.AdminException;
+import meridian.admin.HealthReport;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
@@ -37,6 +38,9 @@ final class UpgradeTarget implements Target {
 
   /// The clients work before each of the nine restarts, and before and after the finish.
   private static final int PHASES = 11;
+
+  /// In log entries.
+  private static final long LAG_MAX = 10;
 
   private enum Release {
     EARLIER,
@@ -87,7 +91,7 @@ final class UpgradeTarget implements Target {
     for (int node : NODES) {
       startServer(node, Release.EARLIER);
     }
-    awaitAll(Routes.HEALTH, _ -> true);
+    awaitAll(Routes.HEALTH, UpgradeTarget::hasCaughtUp);
   }
 
   private void addUsers() throws IOException, InterruptedException {
@@ -135,7 +139,7 @@ final class UpgradeTarget implements Target {
         processes.terminate(ServerCluster.name(node));
         awaitSuccess(ServerCluster.name(node));
         startServer(node, release);
-        awaitAll(Routes.HEALTH, _ -> true);
+        awaitAll(Routes.HEALTH, UpgradeTarget::hasCaughtUp);
       }
     }
     Thread.sleep(phase);
@@ -145,6 +149,13 @@ final class UpgradeTarget implements Target {
     Thread.sleep(phase);
     step.accept("comparing the replicas");
     run(Release.CURRENT, "admin verify --at " + health(1));
+  }
+
+  /// A healthy server may still be far behind, and commits would wait for it once another stops.
+  private static boolean hasCaughtUp(HealthReport health) {
+    return health.peers().orElseThrow().stream().filter(HealthReport.Peer::connected).count()
+            == NODES.size() - 1
+        && health.shards().orElseThrow().stream().allMatch(replica -> replica.lag() <= LAG_MAX);
   }
 
   private void startServer(int node, Release release) throws IOException {
@@ -237,10 +248,13 @@ final class UpgradeTarget implements Target {
                 .collect(Collectors.joining(",")));
   }
 
-  /// The promise that no operation fails is for an application with the default timeouts.
+  /// The promise that no operation fails is for an application with the default timeout. The first
+  /// connection may take longer, since all servers have just started.
   @Override
   public Options clientOptions(Options usual) {
-    return Options.defaults().withTls(TlsFiles.parse("certs/app", folder));
+    return Options.defaults()
+        .withConnectTimeout(STEP_TIMEOUT)
+        .withTls(TlsFiles.parse("certs/app", folder));
   }
 
   @Override
