@@ -3,6 +3,7 @@ package meridian.codec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.SequencerMessage;
+import meridian.ledger.LedgerMessage;
 import meridian.model.Message;
 import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
@@ -16,6 +17,7 @@ import meridian.wire.WireWriter;
 /// call.
 public final class MessageCodec {
   private static final int CLIENT = 9;
+  private static final int LEDGER = 80;
 
   private MessageCodec() {}
 
@@ -40,6 +42,8 @@ public final class MessageCodec {
       case ParticipantMessage participant -> ParticipantCodec.write(out, participant);
       case CoordinatorMessage coordinator -> CoordinatorCodec.write(out, coordinator);
       case SequencerMessage sequencer -> SequencerCodec.write(out, sequencer);
+      case LedgerMessage ledger ->
+          LedgerCodec.write(out, LEDGER, body -> LedgerCodec.message(body, ledger));
       case ClientMessage client -> out.message(CLIENT, client, ClientCodec::write);
       default -> throw new IllegalArgumentException("not a message of this protocol: " + message);
     }
@@ -52,6 +56,7 @@ public final class MessageCodec {
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58, 72, 73 -> CoordinatorCodec.read(in);
       case 24, 25, 26, 29, 30, 34, 35, 38 -> StateCodec.read(in);
       case 60, 61, 62 -> SequencerCodec.read(in);
+      case LEDGER -> LedgerCodec.read(in, LEDGER, LedgerCodec::message);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);
       default -> PaxosCodec.read(in);
     };

@@ -157,6 +157,8 @@ public final class RecordCodec {
       case Command.Remap remap -> out.message(9, remap.map(), ModelCodec::shardMap);
       case Command.Import piece -> out.message(10, piece, MigrationCodec::piece);
       case Command.Sweep sweep -> out.message(20, sweep, TombstoneCodec::sweep);
+      case Command.OfLedger step ->
+          LedgerCodec.write(out, 21, body -> LedgerCodec.command(body, step));
     }
   }
 
@@ -173,6 +175,7 @@ public final class RecordCodec {
       case 9 -> new Command.Remap(in.message(9, ModelCodec::shardMap));
       case 10 -> in.message(10, MigrationCodec::piece);
       case 20 -> in.message(20, TombstoneCodec::sweep);
+      case 21 -> LedgerCodec.read(in, 21, LedgerCodec::command);
       default -> throw unknownCase(in);
     };
   }
@@ -371,7 +374,8 @@ public final class RecordCodec {
     out.number(11, tables.wholeFromSlot());
     out.optional(12, tables.map(), ModelCodec::shardMap);
     ts(out, 13, tables.horizon());
-    new TablesEnd(tables.origin(), tables.hasLifetimes(), tables.tombstones()).write(out);
+    new TablesEnd(tables.origin(), tables.hasLifetimes(), tables.tombstones(), tables.chain())
+        .write(out);
   }
 
   static Tables tables(WireReader in) throws BadMessage {
@@ -405,7 +409,8 @@ public final class RecordCodec {
         wholeFromSlot,
         map,
         end.hasLifetimes(),
-        end.tombstones());
+        end.tombstones(),
+        end.chain());
   }
 
   private static void prepared(WireWriter out, Tables.Prepared prepared) {

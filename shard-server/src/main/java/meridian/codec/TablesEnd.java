@@ -1,7 +1,9 @@
 package meridian.codec;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.log.Ballot;
+import meridian.storage.ChainState;
 import meridian.storage.RangeTombstone;
 import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
@@ -9,9 +11,13 @@ import meridian.wire.WireWriter;
 
 /// The last field of encoded tables, in the oldest form that can hold it. An earlier release
 /// rejects a later form, where it would skip an optional field.
-record TablesEnd(Ballot origin, boolean hasLifetimes, List<RangeTombstone> tombstones) {
+record TablesEnd(
+    Ballot origin,
+    boolean hasLifetimes,
+    List<RangeTombstone> tombstones,
+    Optional<ChainState> chain) {
   void write(WireWriter out) {
-    if (tombstones.isEmpty()) {
+    if (tombstones.isEmpty() && chain.isEmpty()) {
       out.message(hasLifetimes ? 15 : 14, origin, RecordCodec::ballot);
     } else {
       out.message(20, this, TablesEnd::fields);
@@ -20,10 +26,10 @@ record TablesEnd(Ballot origin, boolean hasLifetimes, List<RangeTombstone> tombs
 
   static TablesEnd read(WireReader in) throws BadMessage {
     if (in.has(14)) {
-      return new TablesEnd(in.message(14, RecordCodec::ballot), false, List.of());
+      return new TablesEnd(in.message(14, RecordCodec::ballot), false, List.of(), Optional.empty());
     }
     return in.has(15)
-        ? new TablesEnd(in.message(15, RecordCodec::ballot), true, List.of())
+        ? new TablesEnd(in.message(15, RecordCodec::ballot), true, List.of(), Optional.empty())
         : in.message(20, TablesEnd::fields);
   }
 
@@ -31,10 +37,14 @@ record TablesEnd(Ballot origin, boolean hasLifetimes, List<RangeTombstone> tombs
     out.message(1, end.origin, RecordCodec::ballot);
     out.flag(2, end.hasLifetimes);
     out.list(3, end.tombstones, TombstoneCodec::tombstone);
+    end.chain.ifPresent(chain -> LedgerCodec.write(out, 4, chain::write));
   }
 
   private static TablesEnd fields(WireReader in) throws BadMessage {
     return new TablesEnd(
-        in.message(1, RecordCodec::ballot), in.flag(2), in.list(3, TombstoneCodec::tombstone));
+        in.message(1, RecordCodec::ballot),
+        in.flag(2),
+        in.list(3, TombstoneCodec::tombstone),
+        in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty());
   }
 }

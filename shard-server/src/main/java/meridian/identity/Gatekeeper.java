@@ -56,6 +56,7 @@ public final class Gatekeeper {
   private final boolean isNew;
   private final Store store;
   private final FeatureUse features;
+  private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private Memory memory;
   private Greeting greeting;
   private Optional<Dismissal> dismissal = Optional.empty();
@@ -326,6 +327,7 @@ public final class Gatekeeper {
       }
     }
     features.useWhatNewServersCan(others());
+    beginRequested();
   }
 
   private List<NodeId> admitted() {
@@ -415,6 +417,16 @@ public final class Gatekeeper {
       features.use(feature);
     }
     return complaint;
+  }
+
+  /// Starts to use a feature as soon as all servers support it.
+  public void request(Feature feature) {
+    requested.add(feature);
+    beginRequested();
+  }
+
+  private void beginRequested() {
+    requested.removeIf(feature -> begin(feature, List.of()).isEmpty());
   }
 
   /// Starts to use a feature whatever other servers support, since they may be lost.

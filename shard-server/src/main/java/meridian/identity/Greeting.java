@@ -26,6 +26,7 @@ public record Greeting(
           Feature.COMPUTED_TUPLES,
           Feature.REBUILD_MARKS,
           Feature.FEEDS,
+          Feature.LEDGER,
           Feature.EXPIRY,
           Feature.WATCHES,
           Feature.RANGE_DELETION);

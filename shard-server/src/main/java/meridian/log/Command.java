@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import meridian.chain.ChainRecord;
+import meridian.chain.Handover;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -136,6 +138,35 @@ public sealed interface Command {
           .sum();
     }
   }
+
+  /// Changes only the shard's chain.
+  sealed interface OfLedger extends OfGroup {}
+
+  /// Starts the chain, unless there is one.
+  ///
+  /// @param keys those that the shard owns, unless its log has a map
+  record StartChain(KeyRange keys) implements OfLedger {}
+
+  /// A page of the chain's initial state, as of this entry (rule T6).
+  ///
+  /// @param next where the following page begins; empty in the last one
+  record BaseRows(List<ChainRecord.Row> rows, Optional<Key> next) implements OfLedger {
+    private static final long ROW_OVERHEAD_BYTES = 32;
+
+    public BaseRows {
+      rows = List.copyOf(rows);
+    }
+
+    public long sizeBytes() {
+      return rows.stream()
+          .mapToLong(
+              row -> ROW_OVERHEAD_BYTES + row.key().size() + row.value().map(Value::size).orElse(0))
+          .sum();
+    }
+  }
+
+  /// Changes the chain's signers, unless an earlier entry has begun the same epoch (rule T8).
+  record ChangeSigners(Handover handover) implements OfLedger {}
 
   /// The participant's YES: the transaction is prepared here at this timestamp.
   record Prepare(TxnPart part, Timestamp ts) implements Yes {}

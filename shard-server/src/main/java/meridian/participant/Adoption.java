@@ -76,6 +76,7 @@ final class Adoption {
       case Command.Configure c -> {}
       case Command.Remap r -> {}
       case Command.Import i -> {}
+      case Command.OfLedger _ -> {}
       case Command.Sweep s -> {}
     }
   }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
+import meridian.chain.Handover;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.TxnStatus;
@@ -64,6 +65,7 @@ public final class Participant {
   private Optional<Resharding> resharding = Optional.empty();
 
   private Optional<TombstoneSweeper> sweeper = Optional.empty();
+  private Optional<ChainStarter> chainStarter = Optional.empty();
   private Optional<Expirer> expirer = Optional.empty();
 
   private long housekeptMicros;
@@ -386,6 +388,8 @@ public final class Participant {
     expirer = Optional.of(new Expirer(settings, group, shardState, voter, random));
     resharding = Optional.of(new Resharding(group, shardState, voter, random));
     collector.expireLostSnapshots(voter, clock, out);
+    chainStarter = Optional.of(new ChainStarter(group, shardState, voter));
+    chainStarter.get().startIfEnabled(out);
     reads.changed();
   }
 
@@ -393,6 +397,7 @@ public final class Participant {
     leadership.follow();
     quickClosing.clear();
     sweeper = Optional.empty();
+    chainStarter = Optional.empty();
     expirer = Optional.empty();
     resharding = Optional.empty();
     recovery.follow();
@@ -461,6 +466,18 @@ public final class Participant {
   /// @throws CorruptRecord if a version under one is stored damaged
   public void sweep(Now now, Effects out) {
     sweeper.ifPresent(leading -> leading.tick(now, out));
+  }
+
+  /// Continues to record the ledger's initial state, if this replica leads.
+  ///
+  /// @throws CorruptRecord if one of its rows is stored damaged
+  public void startChain(Now now, Effects out) {
+    chainStarter.ifPresent(leading -> leading.tick(now, out));
+  }
+
+  /// Logs a change of the ledger's signers. This replica must be the active leader.
+  public void changeSigners(Handover handover, Effects out) {
+    leadership.active().orElseThrow().append(new Command.ChangeSigners(handover), out);
   }
 
   /// Deletes expired keys, where this replica leads.

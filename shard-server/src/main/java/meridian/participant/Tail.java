@@ -145,6 +145,7 @@ final class Tail {
       }
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
+      case Command.OfLedger _ -> {}
       case Command.Sweep s -> {}
       case Command.Remap r -> ownership = Ownership.of(shardState.shard(), Optional.of(r.map()));
       case Command.Import i -> {

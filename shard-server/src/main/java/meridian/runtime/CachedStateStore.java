@@ -14,6 +14,7 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StatePiece;
 import meridian.storage.StateStore;
+import meridian.storage.StoredChains;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
@@ -178,6 +179,11 @@ public final class CachedStateStore implements StateStore {
   @Override
   public Optional<Tables> tables(ShardId shard) {
     return store.tables(shard);
+  }
+
+  @Override
+  public StoredChains chains() {
+    return store.chains();
   }
 
   @Override

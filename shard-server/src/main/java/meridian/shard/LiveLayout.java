@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.commit.CoordinatorMessage;
@@ -30,7 +32,7 @@ final class LiveLayout {
   /// The version of the clock rule that `closing` follows.
   private long ruleVersion;
 
-  /// Empty if all features are in use.
+  /// Empty if all features but the ledger are in use.
   private Optional<Predicate<Feature>> features = Optional.empty();
 
   private Supplier<ProtectedTimestamps> feeds = () -> ProtectedTimestamps.NONE;
@@ -49,7 +51,7 @@ final class LiveLayout {
   }
 
   boolean isInUse(Feature feature) {
-    return features.map(inUse -> inUse.test(feature)).orElse(true);
+    return features.map(inUse -> inUse.test(feature)).orElse(feature != Feature.LEDGER);
   }
 
   void followFeeds(Supplier<ProtectedTimestamps> current) {
@@ -139,6 +141,14 @@ final class LiveLayout {
   /// Who has a replica of a shard; nobody if there is no such shard.
   List<NodeId> replicas(ShardId shard) {
     return present.replicas(shard);
+  }
+
+  /// The servers that hold a replica, or that this node has been connected to.
+  SortedSet<NodeId> servers() {
+    SortedSet<NodeId> servers = new TreeSet<>(roundTrips.keySet());
+    servers.removeIf(node -> !node.isServer());
+    present.shards().forEach(shard -> servers.addAll(shard.replicas()));
+    return servers;
   }
 
   long replicasOn(NodeId node) {

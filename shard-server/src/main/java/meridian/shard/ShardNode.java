@@ -10,8 +10,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import meridian.chain.LedgerArchive;
+import meridian.chain.Signer;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.ledger.Archives;
+import meridian.ledger.Ledger;
+import meridian.ledger.LedgerMessage;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Hlc;
@@ -58,6 +63,12 @@ public final class ShardNode implements Node {
   private final NavigableMap<ShardId, ShardReplica> replicas = new TreeMap<>();
   private final Attention<ShardReplica> attention = new Attention<>();
   private final WriteBuffer buffer;
+  private final Archives chains;
+
+  /// Present once the cluster keeps a ledger.
+  private Optional<Ledger> ledger = Optional.empty();
+
+  private Optional<Supplier<Signer>> ledgerKey = Optional.empty();
 
   /// What is left of replicas that have gone, and the shards whose state is still being erased.
   private final SortedMap<ShardId, RecoveredLog> left = new TreeMap<>();
@@ -121,6 +132,7 @@ public final class ShardNode implements Node {
 
     this.buffer = new WriteBuffer(tuning);
     this.state = state;
+    this.chains = new Archives(state.chains());
     this.random = random;
     this.hlc = hlc;
     this.clockBound = clockBound;
@@ -155,7 +167,7 @@ public final class ShardNode implements Node {
   private ShardReplica open(ShardMap.Shard shard, RecoveredLog log, Now now, Effects out) {
     ShardReplica replica =
         new ShardReplica(
-            shard, self, layout, tuning, buffer, log, archive, state, random, now, out);
+            shard, self, layout, tuning, buffer, log, archive, chains, state, random, now, out);
     replicas.put(shard.id(), replica);
     return attention.stepped(replica);
   }
@@ -243,11 +255,24 @@ public final class ShardNode implements Node {
 
   private void erase(ShardId shard, Effects out) {
     erasures.put(shard, Erasure.GOES_ON);
-    out.flush(StateFlush.erasure(shard));
+    out.flush(chains.addTo(StateFlush.erasure(shard)));
+  }
+
+  /// An erasure is the only flush of a shard without a replica, and so also stores its chain.
+  void eraseIfUnheld(ShardId shard, Effects out) {
+    if (!replicas.containsKey(shard) && !erasures.containsKey(shard)) {
+      erase(shard, out);
+    }
+  }
+
+  /// The configuration for which this node has left a shard.
+  Optional<Configuration> successors(ShardId shard) {
+    return left.getOrDefault(shard, RecoveredLog.EMPTY).configuration();
   }
 
   /// A piece is erased, or the flush is over that had to end first.
   private void erased(ShardId shard, Effects out) {
+    chains.flushed(shard);
     if (erasures.get(shard) == Erasure.WAITS || hasState(shard)) {
       erase(shard, out);
     } else {
@@ -284,9 +309,29 @@ public final class ShardNode implements Node {
     layout.followFeeds(current);
   }
 
-  /// Limits the replicas to the features that the cluster uses. By default they use all.
+  /// Limits the replicas to the features that the cluster uses. By default they use all but the
+  /// ledger.
   public void useOnly(Predicate<Feature> isInUse) {
     layout.follow(isInUse);
+  }
+
+  /// Sets the source of this server's key. It is called once, when the ledger comes into use.
+  public void signWith(Supplier<Signer> key) {
+    ledgerKey = Optional.of(key);
+  }
+
+  /// The chains that this server stores. Only for the thread that steps the node.
+  public LedgerArchive ledger() {
+    return chains;
+  }
+
+  private Optional<Ledger> activeLedger() {
+    if (ledger.isEmpty() && layout.isInUse(Feature.LEDGER)) {
+      ledger =
+          ledgerKey.map(
+              key -> new Ledger(self, key.get(), new NodeLedgerHost(this, layout), chains));
+    }
+    return ledger;
   }
 
   /// The shards held here, in order.
@@ -299,7 +344,7 @@ public final class ShardNode implements Node {
   }
 
   /// The replica that an input is for.
-  private Optional<ShardReplica> addressed(ShardId shard) {
+  Optional<ShardReplica> addressed(ShardId shard) {
     return replica(shard).map(attention::stepped);
   }
 
@@ -370,10 +415,12 @@ public final class ShardNode implements Node {
           replicas.values().stream()
               .filter(ShardReplica::canFollow)
               .forEach(replica -> replica.receiving(receiving.from(), now, out));
-      case Input.RoomLeft left ->
-          replicas
-              .values()
-              .forEach(replica -> attention.stepped(replica).roomLeft(left.room(), now, out));
+      case Input.RoomLeft left -> {
+        ledger.ifPresent(active -> active.roomLeft(left.room()));
+        replicas
+            .values()
+            .forEach(replica -> attention.stepped(replica).roomLeft(left.room(), now, out));
+      }
     }
   }
 
@@ -388,6 +435,7 @@ public final class ShardNode implements Node {
       replica.tick(now, out);
       clusterClock.logged(replica.shardState().closedTimestamp().minusMillis(leadMillis));
     }
+    activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
     // A log may tell of a withdrawal while the directory has no space to record it (rule H10).
     if (layout.present().map().migrations().withdrawnTarget() > withdrawnTarget) {
@@ -416,6 +464,8 @@ public final class ShardNode implements Node {
           addressed(m.shard())
               .filter(ShardReplica::canFollow)
               .ifPresent(replica -> replica.on(m, deliver.from(), now, out));
+      case LedgerMessage m ->
+          activeLedger().ifPresent(active -> active.on(m, deliver.from(), now, out));
       case ParticipantMessage.KeepPast m ->
           replicas.values().forEach(replica -> replica.on(m, deliver, now, out));
       case ParticipantMessage.Resolved m when m.shard().equals(ParticipantMessage.Resolved.EVERY) ->
@@ -443,9 +493,7 @@ public final class ShardNode implements Node {
     ShardReplica held = replicas.get(shard);
     if (held == null) {
       Optional<Configuration> successors =
-          left.getOrDefault(shard, RecoveredLog.EMPTY)
-              .configuration()
-              .filter(later -> !later.members().isEmpty());
+          successors(shard).filter(later -> !later.members().isEmpty());
       return new StateMessage.Holding(
           shard,
           census,
@@ -473,8 +521,7 @@ public final class ShardNode implements Node {
   ///
   /// @param known the number of a configuration that the asker knows
   private void tellSuccessors(ShardId shard, int known, NodeId asker, Effects out) {
-    left.getOrDefault(shard, RecoveredLog.EMPTY)
-        .configuration()
+    successors(shard)
         .filter(later -> later.number() > known && !later.members().isEmpty())
         .map(
             later ->

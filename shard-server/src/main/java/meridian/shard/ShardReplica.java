@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import meridian.changes.ChangeReads;
 import meridian.commit.ParticipantMessage;
+import meridian.ledger.Archives;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Configuration;
@@ -84,6 +85,7 @@ public final class ShardReplica implements StateMachine {
   private final Tuning tuning;
   private final WriteBuffer buffer;
   private final LogArchive archive;
+  private final Archives chains;
   private final StateReader state;
   private final RandomGenerator random;
   private final Replica replica;
@@ -127,6 +129,7 @@ public final class ShardReplica implements StateMachine {
       WriteBuffer buffer,
       RecoveredLog recovered,
       LogArchive archive,
+      Archives chains,
       StateReader state,
       RandomGenerator random,
       Now now,
@@ -136,6 +139,7 @@ public final class ShardReplica implements StateMachine {
     this.tuning = tuning;
     this.buffer = buffer;
     this.archive = archive;
+    this.chains = chains;
     this.state = state;
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer);
@@ -189,6 +193,7 @@ public final class ShardReplica implements StateMachine {
 
   private Participant newParticipant(Tables tables) {
     ShardState shardState = new ShardState(owned.id(), versions, tables);
+    tables.chain().ifPresent(chain -> chains.resume(chain.position()));
     return new Participant(owned.id(), tuning.settings(), group, shardState, tentatives, random);
   }
 
@@ -378,6 +383,7 @@ public final class ShardReplica implements StateMachine {
         () -> participant.expireKeys(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
     orRepair(() -> participant.forget(now), now, out);
     orRepair(() -> participant.sweep(now, out), now, out);
+    orRepair(() -> participant.startChain(now, out), now, out);
     orRepair(() -> participant.reshard(Timestamp.ofMicros(now.wallMicros()), now, out), now, out);
     // A leader takes no piece, and a transfer would hold up its flushes (rule M5).
     transfer.tick(replica.leader().isPresent() ? Long.MAX_VALUE : replica.applied(), now, out);
@@ -429,9 +435,13 @@ public final class ShardReplica implements StateMachine {
   /// flushes up. An entry that reads much or aborts is far larger than what it writes (rule M7).
   long bufferedBytes() {
     long entryBytes = freshEntryBytes + flushingEntryBytes - buffer.allowanceBytes();
-    return transfer.isNeededAt(replica.applied())
-        ? 0
-        : Math.max(versions.bytesInMemory(), entryBytes);
+    return transfer.isNeededAt(replica.applied()) ? 0 : Math.max(writtenBytes(), entryBytes);
+  }
+
+  /// Ledger blocks copy the writes. Those of an idle shard do not count, like its entries.
+  private long writtenBytes() {
+    long bytes = versions.bytesInMemory();
+    return bytes + Math.min(bytes, chains.bytesInMemory(owned.id()));
   }
 
   /// The size of the entries that wait for a repair or, at a leader, for a majority. Followers that
@@ -467,6 +477,7 @@ public final class ShardReplica implements StateMachine {
     boolean due =
         versions.unflushedBytes() >= tuning.flushBytes()
             || behind >= tuning.flushEntries()
+            || chains.isFlushDue(owned.id(), tuning.flushBytes())
             // Until then the stored state is of no use to peers, and a restart would wait again.
             || (shardState().isWhole() && !flushedTables.isWhole())
             || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
@@ -490,7 +501,7 @@ public final class ShardReplica implements StateMachine {
     flushBegunMicros = now.monotonicMicros();
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
-    begin(Cargo.STATE, versions.flush(shardState().tables()), out);
+    begin(Cargo.STATE, chains.addTo(versions.flush(shardState().tables())), out);
   }
 
   /// A log that only tells how time passes need not be brought to disk so often.
@@ -521,6 +532,7 @@ public final class ShardReplica implements StateMachine {
     switch (done.cargo()) {
       case STATE -> {
         versions.flushed();
+        chains.flushed(owned.id());
         flushingEntryBytes = 0;
         flushedTables = durable;
         cutLog(now, out);
@@ -653,6 +665,9 @@ public final class ShardReplica implements StateMachine {
     try {
       changes.applying(entry.command());
       participant.apply(entry, now, out);
+      if (shardState().chain().isPresent()) {
+        shardState().chain().get().drainTo(chains::append);
+      }
       freshEntryBytes += entry.sizeBytes();
       if (entry.command() instanceof Command.Remap) {
         shareMap();

@@ -11,6 +11,7 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StatePiece;
 import meridian.storage.StateStore;
+import meridian.storage.StoredChains;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
@@ -86,6 +87,11 @@ final class InterleavedStore implements StateStore {
   @Override
   public void flush(StateFlush flush) {
     store.flush(flush);
+  }
+
+  @Override
+  public StoredChains chains() {
+    return store.chains();
   }
 
   @Override

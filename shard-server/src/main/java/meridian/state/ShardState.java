@@ -75,6 +75,7 @@ public final class ShardState {
   private Ownership ownership;
 
   private boolean hasLifetimes;
+  private Optional<ChainRecorder> chain;
 
   public ShardState(ShardId shard, VersionStore versions, Tables tables) {
     this.shard = shard;
@@ -96,6 +97,7 @@ public final class ShardState {
     this.wholeFromSlot = tables.wholeFromSlot();
     this.ownership = Ownership.of(shard, tables.map());
     this.hasLifetimes = tables.hasLifetimes();
+    this.chain = tables.chain().map(ChainRecorder::new);
   }
 
   /// Everything but versions and outcomes, for a flush or a snapshot.
@@ -116,7 +118,8 @@ public final class ShardState {
         wholeFromSlot,
         map(),
         hasLifetimes,
-        versions.tombstones().stream().toList());
+        versions.tombstones().stream().toList(),
+        chain.map(ChainRecorder::state));
   }
 
   /// Applies the next entry.
@@ -141,6 +144,9 @@ public final class ShardState {
       throw damaged;
     }
     origin = entry.origin();
+    if (chain.isPresent()) {
+      chain.get().applied(entry.command(), this);
+    }
   }
 
   /// Only `putAll` can meet damage, so each command calls it before it changes anything else.
@@ -169,6 +175,9 @@ public final class ShardState {
         hasLifetimes |= i.rows().stream().anyMatch(row -> !row.lifetime().isNone());
         lose(i.horizon());
       }
+      case Command.StartChain start when chain.isEmpty() ->
+          chain = Optional.of(ChainRecorder.start(shard, ownership.keys().orElse(start.keys())));
+      case Command.OfLedger _ -> {}
       case Command.Sweep s -> sweep(s);
       case Command.Configure c -> {} // The replica keeps it, with its ballots.
     }
@@ -238,6 +247,9 @@ public final class ShardState {
   private void commit(TxnPart part, Decision.Commit commit, Optional<ProgramEffects> ran) {
     ProgramEffects effects = ran.orElseGet(() -> ProgramEffects.of(part, commit.inputs()));
     install(part, effects.writes(), commit.ts());
+    if (chain.isPresent()) {
+      chain.get().committed(part, commit, effects);
+    }
     // Nobody else wants the inputs of a shard's own programs.
     Inputs kept = part.isOnlyParticipant() ? Inputs.NONE : commit.inputs();
     versions.remember(
@@ -462,6 +474,11 @@ public final class ShardState {
   /// Whether the shard has ever stored a value with a lifetime.
   public boolean hasLifetimes() {
     return hasLifetimes;
+  }
+
+  /// Present once the shard keeps a ledger.
+  public Optional<ChainRecorder> chain() {
+    return chain;
   }
 
   public Ownership ownership() {

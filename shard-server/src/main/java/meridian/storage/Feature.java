@@ -62,6 +62,9 @@ public enum Feature {
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true),
 
+  /// The ledger. An earlier release cannot read its log entries and messages.
+  LEDGER("ledger", false),
+
   /// Change feeds. An earlier release would collect the history that they protect.
   FEEDS("feeds", false);
 

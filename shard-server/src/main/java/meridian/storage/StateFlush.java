@@ -1,6 +1,7 @@
 package meridian.storage;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
@@ -19,6 +20,7 @@ import meridian.model.TxnId;
 ///   added, for it was collected
 /// @param erases whether some of the shard is to be erased, and nothing else done; its tables go
 ///   last
+/// @param chain changes of the ledger archive, which an erasure may have too
 public record StateFlush(
     ShardId shard,
     List<SnapshotRow> rows,
@@ -27,7 +29,8 @@ public record StateFlush(
     Tables tables,
     List<Key> repaired,
     List<SnapshotRow> substitutes,
-    boolean erases) {
+    boolean erases,
+    Optional<ChainFlush> chain) {
   public StateFlush {
     rows = List.copyOf(rows);
     outcomes = List.copyOf(outcomes);
@@ -36,10 +39,31 @@ public record StateFlush(
     substitutes = List.copyOf(substitutes);
   }
 
+  public StateFlush with(ChainFlush changes) {
+    return new StateFlush(
+        shard,
+        rows,
+        outcomes,
+        forgotten,
+        tables,
+        repaired,
+        substitutes,
+        erases,
+        Optional.of(changes));
+  }
+
   /// One that erases some of a shard.
   public static StateFlush erasure(ShardId shard) {
     return new StateFlush(
-        shard, List.of(), List.of(), List.of(), Tables.empty(), List.of(), List.of(), true);
+        shard,
+        List.of(),
+        List.of(),
+        List.of(),
+        Tables.empty(),
+        List.of(),
+        List.of(),
+        true,
+        Optional.empty());
   }
 
   /// One that repairs something.
@@ -51,7 +75,7 @@ public record StateFlush(
       Tables tables,
       List<Key> repaired,
       List<SnapshotRow> substitutes) {
-    this(shard, rows, outcomes, forgotten, tables, repaired, substitutes, false);
+    this(shard, rows, outcomes, forgotten, tables, repaired, substitutes, false, Optional.empty());
   }
 
   /// A flush that repairs nothing.

@@ -75,4 +75,9 @@ public interface StateReader {
 
   /// The tables of the last flush, or nothing before the first.
   Optional<Tables> tables(ShardId shard);
+
+  /// The ledger archive.
+  default StoredChains chains() {
+    return StoredChains.NONE;
+  }
 }

@@ -25,6 +25,7 @@ import meridian.model.TxnPart;
 /// @param horizon as of this timestamp, and of any later one, nothing is gone
 /// @param wholeFromSlot a state as of an earlier slot is a snapshot still being pieced together
 /// @param hasLifetimes whether the shard has ever stored a value with a lifetime
+/// @param chain present once the shard keeps a ledger
 public record Tables(
     long slot,
     Ballot origin,
@@ -41,7 +42,8 @@ public record Tables(
     long wholeFromSlot,
     Optional<ShardMap> map,
     boolean hasLifetimes,
-    List<RangeTombstone> tombstones) {
+    List<RangeTombstone> tombstones,
+    Optional<ChainState> chain) {
   /// The field headers of an encoded read, write or participant.
   private static final long ELEMENT_OVERHEAD_BYTES = 16;
 
@@ -86,7 +88,8 @@ public record Tables(
         wholeFromSlot,
         map,
         false,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   public Tables {
@@ -144,7 +147,8 @@ public record Tables(
         Math.max(wholeFromSlot, wholeFrom),
         map,
         hasLifetimes,
-        tombstones);
+        tombstones,
+        chain);
   }
 
   /// The same, of a state that has lost what was overwritten before a timestamp.
@@ -165,7 +169,8 @@ public record Tables(
         wholeFromSlot,
         map,
         hasLifetimes,
-        tombstones);
+        tombstones,
+        chain);
   }
 
   /// The state before the first slot.

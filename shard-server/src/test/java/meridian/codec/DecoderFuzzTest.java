@@ -11,6 +11,7 @@ import meridian.commit.SequencerMessage;
 import meridian.fuzz.Fuzzer;
 import meridian.fuzz.Fuzzer.Decoder;
 import meridian.fuzz.Fuzzer.Target;
+import meridian.ledger.LedgerMessage;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
 import meridian.model.Key;
@@ -113,6 +114,7 @@ class DecoderFuzzTest {
             ParticipantMessage.class,
             CoordinatorMessage.class,
             SequencerMessage.class,
+            LedgerMessage.class,
             ClientMessage.class)) {
       all.add(
           wire(

@@ -14,6 +14,7 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.SequencerMessage;
+import meridian.ledger.LedgerMessage;
 import meridian.log.Ballot;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
@@ -230,6 +231,7 @@ class MessageCodecTest {
             ParticipantMessage.class,
             CoordinatorMessage.class,
             SequencerMessage.class,
+            LedgerMessage.class,
             ClientMessage.class)) {
       for (Class<?> leaf : Samples.leavesOf(family)) {
         all.add(leaf.asSubclass(meridian.model.Message.class));

@@ -10,6 +10,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import meridian.chain.Block;
+import meridian.chain.Frontier;
+import meridian.chain.Header;
+import meridian.chain.PublicKey;
+import meridian.chain.Signature;
+import meridian.chain.SignerSet;
+import meridian.chain.TestChain;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
@@ -24,6 +31,9 @@ import meridian.program.ProgramCall;
 /// Makes up records of any kind from their declared components, so that a message that is added
 /// later is sampled without anybody thinking of it. Small numbers and empty lists come up often.
 final class Samples {
+  /// Records whose components depend on each other.
+  private static final Map<Class<?>, Object> LEDGER_PARTS = ledgerParts();
+
   private final RandomGenerator chance;
 
   Samples(RandomGenerator chance) {
@@ -77,6 +87,8 @@ final class Samples {
       return programCall();
     } else if (plain == Program.class) {
       return programCall().program();
+    } else if (LEDGER_PARTS.containsKey(plain)) {
+      return LEDGER_PARTS.get(plain);
     } else if (plain.isEnum()) {
       return plain.getEnumConstants()[chance.nextInt(plain.getEnumConstants().length)];
     } else if (plain.isSealed()) {
@@ -124,6 +136,24 @@ final class Samples {
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(e.getMessage(), e);
     }
+  }
+
+  private static Map<Class<?>, Object> ledgerParts() {
+    var chain = new TestChain(new ShardId(1), KeyRange.ALL);
+    Block block = chain.put("key", "value");
+    return Map.of(
+        Block.class,
+        block,
+        Header.class,
+        block.header(),
+        Frontier.class,
+        chain.block(2).orElseThrow().history(),
+        SignerSet.class,
+        chain.signers(),
+        PublicKey.class,
+        TestChain.signer(1).publicKey(),
+        Signature.class,
+        chain.head().orElseThrow().certificate().signatures().getFirst());
   }
 
   private long number() {

@@ -36,6 +36,7 @@ class ConfigurationPageTest {
       clocks.bound | maximum skew that you guarantee among servers and coordinators: `10ms`
       clocks.prefer | what avoids waiting for the bound: `reads` of the present, or `writes`
       clocks.ahead | instead of `prefer`: how far ahead of their clocks leaders close timestamps | by distance
+      ledger | keep a [signed history](ledger-format.md); starts when any server restarts with it and all support it, and cannot be turned off
       """;
 
   private static final String PROCESS_KEYS =

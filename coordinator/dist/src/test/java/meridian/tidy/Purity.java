@@ -25,6 +25,8 @@ final class Purity {
           "meridian.log",
           "meridian.commit",
           "meridian.state",
+          "meridian.chain",
+          "meridian.ledger",
           "meridian.shard",
           "meridian.storage",
           "meridian.sim",

@@ -47,9 +47,15 @@ import meridian.shard.Layout;
 ///   follow-load: true
 /// clocks:             # see Clocks; if not said they may be as wrong as they like
 ///   bound: 10ms
+/// ledger: true        # a signed history of all changes
 /// ```
 public record ClusterFile(
-    String name, List<Cluster.Member> nodes, Layout layout, Leaders leaders, ClockBound clocks) {
+    String name,
+    List<Cluster.Member> nodes,
+    Layout layout,
+    Leaders leaders,
+    ClockBound clocks,
+    boolean ledger) {
   /// Most nodes, and most shards, that a cluster may start with.
   static final int NODES_MAX = 1_000;
 
@@ -62,6 +68,12 @@ public record ClusterFile(
 
   public ClusterFile {
     nodes = List.copyOf(nodes);
+  }
+
+  /// A cluster without a ledger.
+  public ClusterFile(
+      String name, List<Cluster.Member> nodes, Layout layout, Leaders leaders, ClockBound clocks) {
+    this(name, nodes, layout, leaders, clocks, false);
   }
 
   /// A cluster of which nobody vouches for the clocks.
@@ -143,6 +155,7 @@ public record ClusterFile(
     Section clocks = top.below("clocks");
     // Nothing can be placed on nodes that are wrong.
     List<NodeId> directory = directory(top, nodes, complaints.size() == before ? replicas : 0);
+    boolean ledger = top.flag("ledger", false);
     top.end();
     if (complaints.size() > before) {
       return Optional.empty();
@@ -151,7 +164,7 @@ public record ClusterFile(
     leaders.complaints(layout).forEach(what -> top.complain("leaders", what));
     ClockBound bound = Clocks.read(clocks, nodes, layout);
     return name.filter(n -> complaints.size() == before)
-        .map(n -> new ClusterFile(n, nodes, layout, leaders, bound));
+        .map(n -> new ClusterFile(n, nodes, layout, leaders, bound, ledger));
   }
 
   private static List<Cluster.Member> nodes(Section top) {
@@ -294,7 +307,7 @@ public record ClusterFile(
 
   /// The same cluster with its nodes at other addresses.
   public ClusterFile at(Cluster addresses) {
-    return new ClusterFile(name, addresses.members(), layout, leaders, clocks);
+    return new ClusterFile(name, addresses.members(), layout, leaders, clocks, ledger);
   }
 
   /// A new cluster, cut where people's keys lie.
@@ -311,9 +324,13 @@ public record ClusterFile(
         name, nodes, Placement.of(nodes, splits, replicas, directory), Leaders.STAY);
   }
 
+  public ClusterFile withLedger() {
+    return new ClusterFile(name, nodes, layout, leaders, clocks, true);
+  }
+
   /// The same cluster with leaders that move otherwise.
   public ClusterFile with(Leaders other) {
-    return new ClusterFile(name, nodes, layout, other, clocks);
+    return new ClusterFile(name, nodes, layout, other, clocks, ledger);
   }
 
   /// The same cluster, of which somebody vouches that no two clocks ever differ by more than so
@@ -326,7 +343,8 @@ public record ClusterFile(
         nodes,
         layout,
         leaders,
-        Clocks.of(millis, layout, new RoundTrips(nodes, distances).betweenNodes()));
+        Clocks.of(millis, layout, new RoundTrips(nodes, distances).betweenNodes()),
+        ledger);
   }
 
   /// The shards that a new cluster starts with, as YAML comments.
@@ -361,10 +379,12 @@ public record ClusterFile(
         .append("directory: [" + directory + "]\n")
         .append(leaders.toYaml())
         .append(Clocks.toYaml(clocks))
+        .append(ledger ? "ledger: true\n" : "")
         .toString();
   }
 
-  /// What two nodes compare before they talk: all of this.
+  /// What two nodes compare before they talk: all of this but `ledger`, which a rolling restart may
+  /// set.
   public long hash() {
     StringBuilder text = new StringBuilder(canonical());
     nodes.forEach(node -> text.append(asCompared(node)).append('\n'));

@@ -194,6 +194,7 @@ public final class HostedNode {
         !log.recovered().isEmpty() || bound.isAfter(Timestamp.ZERO) || data.isReplacement();
     Features features = Identities.ofServer(config, self, data, hasTakenPart);
     shards.useOnly(features::isInUse);
+    shards.signWith(LedgerKey.in(where));
     shards.followRoster(features::hasReplacedDisk);
     DirectoryServices directory = new DirectoryServices(vertx, features, config.rights());
     MapKeeper map = new MapKeeper(config, features);

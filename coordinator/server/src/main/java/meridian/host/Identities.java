@@ -56,7 +56,11 @@ public final class Identities {
     var groups =
         config.cluster().layout().shards().stream().map(shard -> shard.replicas()).toList();
     var seat = new Gatekeeper.Seat(self, founders(config), config.holdsSoleReplica(), groups);
-    return new Features(new Gatekeeper(seat, memory, data.features(), store));
+    var gatekeeper = new Gatekeeper(seat, memory, data.features(), store);
+    if (config.cluster().ledger()) {
+      gatekeeper.request(Feature.LEDGER);
+    }
+    return new Features(gatekeeper);
   }
 
   static Features ofCoordinator(NodeConfig config, NodeId self) {

@@ -32,6 +32,7 @@ public final class Releases {
       case PROCEDURES -> "the directory stores procedures";
       case IDENTITIES -> "the cluster refuses replaced disks and servers of other clusters";
       case REBUILD_MARKS -> "reads of a rebuilt shard identify the rebuild";
+      case LEDGER -> "shards record their history in a signed ledger";
       case EXPIRY -> "keys can have a time to live or a lease";
       case RANGE_DELETION -> "one write can delete a range of keys";
       case FEEDS -> "feeds retain changes for continuous backups";

@@ -62,6 +62,10 @@ record Fingerprint(long high, long low) {
           "meridian.shard.Attention",
           // Matters only with megabytes of writes.
           "meridian.shard.WriteBuffer",
+          // No exploration keeps a ledger.
+          "meridian.ledger.Ledger",
+          "meridian.ledger.Archives",
+          "meridian.participant.ChainStarter",
           // No exploration watches.
           "meridian.changes.ChangeReads",
           "meridian.participant.QuickClosing",

@@ -14,6 +14,7 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StatePiece;
 import meridian.storage.StateStore;
+import meridian.storage.StoredChains;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
@@ -150,6 +151,11 @@ public final class CellStateStore implements StateStore {
         .orElseThrow(() -> new CorruptRecord(shard, "the tables are damaged"));
   }
 
+  @Override
+  public StoredChains chains() {
+    return new ChainCells(cells);
+  }
+
   /// How much lies in it.
   public StoredBytes storedBytes() {
     return new StoredBytes(cells);
@@ -175,6 +181,7 @@ public final class CellStateStore implements StateStore {
   public void flush(StateFlush flush) {
     cells.update(
         writer -> {
+          flush.chain().ifPresent(chain -> ChainCells.write(flush.shard(), chain, writer));
           if (flush.erases()) {
             erase(flush.shard(), writer);
           } else {

@@ -13,6 +13,8 @@ final class StateNames {
   static final byte OUTCOME = 3;
   static final byte VERSION = 4;
   static final byte GARBAGE = 5;
+  static final byte CHAIN_INDEX = 6;
+  static final byte BLOCK = 7;
 
   private static final int TXN_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
@@ -27,12 +29,20 @@ final class StateNames {
     return ofShard(TABLES, shard, 0).array();
   }
 
+  static byte[] chainIndex(ShardId shard) {
+    return ofShard(CHAIN_INDEX, shard, 0).array();
+  }
+
+  static byte[] block(ShardId shard, long height) {
+    return ofShard(BLOCK, shard, Long.BYTES).putLong(height).array();
+  }
+
   static boolean isTables(byte[] name) {
     return name[0] == TABLES;
   }
 
-  static ShardId shardOf(byte[] tablesName) {
-    return new ShardId(ByteBuffer.wrap(tablesName).getInt(1));
+  static ShardId shardOf(byte[] name) {
+    return new ShardId(ByteBuffer.wrap(name).getInt(1));
   }
 
   /// What the names of all outcomes of a shard begin with.

@@ -59,8 +59,9 @@ public final class DataDirectory implements AutoCloseable {
   private static final String ASIDE_REASON = "WHY";
 
   /// What a node keeps beside its stores: how it joined its cluster, the last map of that, the
-  /// identities of the cluster and its disks, and the revoked certificates.
-  private static final List<String> KEPT = List.of("JOINED", "MAP", "ROSTER", "REVOKED");
+  /// identities of the cluster and its disks, the revoked certificates, and its ledger key.
+  private static final List<String> KEPT =
+      List.of("JOINED", "MAP", "ROSTER", "REVOKED", "LEDGER_KEY");
 
   /// What an interrupted first start may have left.
   private static final List<String> FIRST_FILES =
@@ -71,6 +72,8 @@ public final class DataDirectory implements AutoCloseable {
           "ROSTER" + UNFINISHED,
           "REVOKED",
           "REVOKED" + UNFINISHED,
+          "LEDGER_KEY",
+          "LEDGER_KEY" + UNFINISHED,
           LOCK_FILE,
           IDENTITY_FILE,
           IDENTITY_FILE + UNFINISHED,

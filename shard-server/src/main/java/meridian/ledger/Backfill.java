@@ -1,0 +1,55 @@
+package meridian.ledger;
+
+import java.util.List;
+import java.util.function.Supplier;
+import meridian.chain.ArchivedBlock;
+import meridian.model.NodeId;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Fetches the blocks that an archive lacks. It stays with a server that helps, and otherwise asks
+/// all in turn: former members keep their blocks (rule T11).
+final class Backfill {
+  private static final long RETRY_MICROS = 1_000_000;
+
+  /// Unflushed blocks of one chain beyond which fetching pauses.
+  private static final long MEMORY_BYTES_MAX = 8L << 20;
+
+  private final ChainArchive archive;
+  private final Interval retry = new Interval(RETRY_MICROS);
+  private int attempts;
+
+  Backfill(ChainArchive archive) {
+    this.archive = archive;
+  }
+
+  void tick(Supplier<List<NodeId>> sources, Now now, Effects out) {
+    if (!retry.take(now)) {
+      return;
+    }
+    if (archive.missing().isEmpty()) {
+      attempts = 0;
+    } else {
+      List<NodeId> servers = sources.get();
+      ask(servers.get(attempts++ % servers.size()), out);
+    }
+  }
+
+  void on(LedgerMessage.BlocksReply reply, NodeId from, Now now, Effects out) {
+    boolean hasHelped = false;
+    for (ArchivedBlock block : reply.blocks()) {
+      hasHelped |= archive.fill(block);
+    }
+    if (hasHelped) {
+      attempts = 0;
+      retry.restart(now);
+      ask(from, out);
+    }
+  }
+
+  private void ask(NodeId server, Effects out) {
+    if (archive.bytesInMemory() < MEMORY_BYTES_MAX) {
+      archive.missing().forEach(request -> out.send(server, request));
+    }
+  }
+}

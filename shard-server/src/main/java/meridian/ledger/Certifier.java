@@ -1,0 +1,76 @@
+package meridian.ledger;
+
+import java.util.Optional;
+import meridian.chain.Certificate;
+import meridian.chain.Head;
+import meridian.chain.Header;
+import meridian.chain.SignerSet;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.state.ChainRecorder;
+
+/// Has a leader get its newest block certified, and tell the other signers (rule T7).
+final class Certifier {
+  /// Bounds the cost of signatures, however many blocks a busy shard seals.
+  private static final long ROUND_MICROS = 250_000;
+
+  /// A signer may have skipped the block in a state transfer.
+  private static final long GIVE_UP_MICROS = 5_000_000;
+
+  private static final long ANNOUNCE_MICROS = 1_000_000;
+
+  private final ChainRecorder recorder;
+  private final ChainArchive archive;
+  private final Interval rounds = new Interval(ROUND_MICROS);
+  private final Interval announcements = new Interval(ANNOUNCE_MICROS);
+  private Optional<SignatureRound<Header>> round = Optional.empty();
+
+  Certifier(ChainRecorder recorder, ChainArchive archive) {
+    this.recorder = recorder;
+    this.archive = archive;
+  }
+
+  void tick(Now now, Effects out) {
+    SignerSet signers = recorder.signers();
+    long newest = recorder.position().height() - 1;
+    round = round.filter(open -> isUseful(open) && open.ageMicros(now) < GIVE_UP_MICROS);
+    if (round.isEmpty() && !archive.isCertified(newest) && rounds.take(now)) {
+      round =
+          archive
+              .header(newest)
+              .map(header -> new SignatureRound<>(header, header.message(), signers, now));
+    }
+    if (round.isPresent()) {
+      Header header = round.get().subject();
+      round.get().ask(new LedgerMessage.SignRequest(header.shard(), header.height()), now, out);
+    }
+    if (announcements.take(now)) {
+      archive.head().ifPresent(head -> announce(head, out));
+    }
+  }
+
+  void on(LedgerMessage.Signed signed, Effects out) {
+    if (round
+        .filter(open -> isUseful(open) && open.subject().height() == signed.height())
+        .isEmpty()) {
+      return;
+    }
+    SignatureRound<Header> open = round.orElseThrow();
+    open.add(signed.signature());
+    if (open.isComplete()) {
+      var head = new Head(recorder.handovers(), new Certificate(open.subject(), open.signatures()));
+      archive.certify(head);
+      announce(head, out);
+    }
+  }
+
+  private boolean isUseful(SignatureRound<Header> open) {
+    return open.isOf(recorder.signers()) && !archive.isCertified(open.subject().height());
+  }
+
+  private static void announce(Head head, Effects out) {
+    head.signers()
+        .servers()
+        .forEach(server -> out.send(server, new LedgerMessage.Certified(head.certificate())));
+  }
+}

@@ -1,0 +1,222 @@
+package meridian.ledger;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.chain.ArchivedBlock;
+import meridian.chain.ChainReader;
+import meridian.chain.Hash;
+import meridian.chain.Head;
+import meridian.chain.Header;
+import meridian.ledger.LedgerMessage.BlocksRequest;
+import meridian.model.ShardId;
+import meridian.storage.ChainFlush;
+import meridian.storage.ChainIndex;
+import meridian.storage.ChainIndex.Heights;
+import meridian.storage.StoredChains;
+
+/// One server's blocks of one chain, on disk and in memory. It shows only blocks that are linked by
+/// their hashes to the replica's own state, and so fills a gap from the newest block backwards
+/// (rule T11).
+final class ChainArchive implements ChainReader {
+  private static final int DELETIONS_PER_FLUSH = 2_000;
+
+  private final ShardId shard;
+  private final StoredChains stored;
+  private SortedMap<Long, ArchivedBlock> fresh = new TreeMap<>();
+  private SortedMap<Long, ArchivedBlock> flushing = new TreeMap<>();
+  private long freshBytes;
+  private long flushingBytes;
+
+  // The fields of the index.
+  private Heights current;
+  private Hash tip;
+  private Heights earlier;
+  private Heights pruning;
+  private Optional<Head> head;
+
+  /// As of the last flush.
+  private ChainIndex written;
+
+  /// The log cannot restore fetched blocks, so they are flushed soon.
+  private boolean hasFetched;
+
+  private Optional<Long> damaged = Optional.empty();
+
+  ChainArchive(ShardId shard, StoredChains stored, ChainIndex index) {
+    this.shard = shard;
+    this.stored = stored;
+    this.written = index;
+    this.current = index.current();
+    this.tip = index.tip();
+    this.earlier = index.earlier();
+    this.pruning = index.pruning();
+    this.head = index.head();
+  }
+
+  @Override
+  public Optional<Head> head() {
+    return head;
+  }
+
+  @Override
+  public long firstHeight() {
+    return Math.max(current.from(), pruning.to());
+  }
+
+  @Override
+  public Optional<ArchivedBlock> block(long height) {
+    if (height < firstHeight() || height >= current.to()) {
+      return Optional.empty();
+    }
+    Optional<ArchivedBlock> block = load(height);
+    if (block.isEmpty()) {
+      damaged = Optional.of(height);
+    }
+    return block;
+  }
+
+  Optional<Header> header(long height) {
+    return block(height).map(ArchivedBlock::header);
+  }
+
+  boolean has(Header header) {
+    return header(header.height()).equals(Optional.of(header));
+  }
+
+  boolean isCertified(long height) {
+    return head.filter(known -> known.header().height() >= height).isPresent();
+  }
+
+  private Optional<ArchivedBlock> load(long height) {
+    return Optional.ofNullable(fresh.get(height))
+        .or(() -> Optional.ofNullable(flushing.get(height)))
+        .or(() -> stored.block(shard, height));
+  }
+
+  /// Makes a block the tip of the chain. If it was not, all stored blocks must be linked to it
+  /// again.
+  ///
+  /// @param end the height after that block
+  void moveTip(long end, Hash hash) {
+    if (!hash.equals(tip)) {
+      earlier = current.isEmpty() ? earlier : current;
+      current = new Heights(end, end);
+      tip = hash;
+      long kept = Math.max(0, end - 1);
+      pruning = new Heights(Math.min(pruning.from(), kept), Math.min(pruning.to(), kept));
+      head = Optional.empty();
+    }
+  }
+
+  void append(ArchivedBlock block) {
+    moveTip(block.header().height(), block.header().parent());
+    put(block);
+    current = new Heights(current.from(), current.to() + 1);
+    tip = block.header().hash();
+  }
+
+  void certify(Head newest) {
+    head = Optional.of(newest);
+  }
+
+  void prune(long belowHeight) {
+    long limit = Math.min(belowHeight, head.map(known -> known.header().height()).orElse(0L));
+    pruning = new Heights(pruning.from(), Math.max(pruning.to(), limit));
+  }
+
+  /// Requests for the newest block of the gap, and for a damaged block.
+  List<BlocksRequest> missing() {
+    return Stream.concat(Stream.of(current.from() - 1), damaged.stream())
+        .filter(this::isMissing)
+        .flatMap(
+            height -> hashAt(height).map(hash -> new BlocksRequest(shard, height, hash)).stream())
+        .toList();
+  }
+
+  private boolean isMissing(long height) {
+    return height >= pruning.to()
+        && (height == current.from() - 1 || damaged.equals(Optional.of(height)));
+  }
+
+  private Optional<Hash> hashAt(long height) {
+    return height == current.to() - 1 ? Optional.of(tip) : header(height + 1).map(Header::parent);
+  }
+
+  /// Takes a block if it is a missing one, and returns whether it was.
+  boolean fill(ArchivedBlock block) {
+    long height = block.header().height();
+    if (!isMissing(height) || hashAt(height).filter(block::matches).isEmpty()) {
+      return false;
+    }
+    if (height < current.from()) {
+      boolean joinsEarlier = earlier.contains(height) && load(height).equals(Optional.of(block));
+      current = new Heights(joinsEarlier ? earlier.from() : height, current.to());
+    }
+    put(block);
+    damaged = damaged.filter(other -> other != height);
+    hasFetched = true;
+    return true;
+  }
+
+  /// The stored blocks that answer a request, whether or not this server has linked them.
+  List<ArchivedBlock> ancestors(BlocksRequest request) {
+    List<ArchivedBlock> blocks = new ArrayList<>();
+    long bytes = 0;
+    while (bytes < SEGMENT_BYTES && blocks.size() < LedgerMessage.BlocksReply.BLOCKS_MAX) {
+      Hash wanted = blocks.isEmpty() ? request.hash() : blocks.getLast().header().parent();
+      Optional<ArchivedBlock> next =
+          load(request.height() - blocks.size())
+              .filter(block -> block.header().hash().equals(wanted));
+      if (next.isEmpty()) {
+        break;
+      }
+      blocks.add(next.get());
+      bytes += next.get().sizeBytes();
+    }
+    return blocks;
+  }
+
+  private void put(ArchivedBlock block) {
+    fresh.put(block.header().height(), block);
+    freshBytes += block.sizeBytes();
+  }
+
+  long bytesInMemory() {
+    return freshBytes + flushingBytes;
+  }
+
+  boolean isFlushDue(long flushBytes) {
+    return freshBytes >= flushBytes || hasFetched || !pruning.isEmpty();
+  }
+
+  boolean hasChanges() {
+    return !fresh.isEmpty() || !pruning.isEmpty() || !index().equals(written);
+  }
+
+  /// Begins a flush; one at a time.
+  ChainFlush flush() {
+    var deleted =
+        new Heights(pruning.from(), Math.min(pruning.to(), pruning.from() + DELETIONS_PER_FLUSH));
+    pruning = new Heights(deleted.to(), pruning.to());
+    flushing = fresh;
+    flushingBytes = freshBytes;
+    fresh = new TreeMap<>();
+    freshBytes = 0;
+    hasFetched = false;
+    written = index();
+    return new ChainFlush(written, List.copyOf(flushing.values()), deleted);
+  }
+
+  void flushed() {
+    flushing.clear();
+    flushingBytes = 0;
+  }
+
+  private ChainIndex index() {
+    return new ChainIndex(current, tip, earlier, pruning, head);
+  }
+}

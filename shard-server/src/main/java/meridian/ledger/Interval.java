@@ -1,0 +1,26 @@
+package meridian.ledger;
+
+import meridian.node.Now;
+
+/// Limits how often something is repeated.
+final class Interval {
+  private final long micros;
+  private long dueMicros;
+
+  Interval(long micros) {
+    this.micros = micros;
+  }
+
+  /// Returns whether the interval has passed, and if so starts the next one.
+  boolean take(Now now) {
+    boolean isDue = now.monotonicMicros() >= dueMicros;
+    if (isDue) {
+      restart(now);
+    }
+    return isDue;
+  }
+
+  void restart(Now now) {
+    dueMicros = now.monotonicMicros() + micros;
+  }
+}

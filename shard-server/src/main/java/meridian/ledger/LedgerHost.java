@@ -1,0 +1,38 @@
+package meridian.ledger;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import meridian.chain.Handover;
+import meridian.log.Ballot;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.state.ChainRecorder;
+
+/// What the ledger needs of its server.
+public interface LedgerHost {
+  /// The chain in this server's replica of a shard.
+  Optional<ChainRecorder> recorder(ShardId shard);
+
+  /// The ballot in which this server may append to a shard's log now.
+  Optional<Ballot> leading(ShardId shard);
+
+  /// The newest configuration that the replica knows, or knew when it left.
+  Optional<Configuration> configuration(ShardId shard);
+
+  /// A shard's members in this server's map.
+  List<NodeId> mappedMembers(ShardId shard);
+
+  /// All servers that this one has heard of.
+  SortedSet<NodeId> servers();
+
+  boolean isDissolved(ShardId shard);
+
+  /// Logs a handover; only while this server is [#leading].
+  void changeSigners(ShardId shard, Handover handover, Effects out);
+
+  /// Starts a flush of a chain if the shard has no replica here that would.
+  void flushIfUnheld(ShardId shard, Effects out);
+}

@@ -1,0 +1,35 @@
+package meridian.ledger;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.chain.PublicKey;
+import meridian.model.NodeId;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// The public keys that servers have reported themselves. A replaced disk has a new key, so a key
+/// that is in use is requested again and again.
+final class ServerKeys {
+  private static final long REFRESH_MICROS = 1_000_000;
+
+  private final SortedMap<NodeId, PublicKey> keys = new TreeMap<>();
+  private final SortedMap<NodeId, Interval> requests = new TreeMap<>();
+
+  void refresh(List<NodeId> servers, Now now, Effects out) {
+    for (NodeId server : servers) {
+      if (requests.computeIfAbsent(server, _ -> new Interval(REFRESH_MICROS)).take(now)) {
+        out.send(server, new LedgerMessage.KeyRequest());
+      }
+    }
+  }
+
+  void reported(NodeId server, PublicKey key) {
+    keys.put(server, key);
+  }
+
+  Optional<PublicKey> of(NodeId server) {
+    return Optional.ofNullable(keys.get(server));
+  }
+}

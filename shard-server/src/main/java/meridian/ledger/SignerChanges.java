@@ -1,0 +1,94 @@
+package meridian.ledger;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import meridian.chain.Handover;
+import meridian.chain.Signature;
+import meridian.chain.SignerSet;
+import meridian.log.Configuration;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.node.Effects;
+import meridian.node.Now;
+
+/// Has a leader keep the chain's signers equal to the shard's members (rules T8, T9).
+final class SignerChanges {
+  /// How long to wait for the last keys, which saves a second handover.
+  private static final long KEYS_MICROS = 2_000_000;
+
+  /// How long to wait for the endorsements of former members, and of those that a rebuild gave up.
+  private static final long LOST_MICROS = 60_000_000;
+
+  private static final long REBUILT_MICROS = 3_000_000;
+
+  private final ShardId shard;
+  private final ServerKeys keys;
+  private Optional<SignatureRound<SignerSet>> round = Optional.empty();
+  private int loggedEpoch;
+
+  SignerChanges(ShardId shard, ServerKeys keys) {
+    this.shard = shard;
+    this.keys = keys;
+  }
+
+  /// Returns a handover that the caller must log.
+  Optional<Handover> tick(SignerSet current, Configuration configuration, Now now, Effects out) {
+    keys.refresh(configuration.members(), now, out);
+    List<SignerSet.Member> members = membersWithKeys(current, configuration);
+    int quorum = configuration.majority();
+    boolean isUnchanged = members.equals(current.members()) && quorum == current.quorum();
+    if (isUnchanged || members.size() < quorum || loggedEpoch > current.epoch()) {
+      round = Optional.empty();
+      return Optional.empty();
+    }
+    var next = new SignerSet(current.epoch() + 1, quorum, members);
+    SignatureRound<SignerSet> open =
+        round
+            .filter(running -> running.subject().equals(next))
+            .orElseGet(
+                () ->
+                    new SignatureRound<>(
+                        next, Handover.message(shard, current.hash(), next), current, now));
+    round = Optional.of(open);
+    open.ask(new LedgerMessage.EndorseRequest(shard, current, next), now, out);
+    long ageMicros = open.ageMicros(now);
+    boolean awaitsKeys = members.size() < configuration.members().size() && ageMicros < KEYS_MICROS;
+    boolean awaitsQuorum =
+        !open.isComplete() && ageMicros < patienceMicros(current, next, configuration);
+    if (awaitsKeys || awaitsQuorum) {
+      return Optional.empty();
+    }
+    loggedEpoch = next.epoch();
+    return Optional.of(new Handover(next, open.isComplete() ? open.signatures() : List.of()));
+  }
+
+  void endorsed(Signature signature) {
+    round.ifPresent(open -> open.add(signature));
+  }
+
+  /// A key file that was copied to a second server counts once.
+  private List<SignerSet.Member> membersWithKeys(SignerSet current, Configuration configuration) {
+    List<SignerSet.Member> members = new ArrayList<>();
+    for (NodeId server : new TreeSet<>(configuration.members())) {
+      keys.of(server)
+          .or(() -> current.key(server))
+          .filter(key -> members.stream().noneMatch(other -> other.key().equals(key)))
+          .ifPresent(key -> members.add(new SignerSet.Member(server, key)));
+    }
+    return members;
+  }
+
+  private static long patienceMicros(
+      SignerSet current, SignerSet next, Configuration configuration) {
+    if (current.equals(SignerSet.NONE)) {
+      return 0;
+    }
+    long remaining = current.members().stream().filter(next.members()::contains).count();
+    if (remaining >= current.quorum()) {
+      return Long.MAX_VALUE;
+    }
+    return configuration.isRebuilt() ? REBUILT_MICROS : LOST_MICROS;
+  }
+}

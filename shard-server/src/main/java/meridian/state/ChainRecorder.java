@@ -1,0 +1,187 @@
+package meridian.state;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.chain.ArchivedBlock;
+import meridian.chain.ChainRecord;
+import meridian.chain.Checkpoint;
+import meridian.chain.Handover;
+import meridian.chain.SignerSet;
+import meridian.log.Command;
+import meridian.log.Decision;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.program.ProgramEnd;
+import meridian.storage.ChainState;
+
+/// Cuts the effects of applied entries into blocks. It reads no stored version, so a replica with
+/// partial or damaged state builds the same blocks as all others (rule T5).
+///
+/// Replicas of different releases must agree too: changing when a block ends needs a new feature.
+public final class ChainRecorder {
+  private static final int BLOCK_BYTES = 64 * 1024;
+
+  /// An idle shard still advances its closed timestamp, which learners wait for.
+  private static final long IDLE_BLOCK_MILLIS = 5_000;
+
+  private final List<Value> pending = new ArrayList<>();
+  private final List<Handover> handovers;
+  private final List<ArchivedBlock> sealed = new ArrayList<>();
+  private Checkpoint position;
+  private int pendingBytes;
+  private KeyRange owned;
+  private Optional<Key> baseFrom;
+  private Timestamp importHorizon;
+
+  ChainRecorder(ChainState state) {
+    position = state.position();
+    handovers = new ArrayList<>(state.handovers());
+    owned = state.owned();
+    baseFrom = state.baseFrom();
+    importHorizon = state.importHorizon();
+    pending.addAll(state.pending());
+    pendingBytes = pending.stream().mapToInt(Value::size).sum();
+  }
+
+  static ChainRecorder start(ShardId shard, KeyRange keys) {
+    var recorder = new ChainRecorder(ChainState.empty(shard));
+    recorder.own(keys);
+    return recorder;
+  }
+
+  ChainState state() {
+    return new ChainState(position, pending, handovers, owned, baseFrom, importHorizon);
+  }
+
+  public Checkpoint position() {
+    return position;
+  }
+
+  public List<Handover> handovers() {
+    return Collections.unmodifiableList(handovers);
+  }
+
+  public SignerSet signers() {
+    return Handover.signersAfter(handovers);
+  }
+
+  /// The next key of the initial state, until that is complete.
+  public Optional<Key> baseFrom() {
+    return baseFrom;
+  }
+
+  /// Passes on the blocks that were sealed since the last call.
+  public void drainTo(Consumer<ArchivedBlock> archive) {
+    sealed.forEach(archive);
+    sealed.clear();
+  }
+
+  /// Records a command that the state has just applied. Commits come through [#committed].
+  void applied(Command command, ShardState state) {
+    switch (command) {
+      case Command.Fence fence -> add(new ChainRecord.Aborted(fence.txn()));
+      case Command.Decide(TxnId txn, Decision.Abort _) -> add(new ChainRecord.Aborted(txn));
+      case Command.ClosedTimestamp _ -> close(state.closedThrough(), state.ctsMax());
+      case Command.Remap _ ->
+          state.ownership().keys().filter(keys -> !keys.equals(owned)).ifPresent(this::own);
+      case Command.Import piece -> {
+        importHorizon = Timestamp.max(importHorizon, piece.horizon());
+        piece.rows().forEach(row -> add(new ChainRecord.Row(row.key(), row.ts(), row.value())));
+      }
+      case Command.BaseRows page -> addBase(page, state.ctsMax());
+      case Command.ChangeSigners(Handover handover) -> handOver(handover);
+      case Command.Yes _,
+          Command.Decide _,
+          Command.Barrier _,
+          Command.Configure _,
+          Command.Collect _,
+          Command.Sweep _,
+          Command.StartChain _ -> {}
+    }
+  }
+
+  void committed(TxnPart part, Decision.Commit commit, ProgramEffects effects) {
+    if (!part.isOfClient() && !part.hasPrograms() && part.writes().isEmpty()) {
+      return; // A strict read has no effect, and no client knows its id.
+    }
+    if (part.isOfClient()
+        && !effects.ends().stream().allMatch(ProgramEnd.Returned.class::isInstance)) {
+      add(new ChainRecord.Aborted(part.txn())); // A lone program without effect (rule Q14).
+      return;
+    }
+    Timestamp ts = commit.ts();
+    add(new ChainRecord.Committed(part.txn(), ts));
+    for (int i = 0; i < effects.ends().size(); i++) {
+      boolean isCompleted = effects.ends().get(i) instanceof ProgramEnd.Returned;
+      add(new ChainRecord.Ran(part.programs().get(i).txn(), ts, isCompleted));
+    }
+    for (var input : commit.inputs().values().entrySet()) {
+      if (owned.contains(input.getKey())) { // Rule T2.
+        add(new ChainRecord.Read(input.getKey(), ts, input.getValue()));
+      }
+    }
+    part.deletedRanges().forEach(range -> add(new ChainRecord.RangeDeleted(range, ts)));
+    effects.writes().forEach(write -> add(recordOf(write, ts)));
+  }
+
+  private static ChainRecord recordOf(Write write, Timestamp ts) {
+    return write instanceof Write.Add(Key key, long delta)
+        ? new ChainRecord.Added(key, ts, delta)
+        : new ChainRecord.Written(write.key(), ts, ShardState.result(write, Optional.empty()));
+  }
+
+  private void own(KeyRange keys) {
+    owned = keys;
+    add(new ChainRecord.Owns(keys, importHorizon));
+  }
+
+  private void addBase(Command.BaseRows page, Timestamp newestCommit) {
+    page.rows().forEach(this::add);
+    baseFrom = page.next();
+    if (baseFrom.isEmpty()) {
+      add(new ChainRecord.BaseComplete(newestCommit));
+    }
+  }
+
+  /// A handover ends its block, so the current signers can always certify the newest block.
+  private void handOver(Handover handover) {
+    if (handover.next().epoch() == signers().epoch() + 1) {
+      handovers.add(handover);
+      pending.add(new ChainRecord.SignersChanged(handover).encode());
+      seal(position.closed());
+    }
+  }
+
+  private void close(Timestamp closed, Timestamp newestCommit) {
+    Timestamp shown = position.closed();
+    boolean closesCommits = shown.isBefore(newestCommit) && !closed.isBefore(newestCommit);
+    boolean isOverdue = !owned.isEmpty() && closed.isAfter(shown.plusMillis(IDLE_BLOCK_MILLIS));
+    if (!pending.isEmpty() || closesCommits || isOverdue) {
+      seal(Timestamp.max(shown, closed));
+    }
+  }
+
+  private void add(ChainRecord record) {
+    pending.add(record.encode());
+    pendingBytes += pending.getLast().size();
+    if (pendingBytes >= BLOCK_BYTES) {
+      seal(position.closed());
+    }
+  }
+
+  private void seal(Timestamp closed) {
+    sealed.add(new ArchivedBlock(position.next(pending, closed, signers()), position.history()));
+    position = sealed.getLast().checkpoint();
+    pending.clear();
+    pendingBytes = 0;
+  }
+}

@@ -1,0 +1,59 @@
+package meridian.storage;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Block;
+import meridian.chain.Checkpoint;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Handover;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+
+/// The replicated state of a shard's chain. A state transfer carries it, so the receiver continues
+/// the chain without the earlier blocks (rule T5).
+///
+/// @param pending the encoded records of the next block
+/// @param baseFrom the next key of the initial state, until that is complete
+/// @param importHorizon imported keys lack the versions that were overwritten before it
+public record ChainState(
+    Checkpoint position,
+    List<Value> pending,
+    List<Handover> handovers,
+    KeyRange owned,
+    Optional<Key> baseFrom,
+    Timestamp importHorizon) {
+  public ChainState {
+    pending = List.copyOf(pending);
+    handovers = List.copyOf(handovers);
+  }
+
+  public static ChainState empty(ShardId shard) {
+    return new ChainState(
+        Checkpoint.start(shard),
+        List.of(),
+        List.of(),
+        KeyRange.NONE,
+        Optional.of(Key.EMPTY),
+        Timestamp.ZERO);
+  }
+
+  public static ChainState read(Decoder in) {
+    return new ChainState(
+        Checkpoint.read(in),
+        in.list(Block.RECORDS_MAX, Decoder::value),
+        in.list(Handover.PER_CHAIN_MAX, Handover::read),
+        in.range(),
+        in.optional(Decoder::key),
+        in.timestamp());
+  }
+
+  public void write(Encoder out) {
+    position.write(out);
+    out.list(pending, (record, _) -> out.value(record)).list(handovers, Handover::write);
+    out.range(owned).optional(baseFrom, (key, _) -> out.key(key)).timestamp(importHorizon);
+  }
+}

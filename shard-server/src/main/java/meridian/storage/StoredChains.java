@@ -1,0 +1,27 @@
+package meridian.storage;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.chain.ArchivedBlock;
+import meridian.model.ShardId;
+
+/// Reads the flushed ledger archive. A damaged record reads as absent, and peers replace it.
+public interface StoredChains {
+  StoredChains NONE =
+      new StoredChains() {
+        @Override
+        public SortedMap<ShardId, ChainIndex> indexes() {
+          return new TreeMap<>();
+        }
+
+        @Override
+        public Optional<ArchivedBlock> block(ShardId shard, long height) {
+          return Optional.empty();
+        }
+      };
+
+  SortedMap<ShardId, ChainIndex> indexes();
+
+  Optional<ArchivedBlock> block(ShardId shard, long height);
+}

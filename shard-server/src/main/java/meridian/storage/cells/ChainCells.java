@@ -1,0 +1,63 @@
+package meridian.storage.cells;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import meridian.chain.ArchivedBlock;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.model.ShardId;
+import meridian.storage.ChainFlush;
+import meridian.storage.ChainIndex;
+import meridian.storage.StoredChains;
+
+/// The ledger archive in the cells of the state store. The erasure of a replica leaves it alone.
+final class ChainCells implements StoredChains {
+  private final CheckedCells cells;
+
+  ChainCells(CheckedCells cells) {
+    this.cells = cells;
+  }
+
+  @Override
+  public SortedMap<ShardId, ChainIndex> indexes() {
+    return cells.read(ChainCells::readIndexes);
+  }
+
+  private static SortedMap<ShardId, ChainIndex> readIndexes(Cells.Reader reader) {
+    SortedMap<ShardId, ChainIndex> indexes = new TreeMap<>();
+    byte[] prefix = {StateNames.CHAIN_INDEX};
+    boolean more = reader.seek(prefix);
+    while (more && Layer.startsWith(reader.name(), prefix)) {
+      ShardId shard = StateNames.shardOf(reader.name());
+      Seal.body(reader.name(), reader.content())
+          .ifPresent(body -> indexes.put(shard, Decoder.decode(body, ChainIndex::read)));
+      more = reader.next();
+    }
+    return indexes;
+  }
+
+  @Override
+  public Optional<ArchivedBlock> block(ShardId shard, long height) {
+    byte[] name = StateNames.block(shard, height);
+    return cells
+        .read(reader -> reader.get(name))
+        .flatMap(content -> Seal.body(name, content))
+        .map(body -> Decoder.decode(body, ArchivedBlock::read));
+  }
+
+  static void write(ShardId shard, ChainFlush flush, Cells.Writer writer) {
+    put(writer, StateNames.chainIndex(shard), flush.index()::write);
+    for (ArchivedBlock block : flush.blocks()) {
+      put(writer, StateNames.block(shard, block.header().height()), block::write);
+    }
+    for (long height = flush.deleted().from(); height < flush.deleted().to(); height++) {
+      writer.delete(StateNames.block(shard, height));
+    }
+  }
+
+  private static void put(Cells.Writer writer, byte[] name, Consumer<Encoder> body) {
+    writer.put(name, Seal.seal(name, Encoder.encode(body)));
+  }
+}
