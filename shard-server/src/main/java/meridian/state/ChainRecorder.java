@@ -9,6 +9,7 @@ import meridian.chain.ArchivedBlock;
 import meridian.chain.ChainRecord;
 import meridian.chain.Checkpoint;
 import meridian.chain.Handover;
+import meridian.chain.Header;
 import meridian.chain.SignerSet;
 import meridian.log.Command;
 import meridian.log.Decision;
@@ -64,6 +65,11 @@ public final class ChainRecorder {
 
   public Checkpoint position() {
     return position;
+  }
+
+  /// Whether nothing has been recorded after a block.
+  public boolean endsWith(Header header) {
+    return pending.isEmpty() && position.parent().equals(header.hash());
   }
 
   public List<Handover> handovers() {

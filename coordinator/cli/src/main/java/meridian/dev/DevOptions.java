@@ -62,6 +62,9 @@ final class DevOptions {
   @Option(names = "--follow-load", description = "Move leaders towards their load.")
   private boolean followLoad;
 
+  @Option(names = "--ledger", description = "Keep a tamper-evident ledger of all changes.")
+  private boolean ledger;
+
   @Option(
       names = "--clock-bound",
       paramLabel = "MILLIS",
@@ -154,6 +157,9 @@ final class DevOptions {
     Optional<Path> known = data.map(dir -> dir.resolve(CLUSTER_FILE)).filter(Files::exists);
     ClusterFile cluster =
         known.isPresent() ? again(known.get(), complaints) : anew(anyPort, complaints);
+    if (ledger) {
+      cluster = cluster.withLedger();
+    }
     if (followLoad) {
       cluster = cluster.with(new Leaders(true, cluster.leaders().pins()));
     }

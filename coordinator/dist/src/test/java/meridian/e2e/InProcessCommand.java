@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -41,6 +43,17 @@ final class InProcessCommand implements AutoCloseable {
   boolean hasSaid(String text) {
     assertFalse(exit.isDone(), said::toString);
     return said.toString().contains(text);
+  }
+
+  /// Waits for output that matches, and returns the first group.
+  String awaitMatch(String regex) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    var match = Pattern.compile(regex).matcher("");
+    while (!match.reset(said.toString()).find()) {
+      assertFalse(
+          thread.join(Duration.ofMillis(20)) || System.nanoTime() > deadline, said::toString);
+    }
+    return match.group(1);
   }
 
   @Override

@@ -12,6 +12,8 @@ public enum Access {
   USER,
   /// Any user, also one that another node names over TLS.
   PEER,
+  /// A user who may read all keys, also one that another node names over TLS.
+  PEER_READER,
   /// A cluster administrator, also one that another node names over TLS.
   PEER_ADMIN,
   /// The user that the path names.
@@ -24,6 +26,10 @@ public enum Access {
   /// Whether the route is available without a client certificate.
   public boolean isMonitoring() {
     return this == PUBLIC || this == MONITOR || this == STATUS;
+  }
+
+  public boolean isForwardable() {
+    return this == PEER || this == PEER_READER || this == PEER_ADMIN;
   }
 
   public boolean isOnClientPort() {

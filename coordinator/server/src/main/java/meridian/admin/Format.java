@@ -2,6 +2,7 @@ package meridian.admin;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +16,12 @@ public record Format<A>(
   private static final String JSON = "application/json";
   public static final Format<String> TEXT =
       new Format<>("text/plain; charset=utf-8", text -> text, String::strip);
+
+  static final Format<byte[]> BASE64 =
+      new Format<>(
+          "text/plain",
+          Base64.getEncoder()::encodeToString,
+          text -> Base64.getDecoder().decode(text.strip()));
 
   /// Prometheus 3 rejects a response that does not declare its format.
   static final Format<String> PROMETHEUS =

@@ -9,6 +9,7 @@ public sealed interface Request
         HistoryRequest,
         DebugRequest,
         VerifyRequest,
+        LedgerRequest,
         ConsoleRequest {
   /// The request of a route without parameters.
   record None() implements Request {}

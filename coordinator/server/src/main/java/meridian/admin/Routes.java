@@ -408,6 +408,34 @@ public final class Routes {
           Format.TEXT,
           "Drop change feed");
 
+  public static final Route<LedgerRequest.Status, LedgerStatus> LEDGER =
+      add(
+          "GET",
+          "/ledger",
+          Access.PEER_READER,
+          READ_ONLY,
+          LedgerRequest.Status.class,
+          Format.compact(LedgerStatus.class),
+          "A server's ledger heads");
+  public static final Route<LedgerRequest.Segment, byte[]> LEDGER_SEGMENT =
+      add(
+          "GET",
+          "/ledger/segment",
+          Access.PEER_READER,
+          READ_ONLY,
+          LedgerRequest.Segment.class,
+          Format.BASE64,
+          "A ledger segment, in Base64");
+  public static final Route<LedgerRequest.Prune, String> LEDGER_PRUNE =
+      add(
+          "POST",
+          "/ledger/prune",
+          Access.PEER_ADMIN,
+          AUDITED,
+          LedgerRequest.Prune.class,
+          Format.TEXT,
+          "Delete a server's old blocks");
+
   private Routes() {}
 
   public static List<Route<?, ?>> all() {

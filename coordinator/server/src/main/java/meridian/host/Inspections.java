@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import meridian.model.ShardId;
+import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;
 import meridian.storage.CorruptRecord;
 
@@ -17,11 +18,11 @@ import meridian.storage.CorruptRecord;
 public final class Inspections {
   private static final long TIMEOUT_SECONDS = 2;
 
-  private final Function<ShardId, Optional<ShardReplica>> replicas;
+  private final Optional<ShardNode> shards;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
-  Inspections(Function<ShardId, Optional<ShardReplica>> replicas) {
-    this.replicas = replicas;
+  Inspections(Optional<ShardNode> shards) {
+    this.shards = shards;
   }
 
   /// Waits for the result of a short read, which is empty if the shard has no replica here.
@@ -29,11 +30,17 @@ public final class Inspections {
   /// @throws CorruptRecord if the read does. Other failures stop the node, as in any step.
   public <T> Optional<T> read(ShardId shard, Function<ShardReplica, T> read)
       throws InterruptedException, TimeoutException {
+    return call(node -> node.replica(shard).map(read));
+  }
+
+  /// Like [#read], for all shards. The result is empty on a node that only coordinates.
+  public <T> Optional<T> call(Function<ShardNode, Optional<T>> action)
+      throws InterruptedException, TimeoutException {
     var result = new CompletableFuture<Optional<T>>();
     Runnable task =
         () -> {
           try {
-            result.complete(replicas.apply(shard).map(read));
+            result.complete(shards.flatMap(action));
           } catch (CorruptRecord damaged) {
             result.completeExceptionally(damaged);
           }

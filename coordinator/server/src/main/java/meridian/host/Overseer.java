@@ -37,7 +37,7 @@ final class Overseer implements ForwardingNode {
   private volatile long lookedMicros;
 
   Overseer(Node node, Supplier<NodeView> look) {
-    this(node, look, new Inspections(_ -> Optional.empty()));
+    this(node, look, new Inspections(Optional.empty()));
   }
 
   private Overseer(Node node, Supplier<NodeView> look, Inspections inspections) {
@@ -57,7 +57,7 @@ final class Overseer implements ForwardingNode {
                 region,
                 server.shards().replicas().stream().map(NodeView.Replica::of).toList(),
                 server.coordinator()),
-        new Inspections(server.shards()::replica));
+        new Inspections(Optional.of(server.shards())));
   }
 
   static Overseer of(NodeId self, RegionId region, CoordinatorNode node) {

@@ -47,6 +47,7 @@ public final class ApiRouter {
     StatsRoutes.register(handlers, monitoring, node);
     NodeRoutes.register(handlers, node);
     new DiagnosticRoutes(node).register(handlers);
+    new LedgerRoutes(node).register(handlers);
     new StatusRoutes(vertx, node).register(handlers);
     new MapRoutes(node.map()).register(handlers);
     new ReplicaRoutes(node.map()).register(handlers);

@@ -21,7 +21,6 @@ import meridian.config.MapFile;
 import meridian.directory.ClusterMap;
 import meridian.host.HostedNode;
 import meridian.identity.UpgradeState;
-import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -130,16 +129,7 @@ final class DiagnosticRoutes {
     @Override
     public <Q extends Request, A> A call(String name, Route<Q, A> route, Q request)
         throws AdminException, InterruptedException {
-      ClusterMap.Node server =
-          node.map()
-              .map()
-              .node(MapFile.node(name))
-              .filter(known -> known.state() != ClusterMap.State.RETIRED)
-              .orElseThrow(
-                  () ->
-                      new AdminException(
-                          ErrorReason.INVALID_ARGUMENT, name + " is unknown or retired"));
-      return peers.client(node.addressOf(server)).send(route, request, headers);
+      return peers.client(MapFile.node(name)).send(route, request, headers);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.lang.System.Logger.Level;
 import java.util.function.Supplier;
+import meridian.admin.Access;
 import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
@@ -33,7 +34,11 @@ final class Dispatcher {
     Route<Q, A> route = bound.route();
     Supplier<Q> decoded = () -> route.parse(http.path(), query(route, http), body);
     if (!Permissions.allows(route.access(), caller.user(), decoded)) {
-      String why = caller.user().name() + " is not an administrator";
+      String why =
+          caller.user().name()
+              + (route.access() == Access.PEER_READER
+                  ? " lacks the right to read all keys"
+                  : " is not an administrator");
       note("refused", caller, http, JsonObject.of("why", why));
       return Future.failedFuture(new AdminException(ErrorReason.PERMISSION_DENIED, why));
     }

@@ -49,9 +49,7 @@ final class Gate {
 
   /// Identifies the caller, or fails with an [AdminException].
   Future<Caller> admit(Access access, HttpServerRequest request) {
-    if ((access == Access.PEER || access == Access.PEER_ADMIN)
-        && request.headers().contains(USER_HEADER)
-        && isNode(request)) {
+    if (access.isForwardable() && request.headers().contains(USER_HEADER) && isNode(request)) {
       return Future.succeededFuture(vouchedFor(request.getHeader(USER_HEADER)));
     }
     boolean lacksToken = lacksToken(request);
@@ -63,7 +61,7 @@ final class Gate {
       case PUBLIC -> Future.succeededFuture(lacksToken ? ANONYMOUS : UNRESTRICTED);
       case MONITOR -> lacksToken ? login(request) : Future.succeededFuture(ANONYMOUS);
       case STATUS -> lacksToken ? login(request) : viewer(request);
-      case USER, PEER, PEER_ADMIN, OWNER, PREFIX_ADMIN, ADMIN ->
+      case USER, PEER, PEER_READER, PEER_ADMIN, OWNER, PREFIX_ADMIN, ADMIN ->
           certificateError(request)
               .map(error -> refuse(ErrorReason.PERMISSION_DENIED, error))
               .orElseGet(() -> login(request));

@@ -9,12 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.client.AdminClient;
 import meridian.config.HealthToken;
+import meridian.directory.ClusterMap;
 import meridian.host.HostedNode;
 import meridian.login.Caller;
+import meridian.model.ErrorReason;
+import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
@@ -52,6 +56,19 @@ final class Peers {
   <Q extends Request, A> Future<A> send(
       HostPort address, Route<Q, A> route, Q request, Map<String, String> headers) {
     return VirtualThreads.call(() -> client(address).send(route, request, headers));
+  }
+
+  AdminClient client(NodeId id) throws AdminException {
+    ClusterMap.Node server =
+        node.map()
+            .map()
+            .node(id)
+            .filter(known -> known.state() != ClusterMap.State.RETIRED)
+            .orElseThrow(
+                () ->
+                    new AdminException(
+                        ErrorReason.INVALID_ARGUMENT, id + " is unknown or retired"));
+    return client(node.addressOf(server));
   }
 
   AdminClient client(HostPort address) {

@@ -20,6 +20,7 @@ final class Permissions {
     return user.isAdmin()
         || switch (access) {
           case PUBLIC, MONITOR, STATUS, USER, PEER -> true;
+          case PEER_READER -> user.may(Right.READ, KeyRange.ALL);
           case OWNER -> request.get() instanceof UserRequest own && own.name().equals(user.name());
           case PREFIX_ADMIN -> administers(user, request.get());
           case PEER_ADMIN, ADMIN -> false;

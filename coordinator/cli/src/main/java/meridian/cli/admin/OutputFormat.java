@@ -9,25 +9,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /// The option `--format`.
-final class OutputFormat {
+public final class OutputFormat {
   @Option(names = "--format", paramLabel = "table|json|csv", description = "Default: table.")
   private String format = "table";
 
-  void validate(CommandSpec spec) {
+  public void validate(CommandSpec spec) {
     if (!List.of("table", "json", "csv").contains(format)) {
       throw new ParameterException(spec.commandLine(), "--format expects table, json or csv");
     }
   }
 
-  boolean isJson() {
+  public boolean isJson() {
     return format.equals("json");
   }
 
-  boolean isCsv() {
+  public boolean isCsv() {
     return format.equals("csv");
   }
 
-  void print(String json, List<List<String>> table, CommandSpec spec) {
+  public void print(String json, List<List<String>> table, CommandSpec spec) {
     PrintWriter out = spec.commandLine().getOut();
     switch (format) {
       case "json" -> out.println(json);

@@ -1,0 +1,141 @@
+package meridian.audit;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
+import meridian.chain.ChainRecord;
+import meridian.chain.ChainVerifier;
+import meridian.chain.Checkpoint;
+import meridian.chain.ExportSegment;
+import meridian.chain.Handover;
+import meridian.chain.Head;
+import meridian.chain.Header;
+import meridian.chain.Heads;
+import meridian.chain.InvalidChain;
+import meridian.chain.TrustedHeads;
+import meridian.model.ShardId;
+
+/// Checks every hash and signature of an export, with one segment in memory at a time.
+public final class ExportVerifier {
+  private final Export export;
+  private final TrustedHeads trusted;
+  private final boolean allowsPruned;
+  private final BiConsumer<Header, List<ChainRecord>> visitor;
+  private final Ownership ownership = new Ownership();
+  private boolean isPruned;
+
+  /// @param allowsPruned whether chains may start above block 0
+  /// @param visitor receives the blocks by shard and height. They are authentic only once [#verify]
+  ///   has returned.
+  public ExportVerifier(
+      Export export,
+      TrustedHeads trusted,
+      boolean allowsPruned,
+      BiConsumer<Header, List<ChainRecord>> visitor) {
+    this.export = export;
+    this.trusted = trusted;
+    this.allowsPruned = allowsPruned;
+    this.visitor = visitor;
+  }
+
+  /// @throws InvalidChain for the first fault
+  public Heads verify() throws IOException {
+    Heads heads = export.heads();
+    for (Head kept : trusted.kept().byShard().values()) {
+      Header header = kept.header();
+      if (heads
+          .of(header.shard())
+          .filter(head -> head.header().height() >= header.height())
+          .isEmpty()) {
+        throw invalid(header, "the trusted head's block is missing from the export");
+      }
+    }
+    heads.byShard().values().forEach(trusted::verify);
+    rejectUncertifiedSegments(export, heads);
+    for (Head head : heads.byShard().values()) {
+      verifyChain(head);
+    }
+    if (!isPruned) {
+      ownership.check();
+    }
+    return heads;
+  }
+
+  /// Only a running or interrupted export explains segments above the heads.
+  static void rejectUncertifiedSegments(Export export, Heads heads) throws IOException {
+    for (ShardId shard : export.shardDirectories()) {
+      long last = heads.of(shard).map(head -> head.header().height()).orElse(-1L);
+      var extra = LongStream.of(export.segmentHeights(shard)).filter(from -> from > last).min();
+      if (extra.isPresent() && !export.isIncomplete() && export.heads().equals(heads)) {
+        throw new InvalidChain(shard, extra.getAsLong(), "no head certifies the block");
+      }
+    }
+  }
+
+  private void verifyChain(Head head) throws IOException {
+    ShardId shard = head.header().shard();
+    Checkpoint position = Checkpoint.start(shard);
+    for (long from : export.segmentHeights(shard)) {
+      if (from > head.header().height()) {
+        break;
+      }
+      ExportSegment segment = export.segment(shard, from);
+      if (position.height() == 0 && from > 0) {
+        position = segment.start(shard);
+        checkPrunedStart(position);
+      }
+      if (from != position.height()) {
+        throw new InvalidChain(
+            shard,
+            Math.min(from, position.height()),
+            from > position.height() ? "the block is missing" : "two segments have the block");
+      }
+      position = segment.verify(position, (header, records) -> checkBlock(head, header, records));
+    }
+    new ChainVerifier(position).certify(head, _ -> true);
+  }
+
+  private void checkPrunedStart(Checkpoint start) {
+    if (!allowsPruned) {
+      throw new InvalidChain(
+          start.shard(),
+          0,
+          "the blocks below "
+              + start.height()
+              + " are missing; if you pruned them, specify --pruned");
+    }
+    isPruned = true;
+    Optional<Header> kept = trusted.kept().of(start.shard()).map(Head::header);
+    if (kept.isPresent()
+        && kept.get().height() < start.height()
+        && !kept.get().hash().equals(start.parent())) {
+      throw invalid(
+          kept.get(),
+          "the export starts at block "
+              + start.height()
+              + ", which does not follow the trusted head");
+    }
+  }
+
+  private void checkBlock(Head head, Header header, List<ChainRecord> records) {
+    Optional<Header> kept = trusted.kept().of(header.shard()).map(Head::header);
+    if (kept.isPresent() && kept.get().height() == header.height() && !kept.get().equals(header)) {
+      throw invalid(header, "the chain has forked from the trusted head at or before this block");
+    }
+    for (ChainRecord record : records) {
+      if (record instanceof ChainRecord.Owns owns) {
+        ownership.add(header, owns.range());
+      } else if (record instanceof ChainRecord.SignersChanged(Handover handover)
+          && !head.handovers().contains(handover)) {
+        throw invalid(header, "the head lacks this block's handover");
+      }
+    }
+    visitor.accept(header, records);
+  }
+
+  private static InvalidChain invalid(Header header, String problem) {
+    return new InvalidChain(header.shard(), header.height(), problem);
+  }
+}

@@ -1,0 +1,86 @@
+package meridian.audit;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.chain.Header;
+import meridian.chain.InvalidChain;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+
+/// Detects a shard that was removed from an export together with its head, by the keys that no
+/// other chain accounts for.
+final class Ownership {
+  private record Claim(Header block, KeyRange range) {}
+
+  private final SortedMap<ShardId, List<Claim>> claims = new TreeMap<>();
+
+  void add(Header block, KeyRange range) {
+    claims.computeIfAbsent(block.shard(), _ -> new ArrayList<>()).add(new Claim(block, range));
+  }
+
+  /// Requires chains that start at block 0.
+  void check() {
+    List<Claim> last = sorted(claims.values().stream().map(List::getLast));
+    if (last.isEmpty()) {
+      throw new InvalidChain("no chain owns any keys");
+    }
+    Optional<Key> unowned = firstGap(KeyRange.ALL, last);
+    if (unowned.isPresent()) {
+      Claim neighbor =
+          last.stream()
+              .filter(claim -> claim.range().end().equals(unowned))
+              .findFirst()
+              .orElse(last.getFirst());
+      throw missing(neighbor, "owns", unowned.get());
+    }
+    List<Claim> all = sorted(claims.values().stream().flatMap(List::stream));
+    for (List<Claim> ofShard : claims.values()) {
+      for (int i = 1; i < ofShard.size(); i++) {
+        checkSource(ofShard.get(i - 1), ofShard.get(i), all);
+      }
+    }
+  }
+
+  private static void checkSource(Claim previous, Claim next, List<Claim> all) {
+    ShardId shard = next.block().shard();
+    List<Claim> sources =
+        all.stream()
+            .filter(claim -> claim.equals(previous) || !claim.block().shard().equals(shard))
+            .toList();
+    Optional<Key> unexplained = firstGap(next.range(), sources);
+    if (unexplained.isPresent()) {
+      throw missing(next, "handed over", unexplained.get());
+    }
+  }
+
+  private static List<Claim> sorted(Stream<Claim> claims) {
+    return claims.sorted(Comparator.comparing(claim -> claim.range().start())).toList();
+  }
+
+  private static Optional<Key> firstGap(KeyRange range, List<Claim> sorted) {
+    Optional<Key> next = Optional.of(range.start());
+    for (Claim claim : sorted) {
+      if (next.filter(claim.range()::contains).isPresent()) {
+        next = claim.range().end();
+      }
+    }
+    return next.filter(range::contains);
+  }
+
+  private static InvalidChain missing(Claim witness, String relation, Key key) {
+    return new InvalidChain(
+        witness.block().shard(),
+        witness.block().height(),
+        "the shard that "
+            + relation
+            + " the keys from '"
+            + key
+            + "' is missing; if a split or merge was in progress, export again");
+  }
+}

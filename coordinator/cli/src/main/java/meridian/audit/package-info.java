@@ -1,0 +1,3 @@
+/// Exports the ledger, verifies exports, and builds proofs.
+@org.jspecify.annotations.NullMarked
+package meridian.audit;

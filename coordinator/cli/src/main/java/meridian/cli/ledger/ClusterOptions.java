@@ -1,0 +1,42 @@
+package meridian.cli.ledger;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+import meridian.admin.client.AdminClient;
+import meridian.audit.ClusterLedger;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.tls.TlsFiles;
+import picocli.CommandLine.Option;
+
+/// How to reach the cluster.
+final class ClusterOptions {
+  @Option(
+      names = "--at",
+      required = true,
+      paramLabel = "HOST:PORT",
+      description = "The client address of any server.")
+  private String at = "";
+
+  @Option(
+      names = "--tls",
+      paramLabel = "FILES",
+      description =
+          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
+  private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
+
+  ClusterLedger ledger(int waitSeconds, Consumer<String> warnings) {
+    if (waitSeconds < 0) {
+      throw new IllegalArgumentException("--wait must not be negative");
+    }
+    return new ClusterLedger(AdminClient.of(at, tls), Duration.ofSeconds(waitSeconds), warnings);
+  }
+
+  Database database() {
+    return Meridian.connect(
+        at.replaceFirst("^https?://", ""),
+        Options.defaults().withTls(TlsFiles.parse(tls, Path.of(""))));
+  }
+}

@@ -1,0 +1,69 @@
+package meridian.cli.ledger;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import meridian.audit.ClusterLedger;
+import meridian.audit.Export;
+import meridian.audit.Exporter;
+import meridian.chain.Header;
+import meridian.chain.Heads;
+import meridian.model.ShardId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `meridian ledger export`.
+@Command(
+    name = "export",
+    description = {
+      "Copies the chains of all shards, or the blocks that an earlier export lacks.",
+      "Requires the right to read all keys. Run it again to resume."
+    },
+    footer = "  meridian ledger export --at localhost:7101 --out audit")
+final class LedgerExport extends LedgerSubcommand {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private TrustOptions trust = new TrustOptions();
+
+  @Option(
+      names = "--out",
+      required = true,
+      paramLabel = "DIR",
+      description = "A new directory, or an earlier export.")
+  private Path out = Path.of("");
+
+  @Option(
+      names = "--pruned",
+      description = "Start at the oldest blocks that the servers still have.")
+  private boolean allowsPruned;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      description =
+          "How long to wait until all earlier commits are signed (default: 30). With 0, copy what is already signed.")
+  private int waitSeconds = 30;
+
+  private final Map<ShardId, Long> copied = new TreeMap<>();
+
+  @Override
+  void run() throws IOException {
+    try (ClusterLedger ledger = cluster.ledger(waitSeconds, this::warn)) {
+      Heads heads =
+          new Exporter(new Export(out), trust.accepted(), allowsPruned, this::count)
+              .run(ledger::currentChains);
+      show(
+          heads.byShard().values().stream()
+              .map(
+                  head ->
+                      Fields.of(head).put("copied", copied.getOrDefault(head.header().shard(), 0L)))
+              .toList());
+    }
+  }
+
+  private void count(Header header) {
+    copied.merge(header.shard(), 1L, Long::sum);
+    reportProgress(header);
+  }
+}

@@ -1,0 +1,56 @@
+package meridian.cli.ledger;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import meridian.audit.AuditFiles;
+import meridian.chain.Decoder;
+import meridian.chain.Hash;
+import meridian.chain.Heads;
+import meridian.chain.InvalidChain;
+import meridian.chain.TrustedHeads;
+import picocli.CommandLine.Option;
+
+/// Which signers to trust besides those of a kept head.
+final class TrustOptions {
+  @Option(
+      names = "--accept-signers",
+      paramLabel = "HASH",
+      description =
+          "Trust the signer set that an error names, for example after a rebuild. Confirm the hash with the operator first. Repeatable.")
+  private List<String> accepted = new ArrayList<>();
+
+  Set<Hash> accepted() {
+    return accepted.stream().map(TrustOptions::parse).collect(Collectors.toSet());
+  }
+
+  TrustedHeads with(Optional<Path> headFile) throws IOException {
+    return new TrustedHeads(read(headFile), accepted());
+  }
+
+  /// The signatures of a kept head reveal accidental damage.
+  static Heads read(Optional<Path> headFile) throws IOException {
+    if (headFile.isEmpty()) {
+      return Heads.NONE;
+    }
+    Heads heads = AuditFiles.readHeads(headFile.get());
+    try {
+      heads.byShard().values().forEach(head -> head.verify(_ -> true));
+      return heads;
+    } catch (InvalidChain damaged) {
+      throw new InvalidChain(headFile.get() + ": " + damaged.getMessage());
+    }
+  }
+
+  private static Hash parse(String hex) {
+    if (!hex.matches("\\p{XDigit}{64}")) {
+      throw new IllegalArgumentException("--accept-signers expects 64 hexadecimal digits");
+    }
+    return Decoder.decode(HexFormat.of().parseHex(hex), Hash::read);
+  }
+}

@@ -1,0 +1,3 @@
+/// The `meridian ledger` commands.
+@org.jspecify.annotations.NullMarked
+package meridian.cli.ledger;

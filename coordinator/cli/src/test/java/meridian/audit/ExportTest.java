@@ -1,0 +1,283 @@
+package meridian.audit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.chain.Block;
+import meridian.chain.ChainRecord;
+import meridian.chain.ExportSegment;
+import meridian.chain.Hash;
+import meridian.chain.Header;
+import meridian.chain.Heads;
+import meridian.chain.InvalidChain;
+import meridian.chain.Proof;
+import meridian.chain.TestChain;
+import meridian.chain.TrustedHeads;
+import meridian.exit.ExitCode;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class ExportTest {
+  private static final ShardId S1 = new ShardId(1);
+  private static final ShardId S2 = new ShardId(2);
+  private static final KeyRange LOW = KeyRange.of(Key.EMPTY, Key.utf8("m"));
+  private static final KeyRange HIGH = KeyRange.from(Key.utf8("m"));
+
+  private final TestChain low = chain(S1, LOW, "a", "old");
+  private final TestChain high = chain(S2, HIGH, "z", "old");
+  private final Path directory;
+  private final Export export;
+
+  ExportTest(@TempDir Path directory) {
+    this.directory = directory;
+    this.export = new Export(directory.resolve("export"));
+  }
+
+  /// Blocks 0 to 8.
+  private static TestChain chain(ShardId shard, KeyRange range, String key, String value) {
+    var chain = new TestChain(shard, range);
+    IntStream.range(0, 6).forEach(i -> chain.put(key, value + i));
+    chain.handOver(true, 2, 3, 4);
+    return chain;
+  }
+
+  private static Heads copy(Export target, TestChain... chains) throws IOException {
+    return copy(target, Stream.of(chains).<CertifiedChain>map(ChainInMemory::new).toList());
+  }
+
+  private static Heads copy(Export target, List<CertifiedChain> chains) throws IOException {
+    return new Exporter(target, Set.of(), false, _ -> {}).run(() -> chains);
+  }
+
+  private static Heads verify(Export target, Heads since, boolean allowsPruned) throws IOException {
+    return new ExportVerifier(target, new TrustedHeads(since, Set.of()), allowsPruned, (_, _) -> {})
+        .verify();
+  }
+
+  private Heads verify() throws IOException {
+    return verify(export, Heads.NONE, false);
+  }
+
+  private static void rejects(String expected, Executable action) {
+    String message = String.valueOf(assertThrows(InvalidChain.class, action).getMessage());
+    assertTrue(message.contains(expected), message);
+  }
+
+  @Test
+  void noRandomAlterationIsAccepted() throws IOException {
+    Heads heads = copy(export, low, high);
+    for (int seed = 0; seed < 400; seed++) {
+      var random = new Random(seed);
+      ShardId shard = random.nextBoolean() ? S1 : S2;
+      long from = 3L * random.nextInt(3);
+      boolean isHead = seed % 4 == 0;
+      Path file = isHead ? export.headFile() : export.segmentFile(shard, from);
+      byte[] original = Files.readAllBytes(file);
+      Files.write(
+          file,
+          seed % 4 == 1
+              ? alterBlocks(export.segment(shard, from), random)
+              : alterBytes(original, random));
+      String message =
+          String.valueOf(
+              assertThrows(InvalidChain.class, this::verify, "seed " + seed).getMessage());
+      assertTrue(isHead || message.startsWith("shard " + shard + ", block "), message);
+      Files.write(file, original);
+    }
+    assertEquals(heads, verify());
+  }
+
+  private static byte[] alterBytes(byte[] original, Random random) {
+    byte[] bytes = original.clone();
+    int at = random.nextInt(bytes.length);
+    bytes[at] ^= (byte) (1 << random.nextInt(8));
+    return switch (random.nextInt(8)) {
+      case 0 -> Arrays.copyOf(original, at);
+      case 1 -> Arrays.copyOf(original, original.length + 1 + at);
+      default -> bytes;
+    };
+  }
+
+  private static byte[] alterBlocks(ExportSegment segment, Random random) {
+    List<Block> blocks = new ArrayList<>(segment.blocks());
+    int at = random.nextInt(blocks.size());
+    switch (random.nextInt(4)) {
+      case 0 -> blocks.remove(at);
+      case 1 -> blocks.add(at, blocks.get(at));
+      case 2 -> Collections.swap(blocks, at, (at + 1) % blocks.size());
+      default -> {
+        Header old = blocks.get(at).header();
+        var emptied =
+            new Header(
+                old.shard(),
+                old.height(),
+                old.closed(),
+                0,
+                Hash.of(),
+                old.parent(),
+                old.historyRoot(),
+                old.signers());
+        blocks.set(at, new Block(emptied, List.of()));
+      }
+    }
+    return new ExportSegment(segment.history(), blocks).encode();
+  }
+
+  @Test
+  void aKeptHeadRevealsHistoryThatWasSignedAgain() throws IOException {
+    Heads kept = copy(export, low, high);
+    TestChain rewritten = chain(S1, LOW, "a", "new");
+    rejects(
+        "shard s1, block 8: the cluster's chain has forked", () -> copy(export, rewritten, high));
+    rewritten.put("a", "later");
+    rejects("shard s1, block 9", () -> copy(export, rewritten, high));
+    assertEquals(kept, verify());
+
+    var forged = new Export(directory.resolve("forged"));
+    Heads later = copy(forged, rewritten, high);
+    rejects("shard s1, block 8: the chain has forked", () -> verify(forged, kept, false));
+    rejects(
+        "shard s1, block 9: the trusted head's block is missing",
+        () -> verify(export, later, false));
+  }
+
+  @Test
+  void aMissingShardIsDetected() throws IOException {
+    Heads all = copy(export, low, high);
+    Files.write(export.headFile(), new Heads(all.byShard().headMap(S2)).encode());
+    rejects("shard s2, block 0: no head", this::verify);
+    Files.move(export.directoryOf(S2), directory.resolve("elsewhere"));
+    rejects("owns the keys from 'm' is missing", this::verify);
+    rejects("shard s2, block 8", () -> verify(export, all, false));
+    Files.write(export.headFile(), all.encode());
+    rejects("shard s2, block 0: the block is missing", this::verify);
+  }
+
+  @Test
+  void historyFollowsAMergeAndNeedsTheDissolvedShard() throws IOException {
+    Timestamp ts = Timestamp.ofMillis(100);
+    Key key = Key.utf8("z");
+    high.append(ts, new ChainRecord.Owns(KeyRange.NONE, ts));
+    low.append(
+        ts,
+        new ChainRecord.Row(key, ts, Optional.of(Value.utf8("old5"))),
+        new ChainRecord.Owns(KeyRange.ALL, ts));
+    low.put("z", "merged");
+    low.append(
+        ts.plusMillis(9),
+        new ChainRecord.Added(key, ts.plusMillis(2), 7),
+        new ChainRecord.RangeDeleted(HIGH, ts.plusMillis(3)));
+    var partial = new Export(directory.resolve("partial"));
+    copy(partial, low);
+    rejects(
+        "shard s1, block 9: the shard that handed over", () -> verify(partial, Heads.NONE, false));
+
+    Heads heads = copy(export, low, high);
+    List<String> changes = new ArrayList<>();
+    try (var history = new KeyHistory(key)) {
+      new ExportVerifier(export, new TrustedHeads(heads, Set.of()), false, history::add).verify();
+      history.forEach(
+          change -> changes.add(change.value().map(Value::toUtf8).orElse(change.kind())));
+    }
+    assertEquals("old0 old1 old2 old3 old4 old5 merged 7 delete-range", String.join(" ", changes));
+  }
+
+  @Test
+  void anInterruptedExportStaysValidAndResumes() throws IOException {
+    Heads before = copy(export, low, high);
+    IntStream.range(0, 6).forEach(i -> low.put("b", "v" + i));
+    var failing =
+        new ChainInMemory(low) {
+          @Override
+          ExportSegment read(long from, long through) {
+            if (from == 12) {
+              throw new AuditException(ExitCode.UNAVAILABLE, "connection lost");
+            }
+            return super.read(from, through);
+          }
+        };
+    assertThrows(AuditException.class, () -> copy(export, List.of(failing)));
+    assertEquals(before, verify());
+
+    var resumed = new ChainInMemory(low);
+    copy(export, List.of(resumed));
+    assertEquals(List.of(12L), resumed.reads);
+    assertEquals(low.head(), verify(export, before, false).of(S1));
+    assertFalse(export.isIncomplete());
+  }
+
+  @Test
+  void exportOverwritesNoOtherData() throws IOException {
+    copy(export, low, high);
+    assertThrows(AuditException.class, () -> copy(new Export(directory), low, high));
+    Files.delete(export.headFile());
+    rejects("head is missing", () -> copy(export, low));
+    assertEquals(3, export.segmentHeights(S2).length);
+  }
+
+  @Test
+  void aPrunedExportMustFollowTheKeptHead() throws IOException {
+    Heads first = copy(export, low, high);
+    low.put("a", "9");
+    Heads second = copy(export, low, high);
+    for (long from : List.of(0L, 3L, 6L)) {
+      Files.delete(export.segmentFile(S1, from));
+    }
+    low.put("a", "10");
+    Heads third = copy(export, low, high);
+    rejects("shard s1, block 0", () -> verify(export, first, false));
+    assertEquals(third, verify(export, first, true));
+    Files.delete(export.segmentFile(S1, 9));
+    rejects("shard s1, block 8", () -> verify(export, first, true));
+    assertEquals(third, verify(export, second, true));
+  }
+
+  @Test
+  void hugeFilesAreRefused() throws IOException {
+    copy(export, low, high);
+    Path file = export.segmentFile(S2, 3);
+    try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength(1L << 32);
+    }
+    rejects("shard s2, block 3", this::verify);
+    rejects("exceeds the limit", () -> AuditFiles.readProof(file));
+    rejects("exceeds the limit", () -> AuditFiles.readHeads(file));
+  }
+
+  @Test
+  void outcomesAreFoundLongAfterTheStartAndCommitsTakePrecedence() throws IOException {
+    var committed = new TxnId(Timestamp.ofMillis(50), 7, 1, 1);
+    var aborted = new ChainRecord.Aborted(new TxnId(committed.begin(), 7, 1, 0));
+    var commit = new ChainRecord.Committed(committed, Timestamp.ofMillis(90_000));
+    low.append(committed.begin(), aborted, new ChainRecord.Aborted(committed));
+    high.append(Timestamp.ofMillis(80_000));
+    high.append(commit.ts(), commit);
+    Heads heads = copy(export, low, high);
+    var prover = new Prover(export.chains(), heads, _ -> {});
+    assertEquals(Optional.of(commit.encode()), prover.outcome(committed).map(Proof::record));
+    assertEquals(Optional.of(aborted.encode()), prover.outcome(aborted.txn()).map(Proof::record));
+    assertEquals(Optional.empty(), prover.outcome(committed.nextAttempt()));
+  }
+}

@@ -1,0 +1,67 @@
+package meridian.dev;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import meridian.admin.AdminException;
+import meridian.admin.LedgerRequest;
+import meridian.admin.Request;
+import meridian.admin.Route;
+import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
+import meridian.audit.ClusterLedger;
+import meridian.client.Login;
+import meridian.host.HostedNode;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.net.HostPort;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class LedgerAccessTest {
+  private static final String PASSWORD = "a long password";
+
+  @Test
+  void readingNeedsAllKeysAndPruningAnAdministrator(@TempDir Path data) throws Exception {
+    DevOptions options =
+        CommandLine.populateCommand(
+            new DevOptions(), "--ledger", "--regions=oregon", "--shards=1", "--data=" + data);
+    try (DevCluster cluster = DevCluster.start(options.plan(true), _ -> {})) {
+      assertEquals(List.of(), cluster.awaitLeaders(20_000));
+      HostedNode node = cluster.nodes().getFirst();
+      node.addUser("root", PASSWORD, true, List.of());
+      node.addUser("auditor", PASSWORD, false, List.of(new Grant(Right.READ, Key.EMPTY)));
+      node.addUser("clerk", PASSWORD, false, List.of(new Grant(Right.READ, Key.utf8("a"))));
+      try (AdminClient auditor = client(cluster, "auditor");
+          AdminClient clerk = client(cluster, "clerk")) {
+        var ledger = new ClusterLedger(auditor, Duration.ofSeconds(30), _ -> {});
+        assertTrue(ledger.currentChains().getFirst().block(0).isPresent());
+        denies(clerk, Routes.LEDGER, new LedgerRequest.Status(Optional.empty()));
+        denies(clerk, Routes.LEDGER_SEGMENT, new LedgerRequest.Segment(Optional.empty(), 1, 0, 0));
+        denies(auditor, Routes.LEDGER_PRUNE, new LedgerRequest.Prune(Optional.empty(), 1, 1));
+      }
+    }
+  }
+
+  private static AdminClient client(DevCluster cluster, String user) {
+    return new AdminClient(
+        HostPort.parse(Banner.endpoints(cluster)),
+        Optional.empty(),
+        Optional.of(new Login(user, PASSWORD)),
+        Duration.ofSeconds(30));
+  }
+
+  private static <Q extends Request> void denies(AdminClient client, Route<Q, ?> route, Q request) {
+    assertEquals(
+        ErrorReason.PERMISSION_DENIED,
+        assertThrows(AdminException.class, () -> client.send(route, request)).reason());
+  }
+}

@@ -1,0 +1,104 @@
+package meridian.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.cli.ledger.LedgerCommand;
+import meridian.dev.DevCommand;
+import meridian.shell.ShellCommand;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the commands of `docs/ledger.md`. Those of Meridian run in this process.
+@Tag("slow")
+class LedgerPageTest {
+  private static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
+  private static final Pattern FILE =
+      Pattern.compile("audit|altered|ledger-\\w+|\\w+\\.(head|proof)");
+
+  @TempDir private Path directory;
+  private String address = "";
+
+  @Test
+  void theCommandsDoWhatThePageSays() throws Exception {
+    var page = new Page("ledger.md");
+    try (InProcessCommand dev =
+        start(page.take("meridian dev").replace("--port 7101", "--no-gateways"))) {
+      address = dev.awaitMatch("--connect (127\\.0\\.0\\.1:\\d+)");
+      page.takeSection("Keep a head").forEach(line -> run(0, line));
+      detectChange(page);
+      prove(page);
+      prune(page.take("ledger prune"));
+    }
+    page.assertCovered();
+  }
+
+  private void detectChange(Page page) throws Exception {
+    for (String line : page.takeThrough("perl")) {
+      assertEquals(
+          0, new ProcessBuilder("sh", "-c", line).directory(directory.toFile()).start().waitFor());
+    }
+    assertEquals(
+        page.blocks("text").getFirst().replaceAll("block \\d+", "block N"),
+        run(1, page.take("verify altered")).replaceAll("block \\d+", "block N"));
+  }
+
+  private void prove(Page page) {
+    String history = run(0, page.take("ledger history"));
+    String txn = find("(\\S+) +put +EUR-100\n.*EUR-250\n.*paid\n", history).group(1);
+    String proveValue = page.take("prove --key");
+    String checkValue = page.take("check value.proof");
+    run(0, proveValue);
+    find("(?s)value +paid.*basis +signatures", run(0, checkValue));
+    run(1, checkValue + " --strict");
+    run(64, "./meridian ledger check value.proof");
+    run(0, proveValue.replace("invoice/7", "invoice/8"));
+    find("exists +false", run(0, checkValue));
+
+    run(0, page.take("prove --txn").replace("$TXN", txn));
+    find("(?s)" + txn + ".*committed.*basis +head", run(0, page.take("check txn.proof")));
+  }
+
+  private void prune(String line) {
+    find("s1 +n3 +0 ", run(0, line.replace("2026-01-01T00:00:00Z", Instant.now().toString())));
+    String export = "./meridian ledger export --at localhost:7101 --wait 0 --out ";
+    run(0, export + "audit");
+    run(75, export + "ledger-recent");
+    run(0, export + "ledger-recent --pruned");
+    run(0, "./meridian ledger verify ledger-recent --pruned --since second.head");
+  }
+
+  private static Matcher find(String regex, String output) {
+    Matcher match = Pattern.compile(regex).matcher(output);
+    assertTrue(match.find(), output);
+    return match;
+  }
+
+  private String run(int exitCode, String line) {
+    return start(line).awaitExit(exitCode);
+  }
+
+  private InProcessCommand start(String line) {
+    List<String> words =
+        WORD.matcher(line.replace("localhost:7101", address))
+            .results()
+            .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
+            .map(word -> FILE.matcher(word).matches() ? directory.resolve(word).toString() : word)
+            .toList();
+    Object command =
+        switch (words.get(1)) {
+          case "dev" -> new DevCommand();
+          case "shell" -> new ShellCommand();
+          case "ledger" -> new LedgerCommand();
+          default -> throw new AssertionError("unknown command: " + line);
+        };
+    return new InProcessCommand(command, words.stream().skip(2).toArray());
+  }
+}

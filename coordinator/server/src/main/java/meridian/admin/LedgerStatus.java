@@ -1,0 +1,19 @@
+package meridian.admin;
+
+import java.util.List;
+
+/// The certified chains of one server.
+///
+/// @param servers all that are not retired
+/// @param shards all that own keys, on any server
+public record LedgerStatus(
+    String node,
+    boolean isEnabled,
+    long nowMillis,
+    List<String> servers,
+    List<Integer> shards,
+    List<Chain> chains) {
+  /// @param head in Base64
+  /// @param completeThrough the head covers every commit up to this packed timestamp
+  public record Chain(int shard, long firstHeight, String head, long completeThrough) {}
+}
