@@ -30,9 +30,19 @@ variable "memory" {
   default     = "4Gi"
 }
 
+variable "gateways" {
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }."
+  type        = map(number)
+  default     = {}
+}
+
 locals {
   labels = { app = "meridian" }
   nodes  = 3
+
+  service      = "meridian-clients.${var.namespace}.svc.cluster.local"
+  client_ports = concat([{ name = "grpc", port = 7101 }], [for name, port in var.gateways : { name = name, port = port }])
+  ports        = concat(local.client_ports, [{ name = "health", port = 8101 }])
 
   # Pods are told which zone they are in only when they are placed. There is one in each.
   hosts = [for i in range(1, local.nodes + 1) : "meridian-${i}.meridian.${var.namespace}.svc.cluster.local"]
@@ -41,8 +51,9 @@ locals {
 module "topology" {
   source = "../../modules/topology"
 
-  name    = "shop"
-  survive = "zone"
+  name     = "shop"
+  gateways = var.gateways
+  survive  = "zone"
   regions = {
     home = { nodes = local.nodes, hosts = local.hosts, zones = ["first", "second", "third"] }
   }
@@ -75,7 +86,7 @@ locals {
     metadata   = { name = "meridian-clients", namespace = var.namespace, labels = local.labels }
     spec = {
       selector = local.labels
-      ports    = [{ name = "grpc", port = 7101 }]
+      ports    = local.client_ports
     }
   }
 
@@ -89,7 +100,7 @@ locals {
       policyTypes = ["Ingress"]
       ingress = [{
         from  = [{ podSelector = { matchLabels = local.labels } }, { podSelector = { matchLabels = { meridian-client = "true" } } }]
-        ports = [{ port = 7101 }, { port = 8101 }]
+        ports = [for open in local.ports : { port = open.port }]
       }]
     }
   }
@@ -139,7 +150,7 @@ locals {
             name  = "server"
             image = var.image
             args  = ["server"]
-            env = [
+            env = concat([
               { name = "MERIDIAN_NODE", valueFrom = { fieldRef = { fieldPath = "metadata.labels['apps.kubernetes.io/pod-index']" } } },
               { name = "MERIDIAN_CLUSTER", value = "/etc/meridian/cluster.yaml" },
               { name = "MERIDIAN_DATA", value = "/var/lib/meridian/data" },
@@ -147,8 +158,8 @@ locals {
               { name = "MERIDIAN_HEALTH", value = "0.0.0.0:8101" },
               { name = "MERIDIAN_INSECURE", value = "true" },
               { name = "MERIDIAN_REPLACES", value = "auto" }, # after the loss of its volume, a pod takes its own place
-            ]
-            ports          = [{ name = "grpc", containerPort = 7101 }, { name = "health", containerPort = 8101 }]
+            ], [for name, port in var.gateways : { name = "MERIDIAN_${upper(name)}", value = "0.0.0.0:${port}" }])
+            ports          = [for open in local.ports : { name = open.name, containerPort = open.port }]
             readinessProbe = { httpGet = { path = "/healthz", port = "health" }, periodSeconds = 2 }
             resources      = { requests = { cpu = "1", memory = var.memory }, limits = { memory = var.memory } }
             securityContext = {
@@ -185,5 +196,15 @@ output "manifest" {
 
 output "clients" {
   description = "The addresses that pods with the label meridian-client=true connect to."
-  value       = "meridian://meridian-clients.${var.namespace}.svc.cluster.local:7101"
+  value       = "meridian://${local.service}:7101"
+}
+
+output "postgres" {
+  description = "With a PostgreSQL gateway: the connection URI for those pods."
+  value       = try("postgresql://${local.service}:${var.gateways["postgres"]}/meridian", null)
+}
+
+output "http" {
+  description = "With an HTTP gateway: the URL for those pods."
+  value       = try("http://${local.service}:${var.gateways["http"]}", null)
 }

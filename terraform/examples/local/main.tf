@@ -1,10 +1,17 @@
 # Six regions on this machine, as far from each other as in the world, with certificates and users.
 
+variable "gateways" {
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }."
+  type        = map(number)
+  default     = {}
+}
+
 module "topology" {
   source = "../../modules/topology"
 
-  name = "shop"
-  tls  = true
+  name     = "shop"
+  gateways = var.gateways
+  tls      = true
   regions = {
     oregon   = { nodes = 1 }
     iowa     = { nodes = 1 }
@@ -32,6 +39,14 @@ output "root" {
 
 output "clients" {
   value = module.cluster.clients
+}
+
+output "postgres" {
+  value = module.cluster.postgres
+}
+
+output "http" {
+  value = module.cluster.http
 }
 
 output "health" {

@@ -19,10 +19,17 @@ variable "java" {
   type        = string
 }
 
+variable "gateways" {
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }."
+  type        = map(number)
+  default     = {}
+}
+
 module "topology" {
   source = "../../modules/topology"
 
   name     = "shop"
+  gateways = var.gateways
   shards   = 12
   replicas = 5
   tls      = true
@@ -55,6 +62,14 @@ module "cluster" {
 
 output "clients" {
   value = module.cluster.clients
+}
+
+output "postgres" {
+  value = module.cluster.postgres
+}
+
+output "http" {
+  value = module.cluster.http
 }
 
 output "health" {

@@ -14,11 +14,18 @@ variable "java" {
   type        = string
 }
 
+variable "gateways" {
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }."
+  type        = map(number)
+  default     = {}
+}
+
 module "topology" {
   source = "../../modules/topology"
 
-  name = "shop"
-  tls  = true
+  name     = "shop"
+  gateways = var.gateways
+  tls      = true
   regions = {
     us-west-2      = { nodes = 1, cidr = "10.1.0.0/16" }
     eu-west-1      = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -45,6 +52,14 @@ module "cluster" {
 
 output "clients" {
   value = module.cluster.clients
+}
+
+output "postgres" {
+  value = module.cluster.postgres
+}
+
+output "http" {
+  value = module.cluster.http
 }
 
 output "health" {

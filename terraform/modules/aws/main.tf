@@ -26,7 +26,10 @@ locals {
   # What each node shows and whom it trusts, as files on this machine.
   certificates = merge([
     for name, node in local.nodes : {
-      for file in ["ca.crt", "node${node.id}.crt", "node${node.id}.key"] : "${name}/${file}" => { node = name, file = file }
+      for file in concat(
+        ["ca.crt", "node${node.id}.crt", "node${node.id}.key"],
+        length(node.gateways) > 0 ? ["gateway${node.id}.crt", "gateway${node.id}.key"] : [],
+      ) : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
 
@@ -151,7 +154,7 @@ resource "aws_security_group" "node" {
   tags        = local.tags
 
   dynamic "ingress" {
-    for_each = toset(flatten([for node in local.nodes : [node.port, node.health_port]]))
+    for_each = toset(flatten([for node in local.nodes : [node.port, node.health_port, values(node.gateways)]]))
     content {
       protocol    = "tcp"
       from_port   = ingress.value

@@ -8,6 +8,16 @@ output "names" {
   value       = { for region, record in aws_route53_record.region : region => trimsuffix(record.name, ".") }
 }
 
+output "postgres" {
+  description = "With a PostgreSQL gateway: a libpq connection URI for each region, its own nodes first."
+  value       = var.topology.postgres
+}
+
+output "http" {
+  description = "With an HTTP gateway: the URLs for each region, its own nodes first."
+  value       = var.topology.http
+}
+
 output "health" {
   description = "Each node's health URL."
   value       = var.topology.health

@@ -5,6 +5,8 @@ variable "topology" {
     cluster_file = string
     identity     = string
     clients      = map(string)
+    postgres     = optional(map(string), {})
+    http         = optional(map(list(string)), {})
     health       = map(string)
     names        = map(string)
     tls          = bool
@@ -19,6 +21,7 @@ variable "topology" {
       joins       = optional(bool, false)
       machine     = optional(string)
       active      = optional(bool, true)
+      gateways    = optional(map(number), {})
     }))
     regions = map(object({
       cidr  = string

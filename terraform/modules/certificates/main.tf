@@ -1,11 +1,10 @@
 # Certificates for a cluster, as files on this machine. Terraform's state knows where they are, not what is in them.
 
 locals {
-  folder = abspath(var.folder)
-  joining = [
-    for node in var.topology.nodes :
-    "${node.id} ${join(",", compact([node.host, lookup(var.topology.names, node.region, "")]))} ${node.region}" if node.joins
-  ]
+  folder   = abspath(var.folder)
+  hosts    = { for name, node in var.topology.nodes : name => join(",", compact([node.host, lookup(var.topology.names, node.region, "")])) }
+  joining  = [for name, node in var.topology.nodes : "${node.id} ${local.hosts[name]} ${node.region}" if node.joins]
+  gateways = [for name, node in var.topology.nodes : "${node.id} ${local.hosts[name]}" if length(node.gateways) > 0]
 
   # The cluster file knows nothing of these regions.
   later = setsubtract([for node in var.topology.nodes : node.region], [for node in var.topology.nodes : node.region if !node.joins])
@@ -13,7 +12,7 @@ locals {
 
 resource "terraform_data" "made" {
   input            = local.folder
-  triggers_replace = concat([var.topology.cluster_file, var.topology.names, var.client], local.joining)
+  triggers_replace = concat([var.topology.cluster_file, var.topology.names, var.client], local.joining, local.gateways)
 
   provisioner "local-exec" {
     interpreter = ["bash", "${path.module}/make.sh"]
@@ -23,6 +22,7 @@ resource "terraform_data" "made" {
       CLUSTER_FILE = var.topology.cluster_file
       CLIENT       = var.client
       NAMES        = join("\n", [for region, name in var.topology.names : "${name} ${region}" if !contains(local.later, region)])
+      GATEWAYS     = join("\n", local.gateways)
       JOINING      = join("\n", local.joining)
     }
   }

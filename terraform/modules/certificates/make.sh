@@ -27,4 +27,7 @@ make node --cluster "$folder/cluster.yaml" # where there are no names
 while read -r id hosts region; do
   [ -z "$id" ] || make node --node "$id" --region "$region" --host "$hosts" "node$id"
 done <<<"${JOINING:-}"
+while read -r id hosts; do
+  [ -z "$id" ] || make gateway --host "$hosts" "gateway$id"
+done <<<"${GATEWAYS:-}"
 make client "$CLIENT"

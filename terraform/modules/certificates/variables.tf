@@ -3,7 +3,13 @@ variable "topology" {
   type = object({
     cluster_file = string
     names        = map(string)
-    nodes        = optional(map(object({ id = number, region = string, host = string, joins = optional(bool, false) })), {})
+    nodes = optional(map(object({
+      id       = number
+      region   = string
+      host     = string
+      joins    = optional(bool, false)
+      gateways = optional(map(number), {})
+    })), {})
   })
   nullable = false
 }

@@ -21,7 +21,10 @@ locals {
   # What each node shows and whom it trusts, as files on this machine.
   certificates = merge([
     for name, node in local.nodes : {
-      for file in ["ca.crt", "node${node.id}.crt", "node${node.id}.key"] : "${name}/${file}" => { node = name, file = file }
+      for file in concat(
+        ["ca.crt", "node${node.id}.crt", "node${node.id}.key"],
+        length(node.gateways) > 0 ? ["gateway${node.id}.crt", "gateway${node.id}.key"] : [],
+      ) : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
 
@@ -55,7 +58,7 @@ resource "google_compute_firewall" "node" {
 
   allow {
     protocol = "tcp"
-    ports    = distinct(flatten([for node in local.nodes : [node.port, node.health_port]]))
+    ports    = distinct(flatten([for node in local.nodes : [node.port, node.health_port, values(node.gateways)]]))
   }
 }
 

@@ -32,6 +32,18 @@ output "clients" {
   depends_on  = [terraform_data.ready]
 }
 
+output "postgres" {
+  description = "With a PostgreSQL gateway: a libpq connection URI for each region, its own nodes first."
+  value       = var.topology.postgres
+  depends_on  = [terraform_data.ready]
+}
+
+output "http" {
+  description = "With an HTTP gateway: the URLs for each region, its own nodes first."
+  value       = var.topology.http
+  depends_on  = [terraform_data.ready]
+}
+
 output "health" {
   description = "Each node's health URL. Metrics are at /metrics instead of /healthz."
   value       = var.topology.health

@@ -123,6 +123,10 @@ signal() { # its name, node
 
 start() {
   [[ ! -e $1/retired && $REPLACED = false ]] || return 0
+  local gateway=gateway${1##*/n}
+  if grep -q '^gateway-tls: ' "$1/node.yaml" && [ ! -e "$1/certs/$gateway.crt" ]; then
+    "$MERIDIAN" cert gateway --in "$1/certs" "$gateway"
+  fi
   stop "$1" # what an interrupted apply may have left
   set -m    # a process group of its own, which no Ctrl-C at the terminal reaches
   bash "$0" run "$1" </dev/null >"$1/log" 2>&1 &
@@ -131,6 +135,16 @@ start() {
       cat "$1/log" >&2
       exit 1
     fi
+    sleep 0.2
+  done
+  ! grep -qE '^(postgres|http): ' "$1/node.yaml" || await_gateway "$1"
+}
+
+# A node stays healthy when its gateway cannot start.
+await_gateway() {
+  local end=$((SECONDS + READY_SECONDS))
+  until grep -q 'gateway listens on ' "$1/log"; do
+    [ $SECONDS -lt $end ] || fail "the gateway of ${1##*/} did not start: $(tail -n 5 "$1/log")"
     sleep 0.2
   done
 }

@@ -4,6 +4,8 @@ variable "topology" {
     cluster_file = string
     identity     = string
     clients      = map(string)
+    postgres     = optional(map(string), {})
+    http         = optional(map(list(string)), {})
     health       = map(string)
     tls          = bool
     nodes = map(object({

@@ -38,6 +38,7 @@ locals {
       active      = !contains(var.retired, local.names[i]) && !contains(keys(var.replaced), local.names[i])
       port        = var.port + (local.on_one_machine ? local.ids[i] - 1 : 0)
       health_port = var.health_port + (local.on_one_machine ? local.ids[i] - 1 : 0)
+      gateways    = { for protocol, port in var.gateways : protocol => port + (local.on_one_machine ? local.ids[i] - 1 : 0) }
       # As a host stands before a port.
       at = strcontains(place.host, ":") ? "[${place.host}]" : place.host
     })
@@ -54,6 +55,13 @@ locals {
   ])
 
   active = [for node in local.nodes : node if node.active]
+
+  nearest_first = {
+    for region in keys(var.regions) : region => concat(
+      [for node in local.active : node if node.region == region],
+      [for node in local.active : node if node.region != region]
+    )
+  }
 }
 
 # The server has each shard's replicas take turns over the regions, beginning with another one for each
@@ -149,6 +157,8 @@ locals {
       node.replaces ? ["replaces: ${node.machine}"] : [],
       # Beyond loopback a server wants one or the other.
       var.tls ? ["tls: certs/node${node.id}", "health-tls: true"] : local.on_one_machine ? [] : ["insecure: true"],
+      [for protocol, port in node.gateways : "${protocol}: ${jsonencode("${node.at}:${port}")}"],
+      var.tls && length(var.gateways) > 0 ? ["gateway-tls: certs/gateway${node.id}"] : [],
       [for key, value in var.settings : "${jsonencode(key)}: ${jsonencode(value)}"],
       [""]
     ))

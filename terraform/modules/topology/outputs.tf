@@ -9,7 +9,7 @@ output "cluster_file" {
 }
 
 output "nodes" {
-  description = "Each node by its name, n1 and so on: its id, region, zone, host, port and health_port, its machine, whether it joins, replaces another and is active, and its own file, which belongs beside the cluster file. The module that starts the node sets its data directory."
+  description = "Each node by its name, n1 and so on: its id, region, zone, host, port, health_port and gateways, its machine, whether it joins, replaces another and is active, and its own file, which belongs beside the cluster file. The module that starts the node sets its data directory."
   value = {
     for i, node in local.nodes : "n${node.id}" => merge(node, { file = local.node_files[i] })
   }
@@ -18,10 +18,26 @@ output "nodes" {
 output "clients" {
   description = "The addresses for clients in each region: every node, those of its own region first."
   value = {
-    for region in keys(var.regions) : region => "meridian://${join(",", concat(
-      [for node in local.active : "${node.at}:${node.port}" if node.region == region],
-      [for node in local.active : "${node.at}:${node.port}" if node.region != region]
-    ))}"
+    for region, nodes in local.nearest_first : region => "meridian://${join(",", [for node in nodes : "${node.at}:${node.port}"])}"
+  }
+}
+
+output "postgres" {
+  description = "With a PostgreSQL gateway: a libpq connection URI for each region, its own nodes first."
+  value = {
+    for region, nodes in local.nearest_first : region => format(
+      "postgresql://%s/meridian?connect_timeout=5&sslmode=%s",
+      join(",", [for node in nodes : "${node.at}:${node.gateways["postgres"]}"]),
+      var.tls ? "verify-full" : "disable"
+    ) if contains(keys(var.gateways), "postgres")
+  }
+}
+
+output "http" {
+  description = "With an HTTP gateway: the URLs for each region, its own nodes first."
+  value = {
+    for region, nodes in local.nearest_first : region =>
+    [for node in nodes : "${var.tls ? "https" : "http"}://${node.at}:${node.gateways["http"]}"] if contains(keys(var.gateways), "http")
   }
 }
 

@@ -219,6 +219,31 @@ variable "health_port" {
   }
 }
 
+variable "gateways" {
+  description = "The ports of a gateway beside each node, as in { postgres = 5432, http = 6101 }; none by default. On one machine the nodes use consecutive ports, as with `port`."
+  type        = map(number)
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = length(setsubtract(keys(var.gateways), ["postgres", "http"])) == 0
+    error_message = "The keys of gateways are postgres and http: gateways = { postgres = 5432, http = 6101 }."
+  }
+  validation {
+    condition     = alltrue([for port in var.gateways : try(port >= 1024 && port + local.port_last <= 65535 && floor(port) == port, false)])
+    error_message = "A gateway runs unprivileged, so its ports must be whole numbers from 1024 to 65535."
+  }
+  validation {
+    condition = try(alltrue(flatten([
+      for protocol, port in var.gateways : [
+        for name, other in merge(var.gateways, { port = var.port, health = var.health_port }) :
+        name == protocol || abs(other - port) > local.port_last
+      ]
+    ])), true)
+    error_message = "The port ranges overlap: keep the gateways' ports, port and health_port at least as far apart as there are nodes on this machine."
+  }
+}
+
 variable "leaders" {
   description = "The cluster file's `leaders` section, as in { follow-load = true }."
   type        = any
@@ -259,6 +284,10 @@ variable "settings" {
   validation {
     condition     = !var.tls || length(setintersection(try(keys(var.settings), []), ["tls", "health-tls"])) == 0
     error_message = "With tls = true the files of all nodes name their certificates: leave tls and health-tls out of settings."
+  }
+  validation {
+    condition     = length(setintersection(try(keys(var.settings), []), ["postgres", "http", "gateway-tls"])) == 0
+    error_message = "Leave postgres, http and gateway-tls out of settings, and set gateways = { postgres = 5432, http = 6101 }."
   }
   validation {
     condition     = can(keys(var.settings)) && length(setintersection(try(keys(var.settings), []), ["cluster", "node", "data", "listen", "health", "insecure"])) == 0

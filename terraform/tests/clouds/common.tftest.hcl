@@ -79,6 +79,7 @@ run "changed" {
       there = { nodes = 1, cidr = "10.2.0.0/16" }
       yon   = { nodes = 1, cidr = "10.3.0.0/16" }
     }
+    gateways = { postgres = 5432, http = 6101 }
     replaced = { n2 = 6 }
     retired  = ["n4"]
   }
@@ -91,6 +92,14 @@ run "a_region_joins_a_disk_is_replaced_and_a_node_retires" {
     machine_type = "larger"
   }
 
+  assert {
+    condition     = length(setsubtract(["n1/gateway1.crt", "n6/gateway6.key"], keys(aws_s3_object.certificate))) == 0
+    error_message = "Gateways that are enabled later get their certificates."
+  }
+  assert {
+    condition     = startswith(output.postgres["there"], "postgresql://10.2.0.10:5432,") && output.http["there"][0] == "https://10.2.0.10:6101"
+    error_message = "Connection strings begin with the region's own gateway."
+  }
   assert {
     condition     = [for name, id in output.machines : name if id == lookup(run.created.machines, name, "")] == ["n1", "n3"]
     error_message = "Exactly the machines that are not concerned stay."

@@ -10,7 +10,8 @@ run "topology" {
   }
 
   variables {
-    name = "Shop_1"
+    name     = "Shop_1"
+    gateways = { postgres = 5432, http = 6101 }
     regions = {
       us-west-2      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west-2c", "us-west-2b"] }
       eu-west-1      = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -43,7 +44,7 @@ run "planned" {
   }
   assert {
     condition = alltrue([
-      for group in aws_security_group.node : toset([for rule in group.ingress : rule.from_port]) == toset([7101, 8101])
+      for group in aws_security_group.node : toset([for rule in group.ingress : rule.from_port]) == toset([5432, 6101, 7101, 8101])
       && alltrue([for rule in group.ingress : sort(rule.cidr_blocks) == tolist(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.9.0.0/16"])])
     ])
     error_message = "Peers and clients get in, and nobody else."

@@ -10,7 +10,8 @@ run "topology" {
   }
 
   variables {
-    name = "Shop_1"
+    name     = "Shop_1"
+    gateways = { postgres = 5432, http = 6101 }
     regions = {
       us-west1      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b"] }
       europe-west1  = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -44,6 +45,10 @@ run "planned" {
   assert {
     condition     = google_compute_firewall.node.source_ranges == toset(["10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16", "10.4.0.0/16", "10.9.0.0/16"])
     error_message = "Peers and clients get in, and nobody else."
+  }
+  assert {
+    condition     = toset(one(google_compute_firewall.node.allow).ports) == toset(["5432", "6101", "7101", "8101"])
+    error_message = "Only the ports of nodes and gateways are open."
   }
   assert {
     condition     = length(setintersection([for disk in google_compute_disk.data : disk.name], [for machine in google_compute_instance.node : machine.name])) == 0

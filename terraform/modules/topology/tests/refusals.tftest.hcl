@@ -213,3 +213,27 @@ run "a_node_that_joins_with_the_number_of_another" {
 
   expect_failures = [var.regions]
 }
+
+run "an_unknown_gateway" {
+  command = plan
+  variables {
+    gateways = { postgresql = 5432 }
+  }
+  expect_failures = [var.gateways]
+}
+
+run "a_privileged_gateway_port" {
+  command = plan
+  variables {
+    gateways = { http = 443 }
+  }
+  expect_failures = [var.gateways]
+}
+
+run "a_gateway_on_the_health_port" {
+  command = plan
+  variables {
+    gateways = { http = 8101 }
+  }
+  expect_failures = [var.gateways]
+}

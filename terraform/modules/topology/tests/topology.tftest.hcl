@@ -148,6 +148,7 @@ run "whatever_a_name_says" {
     }
     leaders  = { follow-load = true, pin = ["s1=n2"] }
     clocks   = { bound = "10ms" }
+    gateways = { postgres = 5432, http = 6101 }
     settings = { tuning = { snapshots = "10m", in-flight = 100 } }
   }
 }
@@ -187,5 +188,28 @@ run "nodes_that_join_change_nothing_for_the_first" {
   assert {
     condition     = output.nodes.n5.region == "oregon" && strcontains(output.nodes.n4.file, "join: \"127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103\"")
     error_message = jsonencode(output.nodes)
+  }
+}
+
+run "gateways_on_one_machine" {
+  command = plan
+
+  variables {
+    regions  = { oregon = { nodes = 1 }, belgium = { nodes = 1 }, taiwan = { nodes = 1 } }
+    tls      = true
+    gateways = { postgres = 5101 }
+  }
+
+  assert {
+    condition     = output.postgres.oregon == "postgresql://127.0.0.1:5102,127.0.0.1:5101,127.0.0.1:5103/meridian?connect_timeout=5&sslmode=verify-full"
+    error_message = jsonencode(output.postgres)
+  }
+  assert {
+    condition     = strcontains(output.nodes.n2.file, "postgres: \"127.0.0.1:5102\"\ngateway-tls: certs/gateway2\n")
+    error_message = output.nodes.n2.file
+  }
+  assert {
+    condition     = length(output.http) == 0 && length(run.three_regions_on_one_machine.nodes.n1.gateways) == 0
+    error_message = "A protocol is off unless it has a port."
   }
 }
