@@ -128,6 +128,14 @@ class ApplicationsIT {
         output.lines().filter(line -> line.startsWith("sent ")).sorted().toList());
   }
 
+  @Test
+  void theJobQueueSurvivesAKilledWorkerAndAKilledRegion() throws Exception {
+    JobQueueFailover.check(
+        folder,
+        "'%s/bin/java' -XX:TieredStopAtLevel=1 -jar job-queue/target/job-queue.jar"
+            .formatted(jdk(21).orElse(OWN_JDK)));
+  }
+
   /// The message comes from H2's resources.
   @Test
   void theStandaloneDriverNeedsNoOtherJar() throws Exception {

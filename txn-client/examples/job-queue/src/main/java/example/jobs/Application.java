@@ -1,11 +1,9 @@
 package example.jobs;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Collections;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import org.springframework.beans.factory.annotation.Value;
@@ -14,7 +12,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/// Submits twelve jobs and runs them on four workers. `--meridian.url=...` selects the cluster.
+/// Submits jobs with short delays, and runs four workers. `--meridian.url=...` selects the cluster.
 @SpringBootApplication
 public class Application {
   public static void main(String[] args) {
@@ -28,30 +26,21 @@ public class Application {
   }
 
   @Bean
-  CommandLineRunner demo(JobQueue queue) {
+  CommandLineRunner demo(JobQueue queue, Worker worker, @Value("${invoices:12}") int invoices) {
     return args -> {
-      for (int i = 1; i <= 12; i++) {
-        queue.submit("invoice " + i, Instant.now());
+      for (int i = 1; i <= invoices; i++) {
+        queue.submit("invoice " + i, Duration.ofMillis(20L * i));
       }
+      Callable<Void> work =
+          () -> {
+            worker.run();
+            return null;
+          };
       try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-        var workers =
-            Stream.generate(() -> CompletableFuture.runAsync(() -> work(queue), threads))
-                .limit(4)
-                .toList();
-        workers.forEach(CompletableFuture::join);
+        for (var finished : threads.invokeAll(Collections.nCopies(4, work))) {
+          finished.get();
+        }
       }
     };
-  }
-
-  private static void work(JobQueue queue) {
-    while (true) {
-      Optional<JobQueue.Job> job = queue.claim(Instant.now(), Duration.ofMinutes(1));
-      if (job.isEmpty()) {
-        return;
-      }
-      // Side effects belong outside transactions, which may be retried.
-      System.out.println("sent " + job.get().payload());
-      queue.complete(job.get());
-    }
   }
 }
