@@ -38,6 +38,7 @@ class TortureIT {
     String said = torture(0, "--seconds", "12", "--nemesis", "clock,kill,pause,kill-all,partition");
     assertTrue(said.contains("strict-serializable: holds"), said);
     assertTrue(said.lines().anyMatch(line -> line.matches("[1-9]\\d* faults, .*")), said);
+    assertHold(said, "watch", "lock");
     Path out = folder.resolve("out");
     // The nemesis says what it did, and the server that it happened.
     String clock = said(out, "workloads.json", "clock of (n\\d) wrong by \\+?(-?\\d+) ms");
@@ -111,12 +112,24 @@ class TortureIT {
         torture(
             0,
             "--sql",
+            "--gateways",
             "--in-process=3",
             "--seconds=5",
             "--clients=2",
             "--nemesis=kill,partition",
             "--workload=list-append,register");
-    assertTrue(said.lines().anyMatch(line -> line.matches("statements .* holds")), said);
+    assertHold(said, "statements", "via gateways");
+    assertGatewayWasKilled();
+  }
+
+  private static void assertHold(String said, String... workloads) {
+    for (String name : workloads) {
+      assertTrue(said.lines().anyMatch(line -> line.matches(name + " .* holds")), said);
+    }
+  }
+
+  private void assertGatewayWasKilled() throws Exception {
+    assertTrue(Files.readString(folder.resolve("out/workloads.json")).contains("kill -9 gateway"));
   }
 
   @Test
@@ -133,12 +146,15 @@ class TortureIT {
               addresses.group(1),
               "--seconds",
               "10",
+              "--gateways",
               "--workload",
-              "list-append,bank,register",
+              "list-append,bank,register,request-id",
               "--nemesis",
               "kill,partition,pause,clock");
       assertTrue(said.lines().anyMatch(line -> line.matches("[1-9]\\d* faults, .*")), said);
+      assertHold(said, "request-id", "via gateways");
     }
+    assertGatewayWasKilled();
     assertTrue(Files.readString(folder.resolve("out/workloads.json")).contains("crash of n"));
   }
 

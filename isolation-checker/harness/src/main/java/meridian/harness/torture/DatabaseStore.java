@@ -46,7 +46,7 @@ record DatabaseStore(Database database) implements Store {
         });
   }
 
-  private static <T> Ended<T> ended(Supplier<T> call) {
+  static <T> Ended<T> ended(Supplier<T> call) {
     try {
       return new Ended.Committed<>(call.get());
     } catch (RetriableException nothingHappened) {

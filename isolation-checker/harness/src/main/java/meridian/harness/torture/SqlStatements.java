@@ -24,7 +24,7 @@ final class SqlStatements {
   private static final int DEFINES_EVERY = 20;
 
   /// A duplicate and a missing parent are right answers.
-  private static final Set<String> REFUSALS = Set.of("23505", "23506");
+  private static final Set<String> REFUSALS = Set.of("23503", "23505", "23506");
 
   private static final List<String> CHANGES =
       List.of(

@@ -8,19 +8,14 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
-import meridian.checker.Level;
 import meridian.client.Database;
 import meridian.harness.workload.Ended;
 import meridian.harness.workload.Store;
 import meridian.harness.workload.Txn;
-import meridian.history.Event;
 import meridian.history.Op;
 import meridian.history.Recorder;
 import meridian.jdbc.MeridianDriver;
-import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.sql.SqlSession;
 
 /// Meridian's SQL, as a workload sees a store: one JDBC connection.
@@ -30,12 +25,12 @@ import meridian.sql.SqlSession;
 final class SqlStore implements Store {
   private static final int ATTEMPTS_MAX = 4;
 
-  private final Database database;
-  private final Connection connection;
+  private final SqlSession.Work<Connection> connector;
+  private final Optional<Database> database;
   private final SqlTables tables;
-  private final Recorder recorder;
+  private final RecordedSession session;
 
-  private int session;
+  private Optional<Connection> connection = Optional.empty();
   private int events;
 
   /// Runs statements, and notes what they read and write.
@@ -44,17 +39,24 @@ final class SqlStore implements Store {
   }
 
   /// @param database without a recorder; it is closed with this
-  SqlStore(Database database, SqlTables tables, Recorder recorder) throws Unreachable {
+  SqlStore(Database database, SqlTables tables, Recorder recorder) {
+    this(() -> MeridianDriver.connect(database), Optional.of(database), tables, recorder);
+  }
+
+  /// Uses PostgreSQL's driver, and reconnects when its gateway is killed.
+  SqlStore(Gateways gateways, SqlTables tables, Recorder recorder) {
+    this(gateways::connectPostgres, Optional.empty(), tables, recorder);
+  }
+
+  private SqlStore(
+      SqlSession.Work<Connection> connector,
+      Optional<Database> database,
+      SqlTables tables,
+      Recorder recorder) {
+    this.connector = connector;
     this.database = database;
     this.tables = tables;
-    this.recorder = recorder;
-    this.session = recorder.newSession();
-    try {
-      this.connection = MeridianDriver.connect(database);
-    } catch (SQLException failed) {
-      database.close();
-      throw new Unreachable(String.valueOf(failed.getMessage()));
-    }
+    this.session = new RecordedSession(recorder);
   }
 
   @Override
@@ -75,6 +77,9 @@ final class SqlStore implements Store {
       execute("commit");
       return result;
     } catch (Failed failed) {
+      if (connection.orElseThrow().isClosed()) {
+        throw new SQLException("disconnected before COMMIT", "40001", failed);
+      }
       // A replica that lags may cause any error. The commit says 40001 then, and else it counts.
       execute("rollback to start");
       execute("40001".equals(failed.error.getSQLState()) ? "rollback" : "commit");
@@ -84,31 +89,8 @@ final class SqlStore implements Store {
 
   /// Runs one transaction, and writes it into the history.
   <T> Ended<T> recorded(Recorded<T> work) {
-    var ops = new ArrayList<Op>();
-    long invokedMicros = Recorder.nowMicros();
-    Ended<T> ended = unrecorded(() -> work.run(ops));
-    Event.Outcome outcome =
-        switch (ended) {
-          case Ended.Committed<T> yes -> Event.Outcome.COMMITTED;
-          case Ended.Aborted<T> no -> Event.Outcome.ABORTED;
-          case Ended.Unknown<T> perhaps -> Event.Outcome.UNKNOWN;
-        };
-    boolean isUnknown = outcome == Event.Outcome.UNKNOWN;
     events++;
-    recorder.record(
-        new Event(
-            session,
-            new TxnId(Timestamp.ZERO, session, events, 0), // JDBC does not tell the store's id
-            invokedMicros,
-            isUnknown ? OptionalLong.empty() : OptionalLong.of(Recorder.nowMicros()),
-            outcome,
-            Optional.empty(),
-            Level.STRICT_SERIALIZABLE.label(),
-            ops));
-    if (isUnknown) {
-      session = recorder.newSession(); // it may yet commit, beside the next one
-    }
-    return ended;
+    return session.record(ops -> unrecorded(() -> work.run(ops)));
   }
 
   /// Runs one transaction that touches no register and no list.
@@ -116,12 +98,16 @@ final class SqlStore implements Store {
   /// @throws IllegalStateException if it fails in a way that no fault explains
   <T> Ended<T> unrecorded(SqlSession.Work<T> work) {
     try {
+      if (connection.isEmpty() || connection.get().isClosed()) {
+        connection = Optional.of(connector.run());
+      }
       return new Ended.Committed<>(work.run());
     } catch (SQLException error) {
       String why = error.getSQLState() + ": " + error.getMessage();
       return switch (String.valueOf(error.getSQLState())) {
         case "40001" -> new Ended.Aborted<>(why);
-        case "08007" -> new Ended.Unknown<>(why);
+        case "08001", "57P03" -> new Ended.Aborted<>("could not connect: " + why);
+        case "08006", "08007" -> new Ended.Unknown<>(why);
         default -> throw new IllegalStateException(why, error);
       };
     }
@@ -130,11 +116,12 @@ final class SqlStore implements Store {
   /// Runs a statement, and returns its rows, if it has any.
   List<List<String>> execute(String sql, String... parameters) throws SQLException {
     if (parameters.length == 0) {
-      try (Statement statement = connection.createStatement()) {
+      try (Statement statement = connection.orElseThrow().createStatement()) {
         return statement.execute(tables.resolve(sql)) ? rows(statement) : List.of();
       }
     }
-    try (PreparedStatement statement = connection.prepareStatement(tables.resolve(sql))) {
+    try (PreparedStatement statement =
+        connection.orElseThrow().prepareStatement(tables.resolve(sql))) {
       for (int i = 0; i < parameters.length; i++) {
         statement.setString(i + 1, parameters[i]);
       }
@@ -158,10 +145,14 @@ final class SqlStore implements Store {
 
   @Override
   public void close() {
-    try (database) {
-      connection.close();
+    try {
+      if (connection.isPresent()) {
+        connection.get().close();
+      }
     } catch (SQLException failed) {
       throw new IllegalStateException(failed);
+    } finally {
+      database.ifPresent(Database::close);
     }
   }
 

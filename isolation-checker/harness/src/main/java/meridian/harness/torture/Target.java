@@ -21,6 +21,11 @@ interface Target extends AutoCloseable {
     return usual;
   }
 
+  /// The gateways in front of it, if any.
+  default Optional<Gateways> gateways() {
+    return Optional.empty();
+  }
+
   /// The maintenance that it undergoes during the run, if any.
   default Optional<Script> script() {
     return Optional.empty();

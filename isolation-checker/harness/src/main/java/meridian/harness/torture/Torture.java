@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
@@ -22,7 +25,7 @@ import meridian.history.Recorder;
 
 /// One run: workloads with their clients against a cluster, and the nemesis against them all.
 final class Torture {
-  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  static final Duration TIMEOUT = Duration.ofSeconds(4);
   private static final Duration CONNECT = Duration.ofSeconds(10);
 
   /// A cluster that is being changed restarts with many more replicas.
@@ -35,6 +38,7 @@ final class Torture {
   private static final Duration CHANGE_MAX = Duration.ofMinutes(2);
 
   private static final long LOOK_MILLIS = 500;
+  private static final int WARM_UP_COMMITS = 5;
 
   private final Target target;
   private final Settings settings;
@@ -52,6 +56,14 @@ final class Torture {
   private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
 
   private final Tally statements = new Tally();
+  private final Tally viaGateways = new Tally();
+  private final List<Result.Done> features = new ArrayList<>();
+
+  /// What a client does after its last step.
+  private interface Finish extends AutoCloseable {
+    @Override
+    void close();
+  }
 
   /// A workload that is running.
   private record Active(Workload workload, Tally tally) {}
@@ -76,7 +88,8 @@ final class Torture {
   Result run() throws InterruptedException, Unreachable {
     Run run = new Run(id);
     for (String name : settings.workloads()) {
-      workloads.add(new Active(Workloads.named(name, run).orElseThrow(), new Tally()));
+      Workloads.named(name, run)
+          .ifPresent(workload -> workloads.add(new Active(workload, new Tally())));
     }
     if (settings.isSql()) {
       progress.say("creating tables");
@@ -95,6 +108,10 @@ final class Torture {
       if (settings.isSql()) {
         startStatements(random);
       }
+      settings.workloads().stream()
+          .filter(FeatureClient.NAMES::contains)
+          .forEach(name -> startFeature(name, run, random));
+      warmUpGateways();
       Thread nemesis = strikes.start();
       changes.start(random);
       if (target.script().isPresent()) {
@@ -115,16 +132,31 @@ final class Torture {
     return result(strikes, changes);
   }
 
-  private Store connect(int client) throws Unreachable {
+  private Store connect(int client) {
     return settings.isSql()
         ? connectSql(client)
         : new DatabaseStore(
             Meridian.connect(target.endpoints(client), options.withRecorder(recorder)));
   }
 
-  private SqlStore connectSql(int client) throws Unreachable {
-    return new SqlStore(
-        Meridian.connect(target.endpoints(client), options), new SqlTables(id), recorder);
+  private SqlStore connectSql(int client) {
+    return new SqlStore(connectUnrecorded(client), new SqlTables(id), recorder);
+  }
+
+  private Database connectUnrecorded(int client) {
+    return Meridian.connect(target.endpoints(client), options);
+  }
+
+  /// Every other client of a workload uses the gateways, on the same data as the rest.
+  private Optional<Gateways> gatewaysOf(int client) {
+    return target.gateways().filter(_ -> client % 2 == 0);
+  }
+
+  private Store connectThrough(Gateways gateways) {
+    return viaGateways.counting(
+        settings.isSql()
+            ? new SqlStore(gateways, new SqlTables(id), recorder)
+            : new HttpStore(gateways.http(), recorder));
   }
 
   private void open(Store store) throws InterruptedException, Unreachable {
@@ -140,36 +172,87 @@ final class Torture {
     }
   }
 
-  private void startClients(Random random) throws Unreachable {
+  private void startClients(Random random) {
     for (Active active : workloads) {
       for (int i = 0; i < settings.clients(); i++) {
         Workload.Client client = active.workload.client(new Random(random.nextLong()));
-        Store store = connect(clients.size());
+        Store store =
+            gatewaysOf(i).map(this::connectThrough).orElseGet(() -> connect(clients.size()));
         String name = active.workload.name() + " " + (i + 1);
         Store counting = active.tally.counting(store);
-        start(name, store, () -> client.step(counting));
+        start(name, store::close, () -> client.step(counting));
       }
     }
   }
 
-  private void startStatements(Random seeds) throws Unreachable {
+  private void startStatements(Random seeds) {
     var workload = new SqlStatements();
     for (int i = 0; i < settings.clients(); i++) {
       var random = new Random(seeds.nextLong());
-      SqlStore store = connectSql(clients.size());
+      SqlStore store =
+          gatewaysOf(i)
+              .map(gateways -> new SqlStore(gateways, new SqlTables(id), recorder))
+              .orElseGet(() -> connectSql(clients.size()));
       start(
           SqlStatements.NAME + " " + (i + 1),
-          store,
+          store::close,
           () -> statements.count(workload.step(store, random)));
     }
   }
 
-  private void start(String name, Store store, Runnable step) {
-    clients.add(Thread.ofVirtual().name(name).start(() -> steps(store, step)));
+  private boolean hasGatewayClients() {
+    return target.gateways().isPresent() && !workloads.isEmpty();
   }
 
-  private void steps(Store store, Runnable step) {
-    try (store) {
+  /// A new gateway is slow at first. A short run would kill it before it has served anything.
+  private void warmUpGateways() throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_SECONDS_MAX);
+    while (hasGatewayClients()
+        && viaGateways.committed().get() < WARM_UP_COMMITS
+        && surprises.isEmpty()
+        && System.nanoTime() < end) {
+      progress.say("warming up the gateways");
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private void startFeature(String name, Run run, Random seeds) {
+    var done = new Result.Done(name, new Tally(), new Findings());
+    features.add(done);
+    for (int i = 0; i < settings.clients(); i++) {
+      int number = clients.size();
+      Database db = connectUnrecorded(number);
+      var random = new Random(seeds.nextLong());
+      FeatureClient client =
+          switch (name) {
+            case WatchClient.NAME -> new WatchClient(db, run, random, done.findings());
+            case LockClient.NAME ->
+                new LockClient(db, () -> connectUnrecorded(number), run, random, done.findings());
+            case RequestIdClient.NAME ->
+                new RequestIdClient(
+                    db,
+                    target.gateways().orElseThrow().http(),
+                    run.key("request", i),
+                    done.findings());
+            default -> throw new IllegalArgumentException("unknown workload " + name);
+          };
+      Finish finish =
+          () -> {
+            try (db) {
+              client.awaitRecovery(done);
+              client.finish();
+            }
+          };
+      start(name + " " + (i + 1), finish, () -> done.tally().count(client.tryStep()));
+    }
+  }
+
+  private void start(String name, Finish finish, Runnable step) {
+    clients.add(Thread.ofVirtual().name(name).start(() -> steps(finish, step)));
+  }
+
+  private void steps(Finish finish, Runnable step) {
+    try (finish) {
       while (pace.await()) {
         step.run();
       }
@@ -194,7 +277,11 @@ final class Torture {
   }
 
   private long total(Function<Tally, AtomicLong> count) {
-    return workloads.stream().mapToLong(active -> count.apply(active.tally).get()).sum();
+    return Stream.concat(
+            workloads.stream().map(Active::tally), features.stream().map(Result.Done::tally))
+        .map(count)
+        .mapToLong(AtomicLong::get)
+        .sum();
   }
 
   private void watch(Strikes strikes, Changes changes) throws InterruptedException {
@@ -223,7 +310,7 @@ final class Torture {
         done.add(
             new Result.Done(active.workload.name(), active.tally, active.workload.close(last)));
       }
-    } catch (MeridianException | Unreachable unreachable) {
+    } catch (MeridianException unreachable) {
       for (Active active : workloads.subList(done.size(), workloads.size())) {
         active
             .workload
@@ -234,6 +321,10 @@ final class Torture {
     }
     if (settings.isSql()) {
       done.add(new Result.Done(SqlStatements.NAME, statements, checkTables()));
+    }
+    done.addAll(features);
+    if (hasGatewayClients()) {
+      done.add(new Result.Done("via gateways", viaGateways, new Findings()));
     }
     List<String> troubles = new ArrayList<>(strikes.troubles());
     target.casualties().stream().filter(t -> !troubles.contains(t)).forEach(troubles::add);
@@ -250,7 +341,7 @@ final class Torture {
     progress.say("checking the tables");
     try (SqlStore last = connectSql(0)) {
       return SqlTables.checkAndDrop(last);
-    } catch (MeridianException | Unreachable unreachable) {
+    } catch (MeridianException unreachable) {
       var findings = new Findings();
       findings.unknown("the tables could not be checked: " + unreachable.getMessage());
       return findings;

@@ -26,6 +26,8 @@ final class TortureOptions {
       List.of(Nemesis.KILL, Nemesis.PARTITION, Nemesis.CLOCK);
   private static final Duration ROUND_DEFAULT = Duration.ofMinutes(3);
   private static final int NODES_TO_LOSE_A_DISK = 3;
+  private static final List<String> WORKLOADS =
+      Stream.concat(Workloads.names().stream(), FeatureClient.NAMES.stream()).toList();
   private static final long SEEDS = 1_000_000;
 
   @Spec(Spec.Target.MIXEE)
@@ -66,7 +68,8 @@ final class TortureOptions {
       split = ",",
       paramLabel = "NAME",
       completionCandidates = WorkloadNames.class,
-      description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
+      description =
+          "Any of ${COMPLETION-CANDIDATES} (default: all that apply; with --sql or --connect, watch and lock run only if named).")
   private List<String> workloads = List.of();
 
   @Option(
@@ -75,6 +78,13 @@ final class TortureOptions {
           "Run the workloads on tables, through JDBC, while other clients change definitions."
               + " Ends with CHECK TABLE.")
   private boolean isSql;
+
+  @Option(
+      names = "--gateways",
+      description =
+          "Start two gateway processes. Every other client uses them, over HTTP or, with --sql, the"
+              + " PostgreSQL protocol. kill and kill-all also kill one gateway.")
+  private boolean hasGateways;
 
   @Option(
       names = "--nemesis",
@@ -154,7 +164,7 @@ final class TortureOptions {
   static final class WorkloadNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Workloads.names().iterator();
+      return WORKLOADS.iterator();
     }
   }
 
@@ -213,12 +223,26 @@ final class TortureOptions {
   }
 
   private List<String> workloads() {
-    List<String> known = Workloads.names();
     workloads.stream()
-        .filter(name -> !known.contains(name))
+        .filter(name -> !WORKLOADS.contains(name))
         .findFirst()
-        .ifPresent(name -> refuse("--workload", name, known));
-    return workloads.isEmpty() ? known : workloads.stream().distinct().toList();
+        .ifPresent(name -> refuse("--workload", name, WORKLOADS));
+    if (workloads.contains(RequestIdClient.NAME) && !hasGateways) {
+      throw wrong("--workload: request-id needs --gateways");
+    }
+    return workloads.isEmpty()
+        ? WORKLOADS.stream().filter(this::runsByDefault).toList()
+        : workloads.stream().distinct().toList();
+  }
+
+  private boolean runsByDefault(String workload) {
+    return switch (workload) {
+      case RequestIdClient.NAME -> hasGateways;
+      // A cluster that is already running may be of an earlier release.
+      case WatchClient.NAME, LockClient.NAME ->
+          !isSql && connect.isEmpty() && upgradeFrom.isEmpty();
+      default -> true;
+    };
   }
 
   private void refuse(String option, String name, List<String> known) {
@@ -286,6 +310,10 @@ final class TortureOptions {
   /// @param folder for its files
   /// @throws IOException if it does not start
   Target target(Path folder) throws IOException, InterruptedException {
+    return hasGateways ? GatewayTarget.start(cluster(folder), folder) : cluster(folder);
+  }
+
+  private Target cluster(Path folder) throws IOException, InterruptedException {
     if (upgradeFrom.isPresent()) {
       return UpgradeTarget.start(folder, upgradeFrom.get());
     }
@@ -335,6 +363,11 @@ final class TortureOptions {
     if (hasCluster || isSql || !nemeses.isEmpty() || roundSeconds.isPresent()) {
       throw wrong(
           "--upgrade-from excludes --connect, --processes, --in-process, --sql, --nemesis and --round-seconds");
+    }
+    if (hasGateways || workloads.stream().anyMatch(FeatureClient.NAMES::contains)) {
+      throw wrong(
+          "--upgrade-from excludes --gateways and the workloads "
+              + String.join(", ", FeatureClient.NAMES));
     }
     String[] jars = libraries.toFile().list((_, name) -> name.matches(".*meridian.*[.]jar"));
     if (jars == null || jars.length == 0) {

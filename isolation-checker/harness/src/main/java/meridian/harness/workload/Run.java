@@ -17,7 +17,7 @@ public final class Run {
   }
 
   /// A key. Those of one kind are spread over the alphabet, hence over the shards.
-  String key(String kind, long number) {
+  public String key(String kind, long number) {
     char letter = (char) ('a' + number * STRIDE % LETTERS);
     return letter + "-" + kind + number + "." + id;
   }

@@ -1,0 +1,36 @@
+package meridian.harness.torture;
+
+import java.time.Duration;
+import java.util.List;
+import meridian.harness.workload.Ended;
+
+/// One client of a workload for a feature that histories cannot express. It checks its own results.
+interface FeatureClient {
+  List<String> NAMES = List.of(WatchClient.NAME, LockClient.NAME, RequestIdClient.NAME);
+  Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
+
+  /// Takes one step. The client library's retriable errors and unknown outcomes may escape.
+  Ended<?> step();
+
+  /// Takes one step, and returns such an error as its outcome.
+  default Ended<?> tryStep() {
+    Ended<Ended<?>> call = DatabaseStore.ended(this::step);
+    return call instanceof Ended.Committed<Ended<?>>(Ended<?> outcome) ? outcome : call;
+  }
+
+  /// Steps until one step commits, which also resolves whatever the last fault has interrupted.
+  default void awaitRecovery(Result.Done workload) {
+    long end = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+    while (System.nanoTime() < end) {
+      Ended<?> ended = tryStep();
+      workload.tally().count(ended);
+      if (ended.isCommitted()) {
+        return;
+      }
+    }
+    workload.findings().unknown("a client committed nothing after the last fault");
+  }
+
+  /// Completes its checks after the last step.
+  default void finish() {}
+}

@@ -1,0 +1,104 @@
+package meridian.harness.torture;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import meridian.harness.cluster.Processes;
+
+/// Two gateway processes in front of a cluster. At most one of them is down at a time.
+final class Gateways implements AutoCloseable {
+  private static final List<String> NAMES = List.of("gateway1", "gateway2");
+  private static final Pattern READY = Pattern.compile("(\\S+) \\(PostgreSQL\\), (\\S+) \\(HTTP");
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  private static final long LOOK_MILLIS = 50;
+
+  private final Target cluster;
+  private final Processes processes;
+  private final Map<String, Addresses> running = new ConcurrentHashMap<>();
+  private final HttpApi http = new HttpApi(() -> any().http());
+
+  private record Addresses(String postgres, String http) {}
+
+  Gateways(Target cluster, Path folder) {
+    this.cluster = cluster;
+    this.processes = new Processes(folder);
+  }
+
+  /// Starts those that are not running, each on new ports, and waits until they listen.
+  void start() throws IOException, InterruptedException {
+    Map<String, Integer> logOffsets = new TreeMap<>();
+    for (String name : NAMES) {
+      if (!running.containsKey(name)) {
+        logOffsets.put(name, processes.said(name).length());
+        processes.start(
+            name,
+            "gateway",
+            "--connect=" + cluster.endpoints(NAMES.indexOf(name)),
+            "--postgres=127.0.0.1:0",
+            "--http=127.0.0.1:0");
+      }
+    }
+    for (var started : logOffsets.entrySet()) {
+      running.put(started.getKey(), awaitReady(started.getKey(), started.getValue()));
+    }
+  }
+
+  private Addresses awaitReady(String name, int logOffset)
+      throws IOException, InterruptedException {
+    long end = System.nanoTime() + START_TIMEOUT.toNanos();
+    while (processes.isAlive(name) && System.nanoTime() < end) {
+      var ready = READY.matcher(processes.said(name));
+      if (ready.find(logOffset)) {
+        return new Addresses(ready.group(1), ready.group(2));
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+    throw new IOException(name + " did not start: " + processes.said(name).substring(logOffset));
+  }
+
+  /// Returns the name of the one that it has killed.
+  String killOne(Random random) throws InterruptedException {
+    String name = NAMES.get(random.nextInt(NAMES.size()));
+    running.remove(name);
+    processes.kill(name);
+    return name;
+  }
+
+  HttpApi http() {
+    return http;
+  }
+
+  Connection connectPostgres() throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + any().postgres() + "/meridian?socketTimeout=90", "torture", "");
+  }
+
+  private Addresses any() {
+    List<Addresses> all = List.copyOf(running.values());
+    return all.get(ThreadLocalRandom.current().nextInt(all.size()));
+  }
+
+  List<String> casualties() {
+    return running.keySet().stream()
+        .filter(name -> !processes.isAlive(name))
+        .map(name -> name + " exited unexpectedly: see " + processes.log(name))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    http.close();
+    processes.close();
+  }
+}

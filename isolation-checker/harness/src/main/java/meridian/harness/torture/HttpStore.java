@@ -1,0 +1,128 @@
+package meridian.harness.torture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import meridian.harness.workload.Ended;
+import meridian.harness.workload.Store;
+import meridian.harness.workload.Txn;
+import meridian.history.Op;
+import meridian.history.Recorder;
+
+/// A workload's store over HTTP: each transaction is reads followed by a conditional commit.
+final class HttpStore implements Store {
+  private static final int ATTEMPTS_MAX = 4;
+
+  private final HttpApi api;
+  private final RecordedSession session;
+
+  HttpStore(HttpApi api, Recorder recorder) {
+    this.api = api;
+    this.session = new RecordedSession(recorder);
+  }
+
+  @Override
+  public <T> Ended<T> transact(Function<Txn, T> work) {
+    for (int attempt = 1; ; attempt++) {
+      Ended<T> ended = session.record(ops -> new Attempt(ops).run(work));
+      if (!(ended instanceof Ended.Aborted<T>) || attempt == ATTEMPTS_MAX) {
+        return ended;
+      }
+    }
+  }
+
+  /// Sends a commit, and once more if its outcome is unknown.
+  private Ended<JsonNode> commit(Map<String, ?> request) {
+    Ended<JsonNode> first = api.call("commit", request);
+    if (!(first instanceof Ended.Unknown<JsonNode>)) {
+      return first;
+    }
+    Ended<JsonNode> second = api.call("commit", request);
+    return second.isCommitted() || second.equals(HttpApi.CONFLICT) ? second : first;
+  }
+
+  @Override
+  public void close() {}
+
+  private static final class ReadFailed extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  private final class Attempt implements Txn {
+    private final List<Op> ops;
+    private final List<JsonNode> seen = new ArrayList<>();
+    private final Map<String, Optional<String>> reads = new HashMap<>();
+    private final Map<String, String> writes = new TreeMap<>();
+
+    Attempt(List<Op> ops) {
+      this.ops = ops;
+    }
+
+    <T> Ended<T> run(Function<Txn, T> work) {
+      T result;
+      try {
+        result = work.apply(this);
+      } catch (ReadFailed failed) {
+        return new Ended.Aborted<>("a read failed");
+      }
+      var puts =
+          writes.entrySet().stream()
+              .map(put -> Map.of("key", put.getKey(), "value", put.getValue()))
+              .toList();
+      Map<String, ?> request =
+          puts.isEmpty()
+              ? Map.of("unchanged", seen)
+              : Map.of("unchanged", seen, "put", puts, "requestId", UUID.randomUUID());
+      return switch (commit(request)) {
+        case Ended.Committed<JsonNode> _ -> new Ended.Committed<>(result);
+        case Ended.Aborted<JsonNode>(String why) -> new Ended.Aborted<>(why);
+        case Ended.Unknown<JsonNode>(String why) -> new Ended.Unknown<>(why);
+      };
+    }
+
+    @Override
+    public Optional<String> read(String key) {
+      Optional<String> value = get(key);
+      ops.add(new Op.Read(key, value));
+      return value;
+    }
+
+    @Override
+    public void write(String key, String value) {
+      writes.put(key, value);
+      ops.add(new Op.Write(key, Optional.of(value)));
+    }
+
+    @Override
+    public List<String> readList(String key) {
+      List<String> elements = get(key).map(list -> List.of(list.split(" "))).orElse(List.of());
+      ops.add(new Op.ReadList(key, elements));
+      return elements;
+    }
+
+    @Override
+    public void append(String key, String element) {
+      writes.put(key, get(key).map(list -> list + " " + element).orElse(element));
+      ops.add(new Op.Append(key, element));
+    }
+
+    private Optional<String> get(String key) {
+      return Optional.ofNullable(writes.get(key)).or(() -> reads.computeIfAbsent(key, this::fetch));
+    }
+
+    private Optional<String> fetch(String key) {
+      if (!(api.call("get", Map.of("keys", List.of(key)))
+          instanceof Ended.Committed<JsonNode>(JsonNode response))) {
+        throw new ReadFailed();
+      }
+      response.required("seen").forEach(seen::add);
+      return Optional.ofNullable(response.at("/rows/0/value").textValue());
+    }
+  }
+}
