@@ -17,6 +17,7 @@ import meridian.admin.HealthReport;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
+import meridian.admin.UpgradeStatus;
 import meridian.admin.UserInfo;
 import meridian.admin.UserRequest;
 import meridian.admin.client.AdminClient;
@@ -140,6 +141,7 @@ final class UpgradeTarget implements Target {
         awaitSuccess(ServerCluster.name(node));
         startServer(node, release);
         awaitAll(Routes.HEALTH, UpgradeTarget::hasCaughtUp);
+        versions(node).ifPresent(step);
       }
     }
     Thread.sleep(phase);
@@ -156,6 +158,17 @@ final class UpgradeTarget implements Target {
     return health.peers().orElseThrow().stream().filter(HealthReport.Peer::connected).count()
             == NODES.size() - 1
         && health.shards().orElseThrow().stream().allMatch(replica -> replica.lag() <= LAG_MAX);
+  }
+
+  /// What a server reports of all, if its release can.
+  private Optional<String> versions(int node) throws InterruptedException {
+    try (AdminClient admin = admin(node)) {
+      return ask(admin, Routes.UPGRADE)
+          .map(
+              status ->
+                  "running "
+                      + status.servers().stream().map(UpgradeStatus.Server::version).toList());
+    }
   }
 
   private void startServer(int node, Release release) throws IOException {
