@@ -133,6 +133,8 @@ final class Oracles {
     }
   }
 
+Versions versions() { return versions; }
+
   Lifetimes lifetimes() {
     return versions.lifetimes();
   }

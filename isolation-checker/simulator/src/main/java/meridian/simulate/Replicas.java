@@ -246,12 +246,14 @@ final class Replicas implements Observer {
   }
 
   /// The replicas that run in a node.
-  static List<ShardReplica> shards(Node node) {
+  static List<ShardReplica> shards(Node node) { return shardNode(node).map(shards -> List.copyOf(shards.replicas())).orElse(List.of()); }
+
+static Optional<ShardNode> shardNode(Node node) {
     return switch (node) {
-      case ShardNode shards -> List.copyOf(shards.replicas());
-      case ServerNode server -> List.copyOf(server.shards().replicas());
-      case ForwardingNode wrapper -> shards(wrapper.node());
-      default -> List.of();
+      case ShardNode shards -> Optional.of(shards);
+      case ServerNode server -> Optional.of(server.shards());
+      case ForwardingNode wrapper -> shardNode(wrapper.node());
+ default -> Optional.empty();
     };
   }
 }

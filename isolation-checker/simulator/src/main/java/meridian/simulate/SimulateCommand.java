@@ -166,7 +166,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private Summary run(
       long number, Optional<Simulation.Electors> sizes, Optional<Consumer<String>> printer) {
     if (isControl) {
-      return ControlSimulation.run(number, printer);
+      return ControlSimulation.run(number, workload.equals(LedgerChecks.WORKLOAD), printer);
     }
     var options = new Simulation.Options(number, workload, nodes, sizes, reshards, isSwarm);
     // A control run draws its own cluster and workload, so it cannot honor other options.
@@ -215,7 +215,8 @@ public final class SimulateCommand implements Callable<Integer> {
               .formatted(workload, Simulation.workloadNames()));
     }
     for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
-      if (isControl && spec.commandLine().getParseResult().hasMatchedOption(other)) {
+boolean addsLedger = other.equals("--workload") && workload.equals(LedgerChecks.WORKLOAD);
+if (isControl && !addsLedger && spec.commandLine().getParseResult().hasMatchedOption(other)) {
         throw wrong("--control draws its own cluster and workload: omit " + other);
       }
     }

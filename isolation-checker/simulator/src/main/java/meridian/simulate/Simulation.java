@@ -144,6 +144,7 @@ public final class Simulation {
   private final Oracles oracles;
   private final Troubles troubles;
   private final Changes changes;
+private final Optional<LedgerChecks> ledger;
   private final Handovers handovers = new Handovers();
 
   private Simulation(Options options, Trace trace) {
@@ -174,6 +175,7 @@ public final class Simulation {
     world.observe(handovers);
     this.troubles = new Troubles(world, plan, cluster);
     this.changes = new Changes(cluster);
+this.ledger = options.workload().equals(LedgerChecks.WORKLOAD) ? Optional.of(new LedgerChecks(cluster)) : Optional.empty();
   }
 
   /// The other workloads rarely send a program across a split that a coordinator has missed, or
@@ -209,7 +211,7 @@ public final class Simulation {
             all().stream().map(Workload::name),
             Stream.of(
                 Expiry.NAME,
-                Locks.NAME,
+LedgerChecks.WORKLOAD,                 Locks.NAME,
                 Queues.NAME,
                 SimWatcher.WORKLOAD,
                 RangeDeletions.NAME,
@@ -236,6 +238,9 @@ public final class Simulation {
               .toList()
           : all();
     }
+if (name.equals(LedgerChecks.WORKLOAD)) {
+return plan.isSwarm() ? List.of(new Churn(), new Bank(), Bank.ofPrograms(), Bank.ofCounters(), new RangeDeletions(), new Expiry()) : all();
+}
     if (name.equals(Expiry.NAME)) {
       return List.of(new Expiry());
     }
@@ -308,6 +313,7 @@ public final class Simulation {
     awaitEqualReplicas();
     await(RECOVERY, this::unquiet);
     awaitCollection();
+if (ledger.isPresent()) { await(LedgerChecks.SETTLE_MICROS, ledger.get()::unsettled); ledger.get().judge(); }
     boolean endsWithLoss =
         plan.isSwarm() ? world.chance("last loss").percent(15) : plan.changesMap();
     if (endsWithLoss && !plan.has(Ingredient.SINGLE_REPLICAS)) {

@@ -215,7 +215,7 @@ final class Versions {
         written);
   }
 
-  private Optional<Row> asOf(Key key, Timestamp at) {
+  Optional<Row> asOf(Key key, Timestamp at) {
     return Optional.ofNullable(versions.get(key))
         .map(all -> all.floorEntry(at))
         .flatMap(
@@ -225,7 +225,7 @@ final class Versions {
                     .map(value -> new Row(key, value, newest.getKey(), lifetimes.asOf(key, at))));
   }
 
-  private NavigableMap<Key, NavigableMap<Timestamp, Optional<Value>>> within(KeyRange range) {
+  NavigableMap<Key, NavigableMap<Timestamp, Optional<Value>>> within(KeyRange range) {
     var tail = versions.tailMap(range.start(), true);
     return range.end().map(end -> tail.headMap(end, false)).orElse(tail);
   }

@@ -1,5 +1,8 @@
 package meridian.simulate;
 
+import meridian.chain.Ed25519Signer;
+import meridian.chain.Hash;
+import meridian.chain.Signer;
 import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
 import java.util.List;
@@ -73,6 +76,9 @@ final class Volume implements Gatekeeper.Store {
   private Optional<Memory> memory() {
     return rosterFile.map(Memory::decode);
   }
+
+/// Each disk has its own.
+Signer ledgerKey() { return new Ed25519Signer(new Hash(identity().orElseThrow().disk(), 0, 0, 0).bytes()); }
 
   /// The identity in the ROSTER file.
   Optional<NodeIdentity> identity() {

@@ -1,0 +1,163 @@
+package meridian.simulate;
+
+import meridian.chain.ArchivedBlock;
+import meridian.chain.Block;
+import meridian.chain.ChainReader;
+import meridian.chain.ChainRecord;
+import meridian.chain.ChainVerifier;
+import meridian.sim.Chance;
+import meridian.chain.Checkpoint;
+import meridian.log.Configuration;
+import meridian.storage.Feature;
+import meridian.chain.Hash;
+import meridian.chain.Head;
+import meridian.chain.Header;
+import meridian.chain.InvalidChain;
+import meridian.model.Invariant;
+import java.util.List;
+import java.util.stream.LongStream;
+import meridian.model.NodeId;
+import meridian.sim.Observer;
+import java.util.Optional;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.chain.SignerSet;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import meridian.storage.StateFlush;
+import java.util.stream.Stream;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.model.TxnId;
+
+/// Turns the ledger on at a random time, and checks rules T5 to T12: replicas build the same blocks,
+/// every keeper ends with a complete certified chain, and its replay gives the committed versions.
+final class LedgerChecks implements Observer {
+  static final String WORKLOAD = "ledger";
+
+  /// A leader waits a minute for lost signers.
+  static final long SETTLE_MICROS = 90_000_000;
+
+  private static final long START_MICROS_MAX = 6_000_000;
+  private static final long RETRY_MICROS = 500_000;
+
+  private final Fleet fleet;
+  private final SortedMap<ShardId, SortedMap<Long, Hash>> hashes = new TreeMap<>();
+
+  /// The shards for which any server has stored a certificate.
+  private final SortedSet<ShardId> certified = new TreeSet<>();
+  private final SortedMap<TxnId, Boolean> outcomes = new TreeMap<>();
+
+  LedgerChecks(Fleet fleet) {
+    this.fleet = fleet;
+    Chance chance = fleet.world().chance("ledger");
+    fleet.world().observe(this);
+    fleet.world().after(chance.flip() ? 1 : chance.between(1, START_MICROS_MAX), this::enable);
+  }
+
+  /// Repeated, since a request does not survive a restart as the cluster file does.
+  private void enable() {
+    fleet.servers().stream().flatMap(id -> fleet.process(id).stream()).filter(process -> !process.isInUse(Feature.LEDGER)).findFirst()
+        .ifPresent(process -> process.spawn(() -> process.peer().tell(gate -> gate.request(Feature.LEDGER))));
+    fleet.world().after(RETRY_MICROS, this::enable);
+  }
+
+  @Override
+  public void flushed(NodeId machine, StateFlush flush) {
+    if (flush.chain().isEmpty() || isRebuilt(flush.shard())) { return; }
+    flush.chain().get().index().head().ifPresent(_ -> certified.add(flush.shard()));
+    for (ArchivedBlock block : flush.chain().get().blocks()) {
+      Header header = block.header();
+      Hash first = hashes.computeIfAbsent(flush.shard(), _ -> new TreeMap<>()).computeIfAbsent(header.height(), _ -> header.hash());
+      Invariant.check(block.matches(first), "%s has forked the chain: %s", machine, header);
+    }
+  }
+
+  /// What a cluster at rest has not achieved yet.
+  Optional<String> unsettled() {
+    for (var shard : keepers().entrySet()) {
+      for (NodeId server : shard.getValue()) {
+        Optional<String> lack = lack(shard.getKey(), server, shard.getValue());
+        if (lack.isPresent()) { return Optional.of("the chain of " + shard.getKey() + " on " + server + " lacks " + lack.get()); }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> lack(ShardId shard, NodeId server, List<NodeId> keepers) {
+    Optional<ChainReader> chain = chain(server, shard);
+    Optional<Head> head = chain.flatMap(ChainReader::head);
+    if (head.isEmpty()) { return Optional.of("a head"); }
+    if (chain.orElseThrow().firstHeight() > 0) { return Optional.of("its first blocks"); }
+    if (fleet.map().shardMap().isDissolved(shard)) { return Optional.empty(); }
+    List<SignerSet.Member> members = keepers.stream().sorted().map(this::signer).toList();
+    if (!head.get().signers().members().equals(members)) { return Optional.of("a handover to " + keepers); }
+    boolean hasBase = blocks(chain.orElseThrow()).flatMap(block -> block.records().stream()).anyMatch(ChainRecord.BaseComplete.class::isInstance);
+    return hasBase && !head.get().header().closed().isBefore(fleet.oracles().versions().newest())
+        ? Optional.empty() : Optional.of("its base or the last commits");
+  }
+
+  /// Fails the run unless all chains of a settled cluster are right.
+  void judge() {
+    keepers().forEach((shard, servers) -> servers.forEach(server -> judge(shard, chain(server, shard).orElseThrow())));
+  }
+
+  private void judge(ShardId shard, ChainReader chain) {
+    var verifier = new ChainVerifier(Checkpoint.start(shard));
+    var replay = new ChainReplay(shard, fleet.oracles().versions());
+    Head head = chain.head().orElseThrow();
+    try {
+      for (Block block : blocks(chain).toList()) {
+        verifier.append(block).forEach(this::checkOutcome);
+        replay.apply(block);
+      }
+      verifier.certify(head, set -> set.epoch() == 1 || isRebuilt(shard) || hasLostQuorum(head.handovers().get(set.epoch() - 2).next()));
+    } catch (InvalidChain invalid) {
+      Invariant.check(false, "%s", invalid);
+    }
+    replay.compare();
+    fleet.world().tally().count("ledger blocks verified", head.header().height() + 1);
+    head.handovers().stream().skip(1).forEach(handover -> fleet.world().tally().count(handover.isEndorsed() ? "ledger handovers" : "ledger handovers without a quorum"));
+  }
+
+  /// A proof shows a single record, so no two may contradict each other.
+  private void checkOutcome(ChainRecord record) {
+    switch (record) {
+      case ChainRecord.Committed r -> checkOutcome(r.txn(), true);
+      case ChainRecord.Aborted r -> checkOutcome(r.txn(), false);
+      case ChainRecord.Ran r -> checkOutcome(r.txn(), r.isCompleted());
+      default -> {}
+    }
+  }
+
+  private void checkOutcome(TxnId txn, boolean isCommitted) {
+    Invariant.check(outcomes.computeIfAbsent(txn, _ -> isCommitted) == isCommitted || fleet.oracles().outcomes().hasSeenLossOf(txn),
+        "the chains have two outcomes of %s", txn);
+  }
+
+  private SortedMap<ShardId, List<NodeId>> keepers() {
+    SortedMap<ShardId, List<NodeId>> keepers = new TreeMap<>();
+    ShardMap map = fleet.map().shardMap();
+    map.shards().forEach(shard -> keepers.put(shard.id(), shard.replicas()));
+    certified.stream().filter(map::isDissolved).forEach(shard -> keepers.put(shard, fleet.map().directory()));
+    return keepers;
+  }
+
+  private boolean hasLostQuorum(SignerSet set) {
+    return set.members().stream().filter(member -> fleet.process(member.server()).isPresent() && member.equals(signer(member.server()))).count() < set.quorum();
+  }
+
+  private SignerSet.Member signer(NodeId server) { return new SignerSet.Member(server, fleet.site(server).volume().ledgerKey().publicKey()); }
+
+  private boolean isRebuilt(ShardId shard) {
+    return Configuration.rebuilds(fleet.oracles().chosenLog().configurations(shard).lastKey()) > 0;
+  }
+
+  private Optional<ChainReader> chain(NodeId server, ShardId shard) {
+    return fleet.process(server).flatMap(Replicas::shardNode).flatMap(node -> node.ledger().chain(shard));
+  }
+
+  private static Stream<Block> blocks(ChainReader chain) {
+    return LongStream.rangeClosed(0, chain.head().orElseThrow().header().height()).mapToObj(chain::block).flatMap(Optional::stream).map(ArchivedBlock::block);
+  }
+}
