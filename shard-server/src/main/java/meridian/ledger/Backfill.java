@@ -12,6 +12,9 @@ import meridian.node.Now;
 final class Backfill {
   private static final long RETRY_MICROS = 1_000_000;
 
+  /// Replies may be queued on a slow link, or all servers may have pruned the blocks.
+  private static final int BACKOFF_TIMES_MAX = 4;
+
   /// Unflushed blocks of one chain beyond which fetching pauses.
   private static final long MEMORY_BYTES_MAX = 8L << 20;
 
@@ -31,6 +34,7 @@ final class Backfill {
       attempts = 0;
     } else {
       List<NodeId> servers = sources.get();
+      retry.extend(Math.min(BACKOFF_TIMES_MAX, attempts / servers.size()));
       ask(servers.get(attempts++ % servers.size()), out);
     }
   }

@@ -20,6 +20,10 @@ final class Interval {
     return isDue;
   }
 
+  void extend(long times) {
+    dueMicros += times * micros;
+  }
+
   void restart(Now now) {
     dueMicros = now.monotonicMicros() + micros;
   }

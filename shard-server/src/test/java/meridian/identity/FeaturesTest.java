@@ -66,6 +66,18 @@ class FeaturesTest {
   }
 
   @Test
+  void aRequestedFeatureBeginsWhenTheLastServerSupportsIt() {
+    Run first = world.start(1, Volume.released());
+    Run second = world.start(2, Volume.released());
+    first.gate().request(Feature.LEDGER);
+    world.meet(first, second);
+    first.greetedBy(N3, KNOWS_NOTHING);
+    assertFalse(first.gate().greeting().uses(Feature.LEDGER));
+    world.meet(first, second, world.start(3, Volume.released()));
+    assertTrue(second.gate().greeting().uses(Feature.LEDGER));
+  }
+
+  @Test
   void whatPeersKnowSurvivesARestart() {
     List<Run> all = world.found();
     world.stop(all.get(2));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import meridian.chain.LedgerArchive;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.commit.Participants;
@@ -240,6 +241,11 @@ public final class LeaderBench {
   }
 
   /// Servers of an earlier release are in the cluster.
+  public LedgerArchive useLedger() {
+    node.useOnly(any -> true);
+    return node.ledger();
+  }
+
   public void useNoFeatures() {
     node.useOnly(any -> false);
   }

@@ -1,22 +1,22 @@
 package meridian.simulate;
 
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.chain.Block;
 import meridian.chain.ChainRecord;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Optional;
 import meridian.model.ShardId;
-import meridian.state.ShardState;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import meridian.model.Timestamp;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.state.ShardState;
 
 /// Rebuilds a shard's versions from its chain alone, as a learner does, and compares them with what
 /// the logs have chosen.
@@ -41,13 +41,24 @@ final class ChainReplay {
 
   private void apply(ChainRecord record) {
     switch (record) {
-      case ChainRecord.Committed r -> Invariant.check(r.ts().isAfter(closed), "%s has closed %s before %s", shard, closed, r);
+      case ChainRecord.Committed r ->
+          Invariant.check(r.ts().isAfter(closed), "%s has closed %s before %s", shard, closed, r);
       case ChainRecord.Read r -> check(r.key(), new Timestamp(r.ts().packed() - 1), r.value());
       case ChainRecord.Written r -> put(r.key(), r.ts(), r.value());
       case ChainRecord.Row r -> put(r.key(), r.ts(), r.value());
-      case ChainRecord.Added r -> put(r.key(), r.ts(), ShardState.result(new Write.Add(r.key(), r.delta()), asOf(r.key(), r.ts())));
-      case ChainRecord.RangeDeleted r -> replayed.keySet().stream().filter(r.range()::contains).forEach(key -> put(key, r.ts(), Optional.empty()));
-      case ChainRecord.BaseComplete r -> { hasBase = true; validFrom = Timestamp.max(validFrom, r.ts()); }
+      case ChainRecord.Added r ->
+          put(
+              r.key(),
+              r.ts(),
+              ShardState.result(new Write.Add(r.key(), r.delta()), asOf(r.key(), r.ts())));
+      case ChainRecord.RangeDeleted r ->
+          replayed.keySet().stream()
+              .filter(r.range()::contains)
+              .forEach(key -> put(key, r.ts(), Optional.empty()));
+      case ChainRecord.BaseComplete r -> {
+        hasBase = true;
+        validFrom = Timestamp.max(validFrom, r.ts());
+      }
       case ChainRecord.Owns r -> {
         compare();
         owned = r.range();
@@ -59,7 +70,9 @@ final class ChainReplay {
 
   /// Checks each owned key at every timestamp at which the chain or the logs change it.
   void compare() {
-    if (!hasBase || validFrom.isAfter(closed) || owned.isEmpty()) { return; }
+    if (!hasBase || validFrom.isAfter(closed) || owned.isEmpty()) {
+      return;
+    }
     SortedSet<Key> keys = new TreeSet<>(committed.within(owned).keySet());
     replayed.keySet().stream().filter(owned::contains).forEach(keys::add);
     for (Key key : keys) {
@@ -72,15 +85,25 @@ final class ChainReplay {
 
   private void check(Key key, Timestamp at, Optional<Value> shown) {
     Optional<Value> expected = committed.asOf(key, at).map(row -> row.value());
-    Invariant.check(shown.equals(expected) || committed.isUnknown(key, at),
-        "the chain of %s gives %s for %s as of %s, and the logs say %s", shard, shown, key, at, expected);
+    Invariant.check(
+        shown.equals(expected) || committed.isUnknown(key, at),
+        "the chain of %s gives %s for %s as of %s, and the logs say %s",
+        shard,
+        shown,
+        key,
+        at,
+        expected);
   }
 
-  private void put(Key key, Timestamp ts, Optional<Value> value) { versionsOf(key).put(ts, value); }
+  private void put(Key key, Timestamp ts, Optional<Value> value) {
+    versionsOf(key).put(ts, value);
+  }
 
   private Optional<Value> asOf(Key key, Timestamp at) {
     return Optional.ofNullable(versionsOf(key).floorEntry(at)).flatMap(Map.Entry::getValue);
   }
 
-  private NavigableMap<Timestamp, Optional<Value>> versionsOf(Key key) { return replayed.computeIfAbsent(key, _ -> new TreeMap<>()); }
+  private NavigableMap<Timestamp, Optional<Value>> versionsOf(Key key) {
+    return replayed.computeIfAbsent(key, _ -> new TreeMap<>());
+  }
 }

@@ -29,16 +29,18 @@ public final class ControlSimulation {
   ///
   /// @param printer told of every event, if there is one
   /// @throws SimulationFailed if anything was wrong
-  public static Summary run(long seed, Optional<Consumer<String>> printer) { return run(seed, false, printer); }
+  public static Summary run(long seed, Optional<Consumer<String>> printer) {
+    return run(seed, false, printer);
+  }
 
-/// The same, optionally in a cluster that keeps a ledger.
-static Summary run(long seed, boolean hasLedger, Optional<Consumer<String>> printer) {
+  /// The same, optionally in a cluster that keeps a ledger.
+  static Summary run(long seed, boolean hasLedger, Optional<Consumer<String>> printer) {
     Chance chance = new Chance(seed).split("plan");
     ControlCluster cluster =
         new ControlCluster(
             seed, ControlPlan.draw(chance), printer.map(Trace::to).orElseGet(Trace::silent));
     try {
-play(cluster, chance, hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty());
+      play(cluster, chance, hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty());
       long presents = cluster.oracles().promises().presents();
       cluster.world().tally().count("reads of the present by the clock", presents);
       return cluster.oracles().summary(seed, "control", cluster.world());
@@ -106,7 +108,10 @@ play(cluster, chance, hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optio
     }
     faults.stop();
     judge(cluster, operator);
-if (ledger.isPresent()) { operator.awaitNo(ledger.get()::unsettled); ledger.get().judge(); }
+    if (ledger.isPresent()) {
+      operator.awaitNo(ledger.get()::unsettled);
+      ledger.get().judge();
+    }
   }
 
   /// Fails unless the cluster settles, serves on every node, and has kept its promises.

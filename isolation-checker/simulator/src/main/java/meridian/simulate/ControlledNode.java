@@ -165,8 +165,8 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     }
     long others = plan.founders().stream().filter(founder -> !founder.equals(site.id())).count();
     var server = Nodes.server(boot, plan.layout(), plan.tuning(), hlc, coordinator);
-server.shards().useOnly(feature -> feature != Feature.LEDGER || isInUse(feature));
-server.shards().signWith(site.volume()::ledgerKey);
+    server.shards().useOnly(feature -> feature != Feature.LEDGER || isInUse(feature));
+    server.shards().signWith(site.volume()::ledgerKey);
     server.shards().followRoster(peer.features()::hasReplacedDisk);
     server.shards().followListing(() -> local().listsSelf());
     server.shards().followFeeds(() -> local().feeds().current());

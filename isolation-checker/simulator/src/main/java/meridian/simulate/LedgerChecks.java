@@ -1,37 +1,38 @@
 package meridian.simulate;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import meridian.chain.ArchivedBlock;
 import meridian.chain.Block;
 import meridian.chain.ChainReader;
 import meridian.chain.ChainRecord;
 import meridian.chain.ChainVerifier;
-import meridian.sim.Chance;
 import meridian.chain.Checkpoint;
-import meridian.log.Configuration;
-import meridian.storage.Feature;
 import meridian.chain.Hash;
 import meridian.chain.Head;
 import meridian.chain.Header;
 import meridian.chain.InvalidChain;
+import meridian.chain.SignerSet;
+import meridian.log.Configuration;
 import meridian.model.Invariant;
-import java.util.List;
-import java.util.stream.LongStream;
 import meridian.model.NodeId;
-import meridian.sim.Observer;
-import java.util.Optional;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
-import meridian.chain.SignerSet;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import meridian.storage.StateFlush;
-import java.util.stream.Stream;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import meridian.model.TxnId;
+import meridian.sim.Chance;
+import meridian.sim.Observer;
+import meridian.storage.Feature;
+import meridian.storage.StateFlush;
 
-/// Turns the ledger on at a random time, and checks rules T5 to T12: replicas build the same blocks,
-/// every keeper ends with a complete certified chain, and its replay gives the committed versions.
+/// Turns the ledger on at a random time, and checks rules T5 to T12: replicas build the same
+/// blocks, every keeper ends with a complete certified chain, and its replay gives the committed
+/// versions.
 final class LedgerChecks implements Observer {
   static final String WORKLOAD = "ledger";
 
@@ -46,6 +47,7 @@ final class LedgerChecks implements Observer {
 
   /// The shards for which any server has stored a certificate.
   private final SortedSet<ShardId> certified = new TreeSet<>();
+
   private final SortedMap<TxnId, Boolean> outcomes = new TreeMap<>();
 
   LedgerChecks(Fleet fleet) {
@@ -57,18 +59,28 @@ final class LedgerChecks implements Observer {
 
   /// Repeated, since a request does not survive a restart as the cluster file does.
   private void enable() {
-    fleet.servers().stream().flatMap(id -> fleet.process(id).stream()).filter(process -> !process.isInUse(Feature.LEDGER)).findFirst()
-        .ifPresent(process -> process.spawn(() -> process.peer().tell(gate -> gate.request(Feature.LEDGER))));
+    fleet.servers().stream()
+        .flatMap(id -> fleet.process(id).stream())
+        .filter(process -> !process.isInUse(Feature.LEDGER))
+        .findFirst()
+        .ifPresent(
+            process ->
+                process.spawn(() -> process.peer().tell(gate -> gate.request(Feature.LEDGER))));
     fleet.world().after(RETRY_MICROS, this::enable);
   }
 
   @Override
   public void flushed(NodeId machine, StateFlush flush) {
-    if (flush.chain().isEmpty() || isRebuilt(flush.shard())) { return; }
+    if (flush.chain().isEmpty() || isRebuilt(flush.shard())) {
+      return;
+    }
     flush.chain().get().index().head().ifPresent(_ -> certified.add(flush.shard()));
     for (ArchivedBlock block : flush.chain().get().blocks()) {
       Header header = block.header();
-      Hash first = hashes.computeIfAbsent(flush.shard(), _ -> new TreeMap<>()).computeIfAbsent(header.height(), _ -> header.hash());
+      Hash first =
+          hashes
+              .computeIfAbsent(flush.shard(), _ -> new TreeMap<>())
+              .computeIfAbsent(header.height(), _ -> header.hash());
       Invariant.check(block.matches(first), "%s has forked the chain: %s", machine, header);
     }
   }
@@ -78,7 +90,10 @@ final class LedgerChecks implements Observer {
     for (var shard : keepers().entrySet()) {
       for (NodeId server : shard.getValue()) {
         Optional<String> lack = lack(shard.getKey(), server, shard.getValue());
-        if (lack.isPresent()) { return Optional.of("the chain of " + shard.getKey() + " on " + server + " lacks " + lack.get()); }
+        if (lack.isPresent()) {
+          return Optional.of(
+              "the chain of " + shard.getKey() + " on " + server + " lacks " + lack.get());
+        }
       }
     }
     return Optional.empty();
@@ -87,19 +102,34 @@ final class LedgerChecks implements Observer {
   private Optional<String> lack(ShardId shard, NodeId server, List<NodeId> keepers) {
     Optional<ChainReader> chain = chain(server, shard);
     Optional<Head> head = chain.flatMap(ChainReader::head);
-    if (head.isEmpty()) { return Optional.of("a head"); }
-    if (chain.orElseThrow().firstHeight() > 0) { return Optional.of("its first blocks"); }
-    if (fleet.map().shardMap().isDissolved(shard)) { return Optional.empty(); }
+    if (head.isEmpty()) {
+      return Optional.of("a head");
+    }
+    if (chain.orElseThrow().firstHeight() > 0) {
+      return Optional.of("its first blocks");
+    }
+    if (fleet.map().shardMap().isDissolved(shard)) {
+      return Optional.empty();
+    }
     List<SignerSet.Member> members = keepers.stream().sorted().map(this::signer).toList();
-    if (!head.get().signers().members().equals(members)) { return Optional.of("a handover to " + keepers); }
-    boolean hasBase = blocks(chain.orElseThrow()).flatMap(block -> block.records().stream()).anyMatch(ChainRecord.BaseComplete.class::isInstance);
+    if (!head.get().signers().members().equals(members)) {
+      return Optional.of("a handover to " + keepers);
+    }
+    boolean hasBase =
+        blocks(chain.orElseThrow())
+            .flatMap(block -> block.records().stream())
+            .anyMatch(ChainRecord.BaseComplete.class::isInstance);
     return hasBase && !head.get().header().closed().isBefore(fleet.oracles().versions().newest())
-        ? Optional.empty() : Optional.of("its base or the last commits");
+        ? Optional.empty()
+        : Optional.of("its base or the last commits");
   }
 
   /// Fails the run unless all chains of a settled cluster are right.
   void judge() {
-    keepers().forEach((shard, servers) -> servers.forEach(server -> judge(shard, chain(server, shard).orElseThrow())));
+    keepers()
+        .forEach(
+            (shard, servers) ->
+                servers.forEach(server -> judge(shard, chain(server, shard).orElseThrow())));
   }
 
   private void judge(ShardId shard, ChainReader chain) {
@@ -111,13 +141,28 @@ final class LedgerChecks implements Observer {
         verifier.append(block).forEach(this::checkOutcome);
         replay.apply(block);
       }
-      verifier.certify(head, set -> set.epoch() == 1 || isRebuilt(shard) || hasLostQuorum(head.handovers().get(set.epoch() - 2).next()));
+      verifier.certify(
+          head,
+          set ->
+              set.epoch() == 1
+                  || isRebuilt(shard)
+                  || hasLostQuorum(head.handovers().get(set.epoch() - 2).next()));
     } catch (InvalidChain invalid) {
       Invariant.check(false, "%s", invalid);
     }
     replay.compare();
     fleet.world().tally().count("ledger blocks verified", head.header().height() + 1);
-    head.handovers().stream().skip(1).forEach(handover -> fleet.world().tally().count(handover.isEndorsed() ? "ledger handovers" : "ledger handovers without a quorum"));
+    head.handovers().stream()
+        .skip(1)
+        .forEach(
+            handover ->
+                fleet
+                    .world()
+                    .tally()
+                    .count(
+                        handover.isEndorsed()
+                            ? "ledger handovers"
+                            : "ledger handovers without a quorum"));
   }
 
   /// A proof shows a single record, so no two may contradict each other.
@@ -131,33 +176,52 @@ final class LedgerChecks implements Observer {
   }
 
   private void checkOutcome(TxnId txn, boolean isCommitted) {
-    Invariant.check(outcomes.computeIfAbsent(txn, _ -> isCommitted) == isCommitted || fleet.oracles().outcomes().hasSeenLossOf(txn),
-        "the chains have two outcomes of %s", txn);
+    Invariant.check(
+        outcomes.computeIfAbsent(txn, _ -> isCommitted) == isCommitted
+            || fleet.oracles().outcomes().hasSeenLossOf(txn),
+        "the chains have two outcomes of %s",
+        txn);
   }
 
   private SortedMap<ShardId, List<NodeId>> keepers() {
     SortedMap<ShardId, List<NodeId>> keepers = new TreeMap<>();
     ShardMap map = fleet.map().shardMap();
     map.shards().forEach(shard -> keepers.put(shard.id(), shard.replicas()));
-    certified.stream().filter(map::isDissolved).forEach(shard -> keepers.put(shard, fleet.map().directory()));
+    certified.stream()
+        .filter(map::isDissolved)
+        .forEach(shard -> keepers.put(shard, fleet.map().directory()));
     return keepers;
   }
 
   private boolean hasLostQuorum(SignerSet set) {
-    return set.members().stream().filter(member -> fleet.process(member.server()).isPresent() && member.equals(signer(member.server()))).count() < set.quorum();
+    return set.members().stream()
+            .filter(
+                member ->
+                    fleet.process(member.server()).isPresent()
+                        && member.equals(signer(member.server())))
+            .count()
+        < set.quorum();
   }
 
-  private SignerSet.Member signer(NodeId server) { return new SignerSet.Member(server, fleet.site(server).volume().ledgerKey().publicKey()); }
+  private SignerSet.Member signer(NodeId server) {
+    return new SignerSet.Member(server, fleet.site(server).volume().ledgerKey().publicKey());
+  }
 
   private boolean isRebuilt(ShardId shard) {
     return Configuration.rebuilds(fleet.oracles().chosenLog().configurations(shard).lastKey()) > 0;
   }
 
   private Optional<ChainReader> chain(NodeId server, ShardId shard) {
-    return fleet.process(server).flatMap(Replicas::shardNode).flatMap(node -> node.ledger().chain(shard));
+    return fleet
+        .process(server)
+        .flatMap(Replicas::shardNode)
+        .flatMap(node -> node.ledger().chain(shard));
   }
 
   private static Stream<Block> blocks(ChainReader chain) {
-    return LongStream.rangeClosed(0, chain.head().orElseThrow().header().height()).mapToObj(chain::block).flatMap(Optional::stream).map(ArchivedBlock::block);
+    return LongStream.rangeClosed(0, chain.head().orElseThrow().header().height())
+        .mapToObj(chain::block)
+        .flatMap(Optional::stream)
+        .map(ArchivedBlock::block);
   }
 }

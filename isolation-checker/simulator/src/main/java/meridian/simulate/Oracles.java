@@ -133,7 +133,9 @@ final class Oracles {
     }
   }
 
-Versions versions() { return versions; }
+  Versions versions() {
+    return versions;
+  }
 
   Lifetimes lifetimes() {
     return versions.lifetimes();

@@ -246,14 +246,16 @@ final class Replicas implements Observer {
   }
 
   /// The replicas that run in a node.
-  static List<ShardReplica> shards(Node node) { return shardNode(node).map(shards -> List.copyOf(shards.replicas())).orElse(List.of()); }
+  static List<ShardReplica> shards(Node node) {
+    return shardNode(node).map(shards -> List.copyOf(shards.replicas())).orElse(List.of());
+  }
 
-static Optional<ShardNode> shardNode(Node node) {
+  static Optional<ShardNode> shardNode(Node node) {
     return switch (node) {
       case ShardNode shards -> Optional.of(shards);
       case ServerNode server -> Optional.of(server.shards());
       case ForwardingNode wrapper -> shardNode(wrapper.node());
- default -> Optional.empty();
+      default -> Optional.empty();
     };
   }
 }

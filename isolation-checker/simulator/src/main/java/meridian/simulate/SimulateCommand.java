@@ -215,8 +215,8 @@ public final class SimulateCommand implements Callable<Integer> {
               .formatted(workload, Simulation.workloadNames()));
     }
     for (String other : List.of("--swarm", "--workload", "--nodes", "--reshard", "--electorate")) {
-boolean addsLedger = other.equals("--workload") && workload.equals(LedgerChecks.WORKLOAD);
-if (isControl && !addsLedger && spec.commandLine().getParseResult().hasMatchedOption(other)) {
+      boolean addsLedger = other.equals("--workload") && workload.equals(LedgerChecks.WORKLOAD);
+      if (isControl && !addsLedger && spec.commandLine().getParseResult().hasMatchedOption(other)) {
         throw wrong("--control draws its own cluster and workload: omit " + other);
       }
     }

@@ -144,7 +144,7 @@ public final class Simulation {
   private final Oracles oracles;
   private final Troubles troubles;
   private final Changes changes;
-private final Optional<LedgerChecks> ledger;
+  private final Optional<LedgerChecks> ledger;
   private final Handovers handovers = new Handovers();
 
   private Simulation(Options options, Trace trace) {
@@ -175,7 +175,10 @@ private final Optional<LedgerChecks> ledger;
     world.observe(handovers);
     this.troubles = new Troubles(world, plan, cluster);
     this.changes = new Changes(cluster);
-this.ledger = options.workload().equals(LedgerChecks.WORKLOAD) ? Optional.of(new LedgerChecks(cluster)) : Optional.empty();
+    this.ledger =
+        options.workload().equals(LedgerChecks.WORKLOAD)
+            ? Optional.of(new LedgerChecks(cluster))
+            : Optional.empty();
   }
 
   /// The other workloads rarely send a program across a split that a coordinator has missed, or
@@ -211,7 +214,8 @@ this.ledger = options.workload().equals(LedgerChecks.WORKLOAD) ? Optional.of(new
             all().stream().map(Workload::name),
             Stream.of(
                 Expiry.NAME,
-LedgerChecks.WORKLOAD,                 Locks.NAME,
+                LedgerChecks.WORKLOAD,
+                Locks.NAME,
                 Queues.NAME,
                 SimWatcher.WORKLOAD,
                 RangeDeletions.NAME,
@@ -238,9 +242,17 @@ LedgerChecks.WORKLOAD,                 Locks.NAME,
               .toList()
           : all();
     }
-if (name.equals(LedgerChecks.WORKLOAD)) {
-return plan.isSwarm() ? List.of(new Churn(), new Bank(), Bank.ofPrograms(), Bank.ofCounters(), new RangeDeletions(), new Expiry()) : all();
-}
+    if (name.equals(LedgerChecks.WORKLOAD)) {
+      return plan.isSwarm()
+          ? List.of(
+              new Churn(),
+              new Bank(),
+              Bank.ofPrograms(),
+              Bank.ofCounters(),
+              new RangeDeletions(),
+              new Expiry())
+          : all();
+    }
     if (name.equals(Expiry.NAME)) {
       return List.of(new Expiry());
     }
@@ -313,7 +325,10 @@ return plan.isSwarm() ? List.of(new Churn(), new Bank(), Bank.ofPrograms(), Bank
     awaitEqualReplicas();
     await(RECOVERY, this::unquiet);
     awaitCollection();
-if (ledger.isPresent()) { await(LedgerChecks.SETTLE_MICROS, ledger.get()::unsettled); ledger.get().judge(); }
+    if (ledger.isPresent()) {
+      await(LedgerChecks.SETTLE_MICROS, ledger.get()::unsettled);
+      ledger.get().judge();
+    }
     boolean endsWithLoss =
         plan.isSwarm() ? world.chance("last loss").percent(15) : plan.changesMap();
     if (endsWithLoss && !plan.has(Ingredient.SINGLE_REPLICAS)) {

@@ -20,15 +20,25 @@ public final class Swarm {
   /// One seed in so many is a [ControlSimulation], which takes several times as long.
   private static final long CONTROL_EVERY = 20;
 
-/// Of the later seeds, one in so many is a [ControlSimulation] with a ledger.
-private static final long LEDGER_CONTROL_EVERY = 100;
+  /// Of the later seeds, one in so many is a [ControlSimulation] with a ledger.
+  private static final long LEDGER_CONTROL_EVERY = 100;
 
   /// Tests and mutants rely on the runs of the seeds up to this one.
   private static final long PINNED_SEEDS = 1_000;
 
   /// The workloads of later seeds, by their remainder.
   private static final Map<Long, String> LATER_WORKLOADS =
-      Map.of(3L, Expiry.NAME, 9L, Locks.NAME, 7L, SimWatcher.WORKLOAD, 13L, RangeDeletions.NAME, 11L, LedgerChecks.WORKLOAD);
+      Map.of(
+          3L,
+          Expiry.NAME,
+          9L,
+          Locks.NAME,
+          7L,
+          SimWatcher.WORKLOAD,
+          13L,
+          RangeDeletions.NAME,
+          11L,
+          LedgerChecks.WORKLOAD);
 
   private static final int BUSY_PERCENT = 3;
   private static final int LITTLE_MEMORY_PERCENT = 25;
@@ -48,7 +58,8 @@ private static final long LEDGER_CONTROL_EVERY = 100;
           printer);
     }
     return seed % CONTROL_EVERY == 0
-        ? ControlSimulation.run(seed / CONTROL_EVERY, seed > PINNED_SEEDS && seed % LEDGER_CONTROL_EVERY == 0, printer)
+        ? ControlSimulation.run(
+            seed / CONTROL_EVERY, seed > PINNED_SEEDS && seed % LEDGER_CONTROL_EVERY == 0, printer)
         : Simulation.run(Simulation.Options.swarm(seed), printer);
   }
 

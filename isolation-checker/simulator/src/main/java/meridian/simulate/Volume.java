@@ -1,13 +1,13 @@
 package meridian.simulate;
 
-import meridian.chain.Ed25519Signer;
-import meridian.chain.Hash;
-import meridian.chain.Signer;
 import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import meridian.chain.Ed25519Signer;
+import meridian.chain.Hash;
+import meridian.chain.Signer;
 import meridian.config.MapFile;
 import meridian.directory.ClusterMap;
 import meridian.identity.Dismissal;
@@ -77,8 +77,10 @@ final class Volume implements Gatekeeper.Store {
     return rosterFile.map(Memory::decode);
   }
 
-/// Each disk has its own.
-Signer ledgerKey() { return new Ed25519Signer(new Hash(identity().orElseThrow().disk(), 0, 0, 0).bytes()); }
+  /// Each disk has its own.
+  Signer ledgerKey() {
+    return new Ed25519Signer(new Hash(identity().orElseThrow().disk(), 0, 0, 0).bytes());
+  }
 
   /// The identity in the ROSTER file.
   Optional<NodeIdentity> identity() {
