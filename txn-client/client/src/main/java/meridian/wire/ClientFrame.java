@@ -44,7 +44,7 @@ public record ClientFrame(
   }
 
   public ClientFrame(Optional<Hello> hello, List<ClientMessage> messages) {
-    this(hello, messages, Map.of());
+    this(hello, messages, new TreeMap<>());
   }
 
   /// Returns a message of this frame together with its trace notes.
