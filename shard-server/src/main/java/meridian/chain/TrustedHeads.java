@@ -1,22 +1,22 @@
 package meridian.chain;
 
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import meridian.model.ShardId;
 
 /// Decides whose signatures count, given the heads that an auditor has kept. Without any, each
-/// chain's first signers are taken on trust.
+/// chain's first signers are taken on trust (rule T19).
 public final class TrustedHeads {
   private final Heads kept;
   private final Set<Hash> accepted;
-  private final Set<PublicKey> knownKeys = new HashSet<>();
+  private final Set<PublicKey> knownKeys = new LinkedHashSet<>();
   private final int smallestQuorum;
 
   /// @param accepted signer sets that the auditor has confirmed by other means
   public TrustedHeads(Heads kept, Set<Hash> accepted) {
     this.kept = kept;
-    this.accepted = Set.copyOf(accepted);
+    this.accepted = new LinkedHashSet<>(accepted);
     List<SignerSet> sets = kept.byShard().values().stream().map(Head::signers).toList();
     sets.forEach(this::learn);
     smallestQuorum = sets.stream().mapToInt(SignerSet::quorum).min().orElse(0);
