@@ -141,6 +141,8 @@ final class UpgradeTarget implements Target {
         awaitSuccess(ServerCluster.name(node));
         startServer(node, release);
         awaitAll(Routes.HEALTH, UpgradeTarget::hasCaughtUp);
+        // A server accepts logins only once it has read the users.
+        awaitAll(Routes.USERS, users -> !users.isEmpty());
         versions(node).ifPresent(step);
       }
     }
