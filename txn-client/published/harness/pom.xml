@@ -87,6 +87,10 @@
               <!-- Only here: the client's adapters must refer to the application's copies. -->
               <relocations combine.children="append">
                 <relocation>
+                  <pattern>dev.meridian.v1</pattern>
+                  <shadedPattern>meridian.shaded.dev.meridian.v1</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.micrometer</pattern>
                   <shadedPattern>meridian.shaded.io.micrometer</shadedPattern>
                 </relocation>

@@ -14,6 +14,7 @@ import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
 import meridian.config.Contents;
 import meridian.directory.ClusterMap;
+import meridian.host.DirectoryServices;
 import meridian.host.HostedNode;
 import meridian.host.NodeView;
 import meridian.model.KeyRange;
@@ -68,10 +69,7 @@ public final class HealthRoutes {
             ? reachesMajorities(node, peers)
             : replicas.stream().allMatch(each -> each.leaderReached() && each.lag() <= LAG_MAX);
     Optional<String> disk = diskTrouble(node, isStalled);
-    Optional<String> stale =
-        node.directory().logins().isStale()
-            ? Optional.of("its list of users is stale")
-            : Optional.empty();
+    Optional<String> stale = loginTrouble(node.directory());
     Optional<Certificates> certificates = node.config().tls().certificates();
     Optional<String> withdrawn =
         certificates.flatMap(ours -> ours.current().ownWithdrawal(Instant.now()));
@@ -90,6 +88,16 @@ public final class HealthRoutes {
         Optional.of(replicas),
         Optional.of(peers.values().stream().map(HealthRoutes::peer).toList()),
         node.gateway());
+  }
+
+  /// A rolling restart must not continue while this node still refuses every login.
+  private static Optional<String> loginTrouble(DirectoryServices directory) {
+    if (directory.logins().isStale()) {
+      return Optional.of("its list of users is stale");
+    }
+    return directory.store().areThereUsers() && directory.store().users().isEmpty()
+        ? Optional.of("it has not read the list of users yet")
+        : Optional.empty();
   }
 
   private static Optional<String> diskTrouble(HostedNode node, boolean isStalled) {
