@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Not a module, and without our parent: what a peer's client library stands on has to be in the versions
      that it wants, not in ours. `meridian bench` builds it for a peer: classes and libraries end up in
-     coordinator/target/peers. -->
+     isolation-checker/bench/target/peers. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">

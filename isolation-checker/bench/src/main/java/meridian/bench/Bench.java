@@ -20,7 +20,7 @@ import meridian.paxos.FastPath;
 /// Meridian stay from round to round, unless etcd takes turns, which is to have the machine for
 /// itself.
 final class Bench {
-  private static final String PEER_MAIN = "meridian.peers.EtcdPeer";
+  static final String PEER_MAIN = "meridian.peers.EtcdPeer";
 
   /// What the number of round trips depends on.
   private record Kind(FastPath fastPath, Workload workload, Access access) {

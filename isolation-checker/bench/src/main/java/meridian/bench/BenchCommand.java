@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Spec;
 public final class BenchCommand implements Callable<Integer> {
   private static final int PROCESSES = 3;
   private static final int ROUNDS_IN_TURN = 3;
+  private static final int SCALE = 32;
   private static final int VALUE_BYTES = 100;
   private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -74,22 +76,38 @@ public final class BenchCommand implements Callable<Integer> {
   private boolean comparesSql;
 
   @Option(
+      names = "--postgres",
+      description = "Only compare a gateway with JDBC, PostgreSQL and the Java client")
+  private boolean comparesGateway;
+
+  @Option(
+      names = "--postgres-bin",
+      paramLabel = "DIR",
+      description = "With --postgres, the directory of initdb and pgbench (default: detected)")
+  private Optional<Path> postgresBin = Optional.empty();
+
+  @Option(
+      names = "--scale",
+      paramLabel = "N",
+      description = "With --postgres, pgbench's scale, in 100,000 accounts (default: 32)")
+  private Optional<Integer> scale = Optional.empty();
+
+  @Option(
       names = "--workload",
       paramLabel = "NAME",
       split = ",",
-      converter = WorkloadName.class,
       defaultValue = "transfer",
       description =
           "put, get, transfer, hot (transfers between ten keys), tpcc (orders and payments),"
-              + " scan, or ycsb-a to ycsb-f (default: transfer)")
-  private List<Workload> workloads = List.of();
+              + " scan, ycsb-a to ycsb-f, or watch (also expiry, range deletion and continuous backup) (default: transfer)")
+  private List<String> workloads = List.of();
 
   @Option(
       names = "--clients",
       paramLabel = "N",
       split = ",",
       defaultValue = "64",
-      description = "Concurrent clients (default: 64)")
+      description = "Concurrent clients (default: 64; with --postgres: 1,32)")
   private List<Integer> clients = List.of();
 
   @Option(
@@ -163,6 +181,16 @@ public final class BenchCommand implements Callable<Integer> {
   private List<String> secure = List.of();
 
   @Option(
+      names = "--ledger",
+      paramLabel = "MODE",
+      arity = "0..1",
+      split = ",",
+      fallbackValue = "on",
+      defaultValue = "off",
+      description = "Keep a signed history: on or off (default); each value gets its own cluster")
+  private List<String> ledgers = List.of();
+
+  @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
@@ -224,7 +252,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--rounds",
       paramLabel = "N",
       description =
-          "Rounds, alternating clusters and modes (default: 3 with a peer or several modes,"
+          "Rounds, alternating clusters and modes (default: 3 with a peer, several modes, --postgres or watch,"
               + " otherwise 1); ratios are medians over the rounds")
   private Optional<Integer> rounds = Optional.empty();
 
@@ -262,6 +290,12 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    require(
+        comparesGateway || (scale.isEmpty() && postgresBin.isEmpty()),
+        "--scale and --postgres-bin require --postgres");
+    if (comparesGateway || workloads.contains("watch")) {
+      return runSuite();
+    }
     if (comparesSql) {
       return compareSql();
     }
@@ -283,6 +317,64 @@ public final class BenchCommand implements Callable<Integer> {
       return fail(unreachable, ExitCode.of(unreachable));
     } catch (IOException failure) {
       return fail(failure, ExitCode.IO);
+    }
+  }
+
+  private int runSuite() throws InterruptedException {
+    var printed = FigureFormat.valueOf(printed().name().toLowerCase(Locale.ROOT));
+    int count = rounds.orElse(ROUNDS_IN_TURN);
+    require(count > 0 && millis(seconds) > 0, "--rounds and --seconds must be positive");
+    require(warmUp >= 0, "--warm-up must not be negative");
+    require(Files.isDirectory(data), "--data is not a directory: " + data);
+    try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
+      Suite suite = suite();
+      var size = new ClusterSize(PROCESSES, shards);
+      var results =
+          new Comparisons(
+              Duration.ofMillis(millis(warmUp)),
+              Duration.ofMillis(millis(seconds)),
+              count,
+              progress);
+      progress.say("starting a cluster");
+      try (var servers =
+          ServerProcesses.start(ServerProcesses.thisRelease(), size, Variant.USUAL, data)) {
+        suite.run(servers, results, progress);
+      }
+      printed.print(List.of(results.figures()), spec.commandLine().getOut());
+      return ExitCode.OK;
+    } catch (IllegalArgumentException wrong) {
+      throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+    } catch (CannotMeasure | MeridianException | IllegalStateException failure) {
+      return fail(failure, ExitCode.UNAVAILABLE);
+    } catch (IOException failure) {
+      return fail(failure, ExitCode.IO);
+    }
+  }
+
+  private Suite suite() throws CannotMeasure {
+    var given = spec.commandLine().getParseResult();
+    Suite suite =
+        comparesGateway
+            ? new Suite.Gateway(
+                PostgresCluster.programs(postgresBin),
+                scale.orElse(SCALE),
+                given.hasMatchedOption("--clients") ? clients : List.of(1, SCALE),
+                data)
+            : new Suite.Watches(peer.map(Peer::named), keys);
+    String conflict =
+        (comparesGateway ? "--postgres" : "--workload watch") + " cannot be combined with ";
+    require(workloads.size() == 1, conflict + "other workloads");
+    for (var option : given.matchedOptions()) {
+      String name = option.longestName();
+      require(
+          Suite.COMMON_OPTIONS.contains(name) || suite.options().contains(name), conflict + name);
+    }
+    return suite;
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new ParameterException(spec.commandLine(), otherwise);
     }
   }
 
@@ -349,9 +441,16 @@ public final class BenchCommand implements Callable<Integer> {
       for (String isFar : delays) {
         for (String isSecure : secure) {
           boolean users = isSecure.equals("users");
-          variants.add(
-              new Variant(
-                  who, isOn("--delays", isFar), users || isOn("--secure", isSecure), users));
+          for (String ledger : ledgers) {
+            variants.add(
+                new Variant(
+                    who,
+                    isOn("--delays", isFar),
+                    users || isOn("--secure", isSecure),
+                    users,
+                    isOn("--ledger", ledger),
+                    List.of()));
+          }
         }
       }
     }
@@ -367,7 +466,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private List<Job> jobs() {
     List<Job> jobs = new ArrayList<>();
-    for (Workload workload : workloads) {
+    for (Workload workload : workloads.stream().map(Workload::titled).toList()) {
       for (Warehouses some : workload == Workload.TPCC ? warehouses() : List.of(Plan.ONE)) {
         for (int count : clients) {
           Plan plan = new Plan(workload, count, some, millis(warmUp), millis(seconds), seed);
@@ -445,14 +544,6 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Access.Reads convert(String name) {
       return Access.Reads.titled(name);
-    }
-  }
-
-  /// Workloads by the names that they have here.
-  static final class WorkloadName implements ITypeConverter<Workload> {
-    @Override
-    public Workload convert(String name) {
-      return Workload.titled(name);
     }
   }
 }

@@ -46,6 +46,7 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, Progress prog
           true,
           false,
           false,
+          false,
           List.of(
               "oregon-belgium=80ms",
               "oregon-taiwan=100ms",

@@ -37,6 +37,21 @@ final class Child implements AutoCloseable {
     return new Child(builder.start(), log);
   }
 
+  /// Runs a command to its end, and returns its output.
+  ///
+  /// @param folder where the output is kept
+  static String run(List<String> command, Path folder)
+      throws CannotMeasure, IOException, InterruptedException {
+    Path log = Files.createTempFile(folder, "command-", ".log");
+    try (Child child = start(command, log, false)) {
+      if (child.process.waitFor() != 0) {
+        throw new CannotMeasure(
+            "%s failed:%n%s".formatted(String.join(" ", command), child.lastWords()));
+      }
+      return Files.readString(log);
+    }
+  }
+
   /// How to start a JVM like this one: the same Java and the same options, without those that say
   /// how to watch it.
   static List<String> java() {

@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import meridian.bench.load.Loader;
 import meridian.bench.load.Op;
@@ -15,6 +17,7 @@ import meridian.bench.load.Rows;
 import meridian.bench.load.Store;
 import meridian.client.Batch;
 import meridian.client.Database;
+import meridian.client.From;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.ReadOptions;
@@ -23,6 +26,7 @@ import meridian.client.Result;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
+import meridian.client.Watch;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -153,6 +157,22 @@ final class MeridianStore implements Store {
             .mapToObj(number -> Key.utf8(rows.row(number).key()))
             .toList();
     connections.forEach(each -> each.withTimeout(LOAD_TIMEOUT).getAll(some, settled));
+  }
+
+  @Override
+  public Runnable watch(String prefix, Consumer<String> listener) {
+    Watch watch =
+        connection().withTimeout(LOAD_TIMEOUT).watch(KeyRange.prefix(Key.utf8(prefix)), From.now());
+    CompletableFuture<Void> ended =
+        watch.subscribe(
+            revision ->
+                revision
+                    .changes()
+                    .forEach(change -> change.value().map(Value::toUtf8).ifPresent(listener)));
+    return () -> {
+      watch.close();
+      ended.join(); // A watch that failed invalidates the measurement.
+    };
   }
 
   @Override

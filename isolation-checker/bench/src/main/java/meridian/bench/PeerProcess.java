@@ -5,6 +5,7 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import meridian.bench.load.Loop;
 import meridian.bench.load.Plan;
 import meridian.bench.load.Records;
 import meridian.bench.load.Tally;
+import meridian.bench.load.WatchLoad;
 
 /// The process that drives a peer, and does what it is told: see [meridian.bench.load.Answering].
 /// It is built from a source checkout when it is first wanted.
@@ -21,7 +23,7 @@ final class PeerProcess implements AutoCloseable {
   private static final String SOURCES = "isolation-checker/bench/src/peers";
   private static final String SHARED_SOURCES =
       "isolation-checker/bench/src/main/java/meridian/bench/load";
-  private static final String BUILT = "coordinator/target/peers";
+  private static final String BUILT = "isolation-checker/bench/target/peers";
   private static final long BUILD_MINUTES = 10;
 
   private final Child child;
@@ -131,6 +133,15 @@ final class PeerProcess implements AutoCloseable {
                 plan.warmUpMillis(),
                 plan.millis(),
                 plan.seed()));
+    return awaitTally(watcher);
+  }
+
+  Tally watch(WatchLoad load, Duration time) throws CannotMeasure, IOException {
+    tell("watch " + load + " " + time.toMillis());
+    return awaitTally(Loop.Watcher.until(() -> false));
+  }
+
+  private Tally awaitTally(Loop.Watcher watcher) throws CannotMeasure, IOException {
     while (true) {
       String[] words = hear().split(" ", 2);
       switch (words[0]) {

@@ -37,6 +37,8 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
           "off",
           "secure",
           "off",
+          "ledger",
+          "off",
           "isolation",
           Access.USUAL.isolation().label(),
           "reads",
@@ -116,11 +118,12 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
   }
 
   private static String where(Variant variant) {
-    return ", electorate %s, delays %s%s"
+    return ", electorate %s, delays %s%s%s"
         .formatted(
             variant.electorate(),
             onOrOff(variant.delays()),
-            variant.secure() ? ", secured by TLS" + (variant.users() ? " and users" : "") : "");
+            variant.secure() ? ", secured by TLS" + (variant.users() ? " and users" : "") : "",
+            variant.ledger() ? ", with the ledger" : "");
   }
 
   private static String onOrOff(boolean is) {
@@ -221,6 +224,7 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
         run.variant()
             .map(variant -> variant.users() ? "users" : onOrOff(variant.secure()))
             .orElse(""));
+    fields.put("ledger", run.variant().map(variant -> onOrOff(variant.ledger())).orElse(""));
     fields.put("isolation", run.access().map(access -> access.isolation().label()).orElse(""));
     fields.put("reads", run.access().map(access -> access.reads().title()).orElse(""));
     fields.put("clients", tally.clients());

@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,7 @@ final class ServerProcesses implements Target {
   private final Variant variant;
   private final List<Child> children = new ArrayList<>();
   private final List<Child> joined = new ArrayList<>();
+  private final List<Child> clients = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
 
   private ServerProcesses(
@@ -82,6 +84,10 @@ final class ServerProcesses implements Target {
     ClusterFile file = layout.write(folder, ports);
     ServerProcesses servers = new ServerProcesses(meridian, folder, file, ports, variant);
     try {
+      if (variant.ledger()) {
+        Files.writeString(
+            folder.resolve("cluster.yaml"), "ledger: true\n", StandardOpenOption.APPEND);
+      }
       if (variant.secure()) {
         servers.makeCertificates();
       }
@@ -188,6 +194,24 @@ final class ServerProcesses implements Target {
     children.add(Child.start(command, folder.resolve("node" + (node + 1) + ".log"), false));
   }
 
+  /// A directory for temporary files, which is deleted with the cluster.
+  Path folder() {
+    return folder;
+  }
+
+  /// Starts a `meridian` command that connects to the first server, and waits until it prints
+  /// `ready`.
+  Child startClient(String ready, String... arguments)
+      throws CannotMeasure, IOException, InterruptedException {
+    List<String> command = new ArrayList<>(meridian);
+    command.addAll(List.of(arguments));
+    command.add("--connect=" + endpoints().getFirst());
+    Child child = Child.start(command, Files.createTempFile(folder, "client-", ".log"), false);
+    clients.add(child);
+    await(child, () -> child.lastWords().contains(ready));
+    return child;
+  }
+
   /// A line for a node's file.
   private String roundTrips() {
     return variant.roundTrips().isEmpty() ? "" : "rtt: " + variant.roundTrips() + "\n";
@@ -230,7 +254,7 @@ final class ServerProcesses implements Target {
     return out.toString();
   }
 
-  private interface Condition {
+  interface Condition {
     boolean holds() throws InterruptedException;
   }
 
@@ -238,8 +262,7 @@ final class ServerProcesses implements Target {
     await(children.get(node), () -> isFit(node));
   }
 
-  private static void await(Child child, Condition started)
-      throws CannotMeasure, InterruptedException {
+  static void await(Child child, Condition started) throws CannotMeasure, InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (!started.holds()) {
       if (!child.isAlive() || System.nanoTime() > end) {
@@ -309,6 +332,7 @@ final class ServerProcesses implements Target {
 
   @Override
   public void close() {
+    clients.forEach(Child::close);
     children.forEach(child -> child.process().destroy());
     joined.forEach(Child::close);
     children.forEach(Child::close);

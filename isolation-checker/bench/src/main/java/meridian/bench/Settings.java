@@ -53,6 +53,11 @@ record Settings(
       throw new IllegalArgumentException(
           "--secure cannot be combined with --connect or --embedded");
     }
+    if ((!(whose instanceof InProcesses) || peer.isPresent())
+        && variants.stream().anyMatch(Variant::ledger)) {
+      throw new IllegalArgumentException(
+          "--ledger cannot be combined with --connect, --embedded or --peer");
+    }
     if (record.isPresent() && variants.size() > 1) {
       throw new IllegalArgumentException("--record requires a single cluster");
     }

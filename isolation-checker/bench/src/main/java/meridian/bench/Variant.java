@@ -12,9 +12,15 @@ import meridian.runtime.RegionMatrix;
 /// @param delays whether regions are as far from each other as they are in truth
 /// @param secure whether nodes and clients speak TLS
 /// @param users whether clients log in, as a user whose rights are checked
+/// @param ledger whether servers keep a signed history
 /// @param roundTrips those that are not as measured, such as `oregon-taiwan=80ms`
 record Variant(
-    String electorate, boolean delays, boolean secure, boolean users, List<String> roundTrips) {
+    String electorate,
+    boolean delays,
+    boolean secure,
+    boolean users,
+    boolean ledger,
+    List<String> roundTrips) {
   static final Variant USUAL = new Variant(Electorates.USUAL, false, false);
 
   Variant {
@@ -24,11 +30,7 @@ record Variant(
   }
 
   Variant(String electorate, boolean delays, boolean secure) {
-    this(electorate, delays, secure, false);
-  }
-
-  Variant(String electorate, boolean delays, boolean secure, boolean users) {
-    this(electorate, delays, secure, users, List.of());
+    this(electorate, delays, secure, false, false, List.of());
   }
 
   FastPath fastPath() {

@@ -9,6 +9,7 @@ import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import meridian.bench.load.Op;
 import meridian.bench.load.Records;
 import meridian.bench.load.Store;
@@ -99,6 +101,26 @@ final class EtcdStore implements Store {
       }
     }
     return new Done(Ending.ABORTED, ATTEMPTS_MAX);
+  }
+
+  @Override
+  public Runnable watch(String prefix, Consumer<String> listener) {
+    var created = new CompletableFuture<Boolean>();
+    WatchOption option = WatchOption.builder().isPrefix(true).withCreateNotify(true).build();
+    var watcher =
+        client
+            .getWatchClient()
+            .watch(
+                bytes(prefix),
+                option,
+                response -> {
+                  created.complete(true);
+                  response
+                      .getEvents()
+                      .forEach(event -> listener.accept(text(event.getKeyValue().getValue())));
+                });
+    surely(created);
+    return watcher::close;
   }
 
   @Override

@@ -81,6 +81,12 @@ final class BenchCommandTest {
   void whatCannotBeIsRefusedBeforeAnythingStarts() throws Exception {
     assertEquals(ExitCode.USAGE, run("--delays=perhaps"));
     assertEquals(ExitCode.USAGE, run("--shards 201"));
+    assertEquals(ExitCode.USAGE, run("--workload unknown"));
+    assertEquals(ExitCode.USAGE, run("--workload watch,put"));
+    assertEquals(ExitCode.USAGE, run("--workload watch --embedded"));
+    assertEquals(ExitCode.USAGE, run("--workload watch --rounds 0"));
+    assertEquals(ExitCode.USAGE, run("--scale 2"));
+    assertEquals(ExitCode.USAGE, run("--ledger --embedded"));
     assertEquals(ExitCode.USAGE, run("changes --seconds 0"));
     assertEquals(ExitCode.USAGE, run("changes --data " + folder.resolve("missing")));
     assertEquals(

@@ -3,6 +3,7 @@ package meridian.bench.load;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ import java.util.Optional;
 ///  load                                         -> done
 ///  run WORKLOAD CLIENTS WARM_UP_MILLIS MILLIS SEED
 ///                           -> progress MILLIS ENDED, ..., begins, ..., ends, tally ...
+///  watch LOAD MILLIS                            -> tally ...
 ///  check                                        -> done
 ///  close                                        -> done
 /// ```
@@ -55,6 +57,10 @@ public final class Answering {
         case "close" -> close();
         case "run" -> {
           return "tally " + measure(words).toLine();
+        }
+        case "watch" -> {
+          Duration time = Duration.ofMillis(Long.parseLong(words[2]));
+          return "tally " + WatchLoad.valueOf(words[1]).run(current().store, time).toLine();
         }
         default -> throw new IllegalArgumentException("unknown request: " + words[0]);
       }

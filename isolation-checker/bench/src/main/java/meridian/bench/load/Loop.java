@@ -1,5 +1,6 @@
 package meridian.bench.load;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -58,7 +59,7 @@ public final class Loop {
     OVER
   }
 
-  private final Store store;
+  private final Runner store;
   private final Records records;
   private final Zipf zipf;
   private final Plan plan;
@@ -72,7 +73,7 @@ public final class Loop {
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private volatile Phase phase = Phase.WARMING;
 
-  private Loop(Store store, Records records, Zipf zipf, Plan plan) {
+  private Loop(Runner store, Records records, Zipf zipf, Plan plan) {
     this.store = store;
     this.records = records;
     this.zipf = zipf;
@@ -84,9 +85,17 @@ public final class Loop {
   ///
   /// @param zipf over as many ranks as `records` had at the start
   /// @throws IllegalStateException if a client failed: something that is no outcome
-  public static Tally run(Store store, Records records, Zipf zipf, Plan plan, Watcher watcher)
+  public static Tally run(Runner store, Records records, Zipf zipf, Plan plan, Watcher watcher)
       throws InterruptedException {
     return new Loop(store, records, zipf, plan).run(watcher);
+  }
+
+  /// Runs a workload without warm-up or progress reports.
+  public static Tally run(
+      Runner store, Records records, Workload workload, int clients, Duration time)
+      throws InterruptedException {
+    var plan = new Plan(workload, clients, 0, time.toMillis(), 1);
+    return run(store, records, new Zipf(records.loaded()), plan, Watcher.until(() -> false));
   }
 
   private Tally run(Watcher watcher) throws InterruptedException {

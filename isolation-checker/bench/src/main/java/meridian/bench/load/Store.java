@@ -2,9 +2,10 @@ package meridian.bench.load;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// A store as a benchmark sees it. Any number of threads use one at once.
-public interface Store extends AutoCloseable {
+public interface Store extends Runner, AutoCloseable {
   /// How an operation ended.
   enum Ending {
     COMMITTED,
@@ -19,8 +20,10 @@ public interface Store extends AutoCloseable {
   /// @param attempts how often it was tried, 1 or more
   record Done(Ending ending, int attempts) {}
 
-  /// Does an operation, again after conflicts, and waits for its end.
-  Done run(Op op);
+  /// Passes each value that is written under a prefix from now on to a listener.
+  ///
+  /// @return an action that ends the watch
+  Runnable watch(String prefix, Consumer<String> listener);
 
   /// Writes keys that nobody else writes meanwhile.
   ///
