@@ -14,7 +14,7 @@ record Cursors(Namespace names, TransactionBlock transaction, Planner planner) {
       transaction.requireExplicit("DECLARE CURSOR");
     }
     var query = new Prepared(new Command.Sql(declare.query()), List.of(), declare.query());
-    var portal = new Portal(query, values, List.of());
+    var portal = new Portal(query, new Binding.Fixed(values), List.of());
     names.add(declare.name(), portal, declare.isHeld());
     try (Result rows = transaction.run(planner.job(declare.query(), values), isLast)) {
       names.retain(declare.name(), rows);
@@ -50,7 +50,7 @@ record Cursors(Namespace names, TransactionBlock transaction, Planner planner) {
     if (!(portal.statement().command() instanceof Command.Sql(var query))) {
       throw new SQLException("portal \"" + name + "\" is not a query", "55000");
     }
-    Result rows = transaction.run(planner.job(query, portal.values()), false);
+    Result rows = transaction.run(planner.job(query, portal.binding()), false);
     names.retain(name, rows);
     portal.started(
         rows,

@@ -1,12 +1,13 @@
 package meridian.pg;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.pg.command.Command;
+import meridian.pg.command.Commands;
 import meridian.pg.dialect.Node;
 import meridian.pg.dialect.Tree;
 import meridian.pg.wire.Column;
@@ -20,25 +21,23 @@ import org.h2.value.ValueNull;
 final class Describer {
   private static final int UNKNOWN_OID = 705;
   private static final int PARAMETERS_MAX = 65_535;
-  private static final Duration SCHEMA_AGE_MAX = Duration.ofSeconds(1);
 
   private final SqlSession sql;
   private final Planner planner;
   private final Namespace names;
-  private final Deadline nextRefresh = new Deadline();
 
   Describer(SqlSession sql, Planner planner, Namespace names) {
     this.sql = sql;
     this.planner = planner;
     this.names = names;
-    nextRefresh.start(SCHEMA_AGE_MAX);
   }
 
   /// Completes the types that the client has given. A type that cannot be inferred is text.
-  List<Integer> parameterTypes(Command command, List<Integer> given) throws SQLException {
+  void inferTypes(Prepared statement, List<Integer> given) throws SQLException {
+    Command command = statement.command();
     List<Node> nodes =
         switch (command) {
-          case Command.Sql(var statement) -> statement;
+          case Command.Sql(var own) -> own;
           case Command.Declare declare -> declare.query();
           case Command.SetConfig config ->
               Tree.sql("$1, $2", config.arguments(), Tree.tail(config.result(), 1));
@@ -52,9 +51,12 @@ final class Describer {
     var types = new ArrayList<>(given);
     types.replaceAll(type -> type == UNKNOWN_OID ? PgType.UNSPECIFIED : type);
     types.addAll(Collections.nCopies(Math.max(0, count - given.size()), PgType.UNSPECIFIED));
-    if (types.subList(0, count).contains(PgType.UNSPECIFIED)) {
-      if (nextRefresh.hasPassed()) {
-        refresh();
+    boolean isIncomplete = types.subList(0, count).contains(PgType.UNSPECIFIED);
+    // Only for these does the execution notice an outdated schema; see Binding.
+    boolean isCheckedLater = command instanceof Command.Sql && Commands.isDataStatement(nodes);
+    if (isIncomplete) {
+      if (!isCheckedLater && Tree.any(nodes, (level, i) -> level.get(i).is("from"))) {
+        sql.refresh();
       }
       planner
           .parameterTypes(nodes, types)
@@ -66,18 +68,47 @@ final class Describer {
               });
     }
     types.replaceAll(type -> type == PgType.UNSPECIFIED ? PgType.TEXT.oid() : type);
-    return types;
+    statement.inferred(types, new Prepared.Inference(given, sql.knownCatalog().version()));
+    if (!isIncomplete || !isCheckedLater) {
+      statement.fixTypes();
+    }
   }
 
-  private void refresh() throws SQLException {
+  /// Reads the current schema, and updates the types that were inferred from another one.
+  private void refresh(Prepared statement) throws SQLException {
     sql.refresh();
-    nextRefresh.start(SCHEMA_AGE_MAX);
+    Optional<Prepared.Inference> origin = statement.inference();
+    if (origin.isPresent() && origin.get().schemaVersion() != sql.knownCatalog().version()) {
+      inferTypes(statement, origin.get().given());
+    }
+  }
+
+  Binding bind(Prepared statement, Arguments arguments, Canceller canceller) throws SQLException {
+    Optional<Prepared.Inference> origin = statement.inference();
+    if (origin.isEmpty()) {
+      return new Binding.Fixed(arguments.decode(statement.types(), canceller));
+    }
+    SqlSession.Work<List<Value>> decodeAgain =
+        () -> {
+          refresh(statement);
+          return arguments.decode(statement.types(), canceller);
+        };
+    try {
+      List<Value> values = arguments.decode(statement.types(), canceller);
+      return new Binding.Inferred(
+          values,
+          Result.bytes(values) + arguments.bytes(),
+          origin.get().schemaVersion(),
+          decodeAgain);
+    } catch (SQLException invalidForCachedType) {
+      return new Binding.Fixed(decodeAgain.run());
+    }
   }
 
   /// The columns of a statement under the current schema. The client will rely on them.
   List<Column> describe(Prepared statement) throws SQLException {
     if (statement.command() instanceof Command.Sql) {
-      refresh();
+      refresh(statement);
     }
     return remember(statement, columns(statement));
   }
@@ -97,7 +128,7 @@ final class Describer {
       boolean lacksTypes =
           !actual.isEmpty()
               && statement.command() instanceof Command.Sql
-              && portal.values().stream().anyMatch(Describer::isUntyped);
+              && portal.binding().values().stream().anyMatch(Describer::isUntyped);
       List<Column> columns = lacksTypes ? typed(statement, actual) : actual;
       return isSent ? remember(statement, columns) : columns;
     }

@@ -54,8 +54,7 @@ final class Namespace implements AutoCloseable {
     // A named portal may keep its statement in memory after that has been closed.
     long statementBytes = name.isEmpty() ? 0 : portal.statement().bytes();
     portals.put(
-        name,
-        entry(portal, name.length() + statementBytes + Result.bytes(portal.values()), isHeld));
+        name, entry(portal, name.length() + statementBytes + portal.binding().bytes(), isHeld));
   }
 
   /// Keeps the unread rows of a portal for later messages.

@@ -21,6 +21,7 @@ import meridian.pg.wire.Backend;
 import meridian.pg.wire.Format;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.QueryCaches;
+import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
 import org.h2.value.ValueVarchar;
 
@@ -110,14 +111,21 @@ final class PgSession implements AutoCloseable {
   Prepared prepare(List<Node> nodes, List<Integer> types) throws SQLException {
     Command command = Commands.parse(nodes);
     transaction.checkAllowed(command);
-    return new Prepared(command, describer.parameterTypes(command, types), nodes);
+    var statement = new Prepared(command, types, nodes);
+    describer.inferTypes(statement, types);
+    return statement;
   }
 
   /// @param isLast whether an implicit transaction ends after this command
   Result run(Command command, List<Value> values, boolean isLast) throws SQLException {
+    return run(command, new Binding.Fixed(values), isLast);
+  }
+
+  Result run(Command command, Binding binding, boolean isLast) throws SQLException {
+    List<Value> values = binding.values();
     transaction.checkAllowed(command);
     return switch (command) {
-      case Command.Sql(var nodes) -> transaction.run(planner.job(nodes, values), isLast);
+      case Command.Sql(var nodes) -> transaction.run(planner.job(nodes, binding), isLast);
       case Command.Empty() -> Result.of("");
       case Command.NoOp(String tag) -> Result.of(tag);
       case Command.Begin(String tag, var modes) -> done(tag, () -> transaction.begin(modes));
@@ -179,7 +187,10 @@ final class PgSession implements AutoCloseable {
     if (!zoneName.equals(settings.get(Setting.TIMEZONE))) {
       transaction.forbidReplay(); // earlier statements would run in another zone
       ZoneId wanted = TimeZones.parse(settings.get(Setting.TIMEZONE));
-      configure("SET TIME ZONE '" + wanted.getId() + "'");
+      sql.setTimeZone(
+          wanted.getRules().isFixedOffset()
+              ? TimeZoneProvider.ofId(wanted.getId())
+              : new SessionZone(wanted));
       zone = wanted;
       zoneName = settings.get(Setting.TIMEZONE);
     }
@@ -247,6 +258,7 @@ final class PgSession implements AutoCloseable {
     }
     Prepared statement = prepare(prepare.statement(), types);
     describer.describe(statement); // reports its errors now
+    statement.fixTypes();
     names.add(prepare.name(), statement);
   }
 

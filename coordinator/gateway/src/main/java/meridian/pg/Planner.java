@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.pg.catalog.PgCatalog;
 import meridian.pg.catalog.Types;
@@ -59,7 +60,10 @@ final class Planner implements AutoCloseable {
   /// The OIDs that can be inferred, by parameter number.
   ///
   /// @param given the client's OIDs, of which some are unspecified
-  Map<Integer, Integer> parameterTypes(List<Node> nodes, List<Integer> given) throws SQLException {
+  Map<Integer, Integer> parameterTypes(List<Node> written, List<Integer> given)
+      throws SQLException {
+    List<Node> inlined = SequenceNames.inline(written, catalog);
+    List<Node> nodes = EffectCall.of(inlined).map(EffectCall::arguments).orElse(inlined);
     var types = new HashMap<>(ParameterHints.of(nodes));
     if (isDescribable(nodes)) {
       Map<Integer, String> inferred =
@@ -72,7 +76,12 @@ final class Planner implements AutoCloseable {
   }
 
   /// The columns of a statement's result; none if it returns no rows.
-  List<Column> columns(List<Node> nodes, List<Integer> types) throws SQLException {
+  List<Column> columns(List<Node> written, List<Integer> types) throws SQLException {
+    List<Node> nodes = SequenceNames.inline(written, catalog);
+    Optional<EffectCall> call = EffectCall.of(nodes);
+    if (call.isPresent()) {
+      return call.get().columns();
+    }
     List<Value> samples = Samples.of(types);
     if (nodes.getFirst().is("show") || nodes.getFirst().is("check")) {
       try (Result report = job(nodes, samples).work().run()) {
@@ -128,27 +137,33 @@ final class Planner implements AutoCloseable {
     return values.subList(0, count);
   }
 
-  Job job(List<Node> nodes, List<Value> given) throws SQLException {
-    List<Value> values = used(nodes, given);
+  Job job(List<Node> nodes, List<Value> values) throws SQLException {
+    return job(nodes, new Binding.Fixed(values));
+  }
+
+  Job job(List<Node> written, Binding binding) throws SQLException {
+    List<Node> nodes = SequenceNames.inline(written, catalog);
+    Optional<EffectCall> call = EffectCall.of(nodes);
+    if (call.isPresent()) {
+      return call.get().job(job(call.get().arguments(), binding), sql, canceller);
+    }
+    List<Value> values = used(nodes, binding.values());
+    long bytes = Prepared.bytes(nodes) + binding.bytes();
     if (catalog.isQueried(nodes)) {
-      return new Job(
-          () -> queryCatalog(nodes, values),
-          Job.Effect.READS,
-          Prepared.bytes(nodes) + Result.bytes(values));
+      return new Job(() -> queryCatalog(nodes, values), Job.Effect.READS, bytes);
     }
     Translation translation =
-        PgDialect.translate(
-            nodes.getFirst().is("truncate")
-                ? TruncateOrder.apply(nodes, session, sql.catalog())
-                : nodes,
-            session);
+        nodes.getFirst().is("truncate")
+            ? TruncateOrder.translate(nodes, session, sql.catalog())
+            : PgDialect.translate(nodes, session);
     translation.warnings().forEach(warnings);
     String text = String.join("; ", translation.statements());
+    Binding.Execution execution =
+        decoded -> execute(nodes, prepare(text), decoded.subList(0, values.size()));
     return new Job(
-        () ->
-            text.isEmpty() ? Result.of(Commands.tag(nodes)) : execute(nodes, prepare(text), values),
+        () -> text.isEmpty() ? Result.of(Commands.tag(nodes)) : binding.run(sql, execution),
         effect(nodes),
-        text.length() + Prepared.bytes(nodes) + Result.bytes(values));
+        text.length() + bytes);
   }
 
   private static Job.Effect effect(List<Node> nodes) {

@@ -4,20 +4,19 @@ import java.util.List;
 import java.util.Optional;
 import meridian.pg.wire.Column;
 import meridian.pg.wire.Format;
-import org.h2.value.Value;
 
 /// A statement with its parameters and, once it has run, its unread rows. A cursor is a portal too.
 final class Portal {
   private final Prepared statement;
-  private final List<Value> values;
+  private final Binding binding;
   private final List<Format> formats;
   private Optional<Result> result = Optional.empty();
   private List<Column> columns = List.of();
 
   /// @param formats of the result, as in a Bind message
-  Portal(Prepared statement, List<Value> values, List<Format> formats) {
+  Portal(Prepared statement, Binding binding, List<Format> formats) {
     this.statement = statement;
-    this.values = values;
+    this.binding = binding;
     this.formats = formats;
   }
 
@@ -25,8 +24,8 @@ final class Portal {
     return statement;
   }
 
-  List<Value> values() {
-    return values;
+  Binding binding() {
+    return binding;
   }
 
   List<Format> formats() {

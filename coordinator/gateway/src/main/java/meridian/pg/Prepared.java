@@ -17,8 +17,14 @@ final class Prepared {
   /// The columns that the client expects, and the version of the schema that they came from.
   record Description(List<Column> columns, long schemaVersion) {}
 
+  /// The origin of parameter types that the client has neither given nor been told.
+  ///
+  /// @param given the client's OIDs
+  record Inference(List<Integer> given, long schemaVersion) {}
+
   private final String text;
-  private final List<Integer> types;
+  private List<Integer> types;
+  private Optional<Inference> inference = Optional.empty();
 
   /// A tree takes twenty times the memory of its text, and pools keep thousands of statements.
   private WeakReference<Command> parsed;
@@ -43,6 +49,20 @@ final class Prepared {
   /// The OIDs of the parameters.
   List<Integer> types() {
     return types;
+  }
+
+  Optional<Inference> inference() {
+    return inference;
+  }
+
+  void inferred(List<Integer> completed, Inference origin) {
+    types = completed;
+    inference = Optional.of(origin);
+  }
+
+  /// The types no longer follow the schema.
+  void fixTypes() {
+    inference = Optional.empty();
   }
 
   long bytes() {

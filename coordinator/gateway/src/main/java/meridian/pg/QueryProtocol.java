@@ -2,7 +2,6 @@ package meridian.pg;
 
 import java.sql.SQLException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,20 +169,17 @@ final class QueryProtocol {
               .formatted(bind.values().size(), bind.statement(), count),
           "08P01");
     }
-    List<Format> formats = Format.expand(bind.formats(), count);
-    var values = new ArrayList<Value>(count);
-    for (int i = 0; i < count; i++) {
-      canceller.check();
-      values.add(
-          formats.get(i).decode(bind.values().get(i), statement.types().get(i), session.zone()));
-    }
-    names.add(bind.portal(), new Portal(statement, values, bind.resultFormats()), false);
+    var arguments =
+        new Arguments(Format.expand(bind.formats(), count), bind.values(), session.zone());
+    Binding binding = describer.bind(statement, arguments, canceller);
+    names.add(bind.portal(), new Portal(statement, binding, bind.resultFormats()), false);
     channel.send(Signal.BIND_COMPLETE);
   }
 
   private void describe(Prepared statement) throws SQLException {
     transaction.checkAllowed(statement.command());
     List<Column> columns = describer.describe(statement);
+    statement.fixTypes();
     channel.send(new Backend.ParameterDescription(statement.types()));
     sendColumns(columns, List.of());
   }
@@ -236,7 +232,7 @@ final class QueryProtocol {
     }
     try (Result result =
         isFirst
-            ? session.run(statement.command(), portal.values(), isLast)
+            ? session.run(statement.command(), portal.binding(), isLast)
             : portal.result().orElseThrow()) {
       if (isFirst) {
         portal.started(result, describer.reconcile(portal, result.columns(), describes));

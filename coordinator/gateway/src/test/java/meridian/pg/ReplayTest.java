@@ -112,6 +112,43 @@ class ReplayTest {
   }
 
   @Test
+  void parametersFollowATypeChangeByAnotherConnection() throws Exception {
+    String insert = "P - insert into event values ($1) | ";
+    String run = "B - - 2024-01-01T10:30 | E - 0 | S";
+    for (String messages :
+        List.of(
+            insert + run,
+            insert + "D S - | " + run,
+            "P - begin | B - - | E - 0 | " + insert + run)) {
+      client.ask("drop table if exists event; create table event(at date)");
+      Local.each(other, "alter table event alter column at type timestamp");
+      client.ask("> " + messages);
+      client.ask("commit");
+      assertEquals("2024-01-01 10:30:00", Local.rows(other, "select at from event"), messages);
+    }
+    Local.each(other, "alter table counter alter column n type bigint");
+    client.ask("> P - update counter set n = $1 | B - - 5000000000 | E - 0 | S");
+    assertEquals("5000000000", counter());
+  }
+
+  @Test
+  void aReplayDecodesParametersForTheNewType() throws Exception {
+    client.ask("begin");
+    client.ask("> P - update counter set n = $1 | B - - 007 | E - 0 | S");
+    Local.each(other, "alter table counter alter column n type text");
+    assertEquals(COMMITTED, client.ask("commit"));
+    assertEquals("007", counter());
+  }
+
+  @Test
+  void restartIdentityInvalidatesTheValuesOfOtherConnections() throws Exception {
+    Local.each(other, "insert into log(note) values ('old')");
+    client.ask("truncate log restart identity");
+    Local.each(other, "insert into log(note) values ('new')");
+    assertEquals("1 new", Local.rows(other, "select * from log"));
+  }
+
+  @Test
   void anUnknownOutcomeIsNeverReplayed() throws Exception {
     SqlSession session = other.unwrap(SqlSession.class);
     session.begin();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import meridian.client.Database;
@@ -18,6 +19,7 @@ import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Keys;
 import meridian.sql.dialect.Grant;
+import meridian.sql.dialect.Restart;
 import meridian.sql.dialect.Words;
 import meridian.sql.h2.Cost;
 import meridian.sql.h2.Engine;
@@ -25,6 +27,7 @@ import meridian.sql.h2.LastNumbers;
 import meridian.sql.h2.ParameterTypes;
 import meridian.sql.h2.Plan;
 import meridian.sql.h2.Plan.Kind;
+import org.h2.util.TimeZoneProvider;
 import org.h2.value.ValueNull;
 
 /// One connection's statements. For one thread at a time.
@@ -32,6 +35,9 @@ import org.h2.value.ValueNull;
 /// Each runs in the transaction that its user has begun, if one is open ([UserTransaction]), and
 /// else in one of its own ([SingleStatement]).
 public final class SqlSession implements AutoCloseable {
+  /// The SQLSTATE of [#requiringSchema].
+  public static final String OTHER_SCHEMA = "55M01";
+
   private final Database kv;
   private final Engine engine;
   private final KnownDefinitions known;
@@ -41,6 +47,7 @@ public final class SqlSession implements AutoCloseable {
   private final OpenQuery openQuery;
   private final Upkeep upkeep;
   private Cost cost = new Cost();
+  private OptionalLong requiredSchema = OptionalLong.empty();
   private Consumer<Catalog> catalogListener = any -> {};
 
   /// Work with H2, which can be done again.
@@ -166,9 +173,25 @@ public final class SqlSession implements AutoCloseable {
     engine.usePostgresDefaults(textCast);
   }
 
+  /// Like SET TIME ZONE, for a zone with its own rules.
+  public void setTimeZone(TimeZoneProvider zone) {
+    engine.setTimeZone(zone);
+  }
+
   /// Whether a plan still fits the definitions that there are.
   public boolean isCurrent(Plan plan) {
     return engine.isCurrent(plan);
+  }
+
+  /// Runs a statement that fails with [#OTHER_SCHEMA], and changes nothing, if it would use another
+  /// version of the definitions.
+  public <T> T requiringSchema(long version, Work<T> statement) throws SQLException {
+    requiredSchema = OptionalLong.of(version);
+    try {
+      return statement.run();
+    } finally {
+      requiredSchema = OptionalLong.empty();
+    }
   }
 
   /// Readies the engine for one execution by H2, within the work of [#execute] or [#stream].
@@ -177,6 +200,9 @@ public final class SqlSession implements AutoCloseable {
   /// @return the plan for the definitions of this run, which may be newer than the given one's
   public Plan willExecute(Plan plan, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
+    if (requiredSchema.isPresent() && requiredSchema.getAsLong() != engine.catalog().version()) {
+      throw new SQLException("the schema has changed", OTHER_SCHEMA);
+    }
     Plan current = isCurrent(plan) ? plan : engine.plan(plan.sql(), parameters);
     engine.willExecute(current, parameters);
     return current;
@@ -329,8 +355,8 @@ public final class SqlSession implements AutoCloseable {
         transaction.setOfOneMoment(reads.isOfOneMoment());
       }
       case RESTART_SEQUENCE -> {
-        refresh();
-        upkeep.restart(plan);
+        willChangeSequence();
+        upkeep.restart(Restart.of(plan.sql()).orElseThrow());
       }
       case BEGIN -> begin();
       case BEGIN_READ_ONLY -> transaction.beginReadOnly();
@@ -345,6 +371,21 @@ public final class SqlSession implements AutoCloseable {
           throw new IllegalArgumentException(plan.kind() + " is for H2");
     }
     return Optional.empty();
+  }
+
+  /// PostgreSQL's `setval`.
+  ///
+  /// @param isCalled whether the sequence continues after the value, rather than with it
+  public void setSequence(String name, long value, boolean isCalled) throws SQLException {
+    willChangeSequence();
+    upkeep.setSequence(name, value, isCalled);
+  }
+
+  private void willChangeSequence() throws SQLException {
+    if (transaction.isOpen() && transaction.isReadOnly()) {
+      throw Errors.readOnly();
+    }
+    refresh();
   }
 
   private Privileges privileges() throws SQLException {

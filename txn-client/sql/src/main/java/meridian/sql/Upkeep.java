@@ -18,7 +18,7 @@ import meridian.sql.catalog.Keys;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.Restart;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.Plan;
+import meridian.sql.h2.LastNumbers;
 import meridian.sql.h2.Steps;
 import meridian.sql.h2.TableCheck;
 
@@ -99,8 +99,7 @@ public final class Upkeep {
   }
 
   /// Has a sequence go on from another number, for everybody who has none reserved.
-  void restart(Plan plan) throws SQLException {
-    Restart restart = Restart.of(plan.sql()).orElseThrow();
+  void restart(Restart restart) throws SQLException {
     Definition.Sequence sequence = sequence(restart);
     BigInteger[] given =
         restart
@@ -133,14 +132,35 @@ public final class Upkeep {
     }
   }
 
-  private Definition.Sequence sequence(Restart restart) throws SQLException {
-    Optional<Definition.Named> named = engine.catalog().named(restart.name());
-    if (restart.column().isEmpty()) {
-      return named
-          .filter(Definition.Sequence.class::isInstance)
-          .map(Definition.Sequence.class::cast)
-          .orElseThrow(() -> new SQLException("there is no sequence " + restart.name(), "90036"));
+  void setSequence(String name, long value, boolean isCalled) throws SQLException {
+    Definition.Sequence sequence = sequence(name);
+    if (value < sequence.least() || value > sequence.most()) {
+      throw new SQLException(
+          "value %d is out of bounds for sequence %s (%d..%d)"
+              .formatted(value, name, sequence.least(), sequence.most()),
+          "22003");
     }
+    BigInteger skipped = BigInteger.valueOf(isCalled ? sequence.step() : 0);
+    restart(new Restart(name, Optional.empty(), BigInteger.valueOf(value).add(skipped)));
+    if (isCalled) {
+      LastNumbers.setCurrent(engine, sequence.name(), value);
+    }
+  }
+
+  private Definition.Sequence sequence(String name) throws SQLException {
+    return engine
+        .catalog()
+        .named(name)
+        .filter(Definition.Sequence.class::isInstance)
+        .map(Definition.Sequence.class::cast)
+        .orElseThrow(() -> new SQLException("there is no sequence " + name, "90036"));
+  }
+
+  private Definition.Sequence sequence(Restart restart) throws SQLException {
+    if (restart.column().isEmpty()) {
+      return sequence(restart.name());
+    }
+    Optional<Definition.Named> named = engine.catalog().named(restart.name());
     String name = restart.column().get();
     if (named.orElse(null) instanceof TableDefinition table) {
       for (ColumnDefinition column : table.columns()) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Translates CREATE, ALTER, DROP and TRUNCATE.
+/// Translates CREATE, ALTER and DROP.
 
 final class Definitions {
   /// Clauses that ask for what the engine always does.
@@ -22,8 +22,7 @@ final class Definitions {
               "initially immediate",
               "match simple",
               "using btree",
-              "concurrently",
-              "continue identity")
+              "concurrently")
           .map(clause -> clause.split(" "))
           .toList();
 
@@ -76,10 +75,7 @@ final class Definitions {
   }
 
   private static List<List<Node>> statements(List<Node> nodes) throws SQLException {
-    if (has(nodes, 0, "truncate")) {
 
-      return forEachObject(nodes, has(nodes, 1, "table") ? 2 : 1);
-    }
     if (has(nodes, 0, "drop") && !has(nodes, 1, "table")) {
       return forEachObject(nodes, has(nodes, 2, "if", "exists") ? 4 : 2);
     }

@@ -16,7 +16,7 @@ import java.util.Set;
 /// Translates what only PostgreSQL's own clients send. The SQL engine's dialect does the rest.
 
 public final class PgDialect {
-  private static final Set<String> DEFINITIONS = Tree.words("create alter drop truncate");
+  private static final Set<String> DEFINITIONS = Tree.words("create alter drop");
   private static final Set<String> RESERVED_BY_H2 =
       Tree.words("minus rownum qualify system_user current_path _rowid_");
   private static final Set<String> CLOCKS =
@@ -97,6 +97,8 @@ public final class PgDialect {
       if (call.isPresent()) {
         out.addAll(call.get());
         i++;
+      } else if (isIntervalOfOneUnit(level, i)) {
+        out.add(Node.string(node.text() + " " + level.get(++i).text()));
       } else if (has(level, i - 1, "::") && (node.is("name") || node.is("bpchar"))) {
         out.add(Node.word(has(level, i + 1, "(") ? "char" : "text"));
 
@@ -110,6 +112,16 @@ public final class PgDialect {
       }
     }
     return out;
+  }
+
+  /// To the engine, a date plus `interval '1' day` is a date, but plus `interval '1 day'` a
+  /// timestamp.
+  private static boolean isIntervalOfOneUnit(List<Node> level, int text) {
+    return has(level, text - 1, "interval")
+        && level.get(text).kind() == Node.Kind.STRING
+        && level.get(text).text().matches("-?\\d+")
+        && at(level, text + 1).isAny(Set.of("year", "month", "day", "hour", "minute"))
+        && !at(level, text + 2).isAny(Set.of("to", "("));
   }
 
   private static Optional<List<Node>> call(Node function, List<Node> arguments)

@@ -102,7 +102,8 @@ public final class Refusals {
       throw SqlStates.unsupported("the operator " + node.text(), MANUAL);
     }
     if (has(level, index, "setval", "(")) {
-      throw SqlStates.unsupported("setval", "use RESTART WITH in ALTER SEQUENCE or ALTER COLUMN");
+      throw SqlStates.unsupported(
+          "setval within another expression or statement", "select it alone");
     }
     String[] clause = node.kind() == Node.Kind.WORD ? OTHER_CLAUSES.get(node.text()) : null;
     if (clause != null

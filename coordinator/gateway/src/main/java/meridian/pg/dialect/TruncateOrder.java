@@ -2,8 +2,6 @@ package meridian.pg.dialect;
 
 import static meridian.pg.dialect.Tree.at;
 import static meridian.pg.dialect.Tree.has;
-import static meridian.pg.dialect.Tree.sql;
-import static meridian.pg.dialect.Tree.tail;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,7 +9,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 
 /// The engine truncates one table at a time, and none that rows reference. So referencing tables
@@ -26,7 +27,7 @@ public final class TruncateOrder {
   }
 
   /// A TRUNCATE with its tables in that order, including those that CASCADE stands for.
-  public static List<Node> apply(List<Node> statement, SessionValues session, Catalog catalog)
+  public static Translation translate(List<Node> statement, SessionValues session, Catalog catalog)
       throws SQLException {
     List<Node> nodes =
         PgDialect.normalize(statement, session).stream().filter(node -> !node.is("only")).toList();
@@ -45,19 +46,49 @@ public final class TruncateOrder {
       order.visit(table);
       end += 2;
     } while (has(nodes, end, ","));
-    List<Node> options = tail(nodes, end);
-    boolean cascades = Tree.last(options).is("cascade");
-    List<List<Node>> names =
-        order.ordered.stream()
-            .filter(table -> cascades || listed.contains(table.number()))
-            .map(table -> List.of(Node.quoted(table.name())))
-            .toList();
-    return sql(
-        "truncate table $1 $2",
-        Tree.join(names),
-        cascades || Tree.last(options).is("restrict")
-            ? options.subList(0, options.size() - 1)
-            : options);
+    boolean restarts = has(nodes, end, "restart", "identity");
+    end += restarts || has(nodes, end, "continue", "identity") ? 2 : 0;
+    boolean cascades = has(nodes, end, "cascade");
+    end += cascades || has(nodes, end, "restrict") ? 1 : 0;
+    if (end < nodes.size()) {
+      throw SqlStates.syntaxAt(nodes.get(end).text());
+    }
+    order.ordered.removeIf(table -> !cascades && !listed.contains(table.number()));
+    return new Translation(order.statements(restarts), List.of());
+  }
+
+  private List<String> statements(boolean restarts) {
+    var statements = new ArrayList<String>();
+    ordered.forEach(table -> statements.add("truncate table " + Ddl.quoted(table.name())));
+    if (restarts) {
+      ordered.forEach(table -> statements.addAll(newSequences(table)));
+    }
+    return statements;
+  }
+
+  /// Unlike a restart, a new sequence is part of the transaction, and invalidates the values that
+  /// other connections have reserved.
+  private List<String> newSequences(TableDefinition table) {
+    var statements = new ArrayList<String>();
+    for (ColumnDefinition column : table.columns()) {
+      if (column.filling()
+          instanceof ColumnDefinition.Filling.Identity(long number, boolean isAlways)) {
+        var old = (Definition.Sequence) catalog.get(number);
+        statements.add(
+            "alter table %s alter column %s %s generated %s as identity"
+                    .formatted(
+                        Ddl.quoted(table.name()),
+                        Ddl.quoted(column.name()),
+                        column.type(),
+                        isAlways ? "always" : "by default")
+                + " (start with %s increment by %s minvalue %s maxvalue %s)"
+                    .formatted(old.first(), old.step(), old.least(), old.most())
+                + (column.comment().isEmpty()
+                    ? ""
+                    : " comment " + Tree.text(List.of(Node.string(column.comment())))));
+      }
+    }
+    return statements;
   }
 
   private void visit(TableDefinition table) {

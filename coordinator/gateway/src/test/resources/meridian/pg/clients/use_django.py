@@ -1,4 +1,5 @@
 import os
+import tempfile
 
 import django
 from django.conf import settings
@@ -58,6 +59,10 @@ with connection.cursor() as cursor:
         print(*sorted(connection.introspection.get_constraints(cursor, table).items()), sep="\n")
         print(connection.introspection.get_sequences(cursor, table))
 call_command("inspectdb", "customer", "invoice")
-call_command("flush", interactive=False, reset_sequences=False)
+call_command("flush", interactive=False)
 print(User.objects.count())
+with tempfile.NamedTemporaryFile("w", suffix=".json") as fixture:
+    print('[{"model": "auth.group", "pk": 70, "fields": {"name": "loaded"}}]', file=fixture, flush=True)
+    call_command("loaddata", fixture.name)
+print(User.objects.create(username="di").id, Group.objects.create(name="next").id)
 call_command("migrate", "auth", "zero")

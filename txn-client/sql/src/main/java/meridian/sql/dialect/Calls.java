@@ -94,18 +94,18 @@ final class Calls {
           arguments.size() == 1 ? Node.sql("MERIDIAN_FROM_EPOCH(#)", all) : formatted();
       case "REGEXP_LIKE", "REGEXP_REPLACE", "REGEXP_SUBSTR" -> stored();
       case "MOD" -> hasTwo ? remainder(arguments.getFirst(), arguments.getLast()) : List.of();
-      case "ROUND", "TRUNC" ->
-          hasTwo ? scaled(arguments.getFirst(), arguments.getLast()) : List.of();
+      case "ROUND" ->
+          hasTwo
+              ? scaled(arguments.getFirst(), arguments.getLast())
+              : Doubles.rounded(all, columns);
+      case "TRUNC" -> hasTwo ? scaled(arguments.getFirst(), arguments.getLast()) : List.of();
       case "SUBSTRING", "SUBSTR" -> substring();
       case "LEFT", "RIGHT" -> hasTwo ? end(arguments.getFirst(), arguments.getLast()) : List.of();
       case "POSITION" -> position();
       case "LAG", "LEAD" -> arguments.size() == 3 ? withDefault(arguments.getLast()) : List.of();
       case "HASH" -> arguments.size() == 3 ? iteratedHash(arguments.getLast()) : List.of();
       case "CONCAT", "CONCAT_WS" -> concat();
-      case "AVG" ->
-          Numbers.isUnlimited(all, columns) && !all.getFirst().isAny(Set.of("DISTINCT", "ALL"))
-              ? Node.sql("#(#)", name, Numbers.limited(all))
-              : List.of();
+      case "AVG" -> average();
       case "COALESCE", "GREATEST", "LEAST" -> choice();
       case "NEXTVAL", "CURRVAL" -> all.size() == 1 ? ofSequence(all.getFirst()) : List.of();
       case "NULLIF" -> hasTwo ? nullIf(Casts.alike(arguments, columns)) : List.of();
@@ -121,6 +121,23 @@ final class Calls {
       case "OBJ_DESCRIPTION" -> throw placeholder("read the column remarks in information_schema");
       default -> List.of();
     };
+  }
+
+  /// H2 averages integers as floats, and adds ten decimal places to a NUMERIC. PostgreSQL gives 16.
+  private List<Node> average() throws SQLException {
+    List<Node> value = aggregated(all);
+    List<Node> quantifier = all.subList(0, all.size() - value.size());
+    if (Numbers.isUnlimited(all, columns)) {
+      return quantifier.isEmpty() ? Node.sql("#(#)", name, Numbers.limited(all)) : List.of();
+    }
+    return columns.hasPostgresNumbers() && Doubles.isExact(Terms.whole(value, columns).type())
+        ? Node.sql("#(# (#) + 0.000000)", name, quantifier, value)
+        : List.of();
+  }
+
+  /// The argument of an aggregate, without DISTINCT or ALL.
+  static List<Node> aggregated(List<Node> arguments) {
+    return Node.from(arguments, Node.at(arguments, 0).isAny(Set.of("DISTINCT", "ALL")) ? 1 : 0);
   }
 
   /// The error for a function that H2 accepts but does not implement.

@@ -89,6 +89,10 @@ final class Casts {
       String call = isLocal ? "MERIDIAN_WITHOUT_OFFSET(#)" : "MERIDIAN_WITH_OFFSET(#)";
       return Term.of(Node.sql(call, value.nodes()), SqlType.UNKNOWN);
     }
+    List<Node> rounded = Doubles.castOperand(value.nodes(), Node.at(typeName, 0), columns);
+    if (!rounded.isEmpty()) {
+      return Term.of(rounded, SqlType.UNKNOWN);
+    }
     boolean isToText = Node.at(typeName, 0).isAny(Set.of("TEXT", "VARCHAR", "CHAR", "CHARACTER"));
     List<Node> length = Node.at(typeName, typeName.size() - 1).children();
     if (isToText
@@ -99,7 +103,7 @@ final class Casts {
       return text(Node.sql("#, #", value.nodes(), length));
     }
     boolean hasOtherText =
-        columns.hasPostgresTexts
+        columns.hasPostgresDefaults
             && (value.type().isEncoded()
                 || value.type() == SqlType.TIMESTAMPTZ
                 || value.type() == SqlType.INTERVAL);

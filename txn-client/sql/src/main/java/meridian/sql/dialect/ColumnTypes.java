@@ -10,7 +10,7 @@ final class ColumnTypes {
   private static final Set<String> TIMES = Set.of("TIME", "CURRENT_TIME", "LOCALTIME");
 
   final Work work;
-  final boolean hasPostgresTexts;
+  final boolean hasPostgresDefaults;
 
   private final boolean definesTable;
   private final boolean isPreparedLate;
@@ -28,8 +28,8 @@ final class ColumnTypes {
       List<Node> statement,
       Function<String, List<Dialect.Column>> columnsOf,
       Work work,
-      boolean hasPostgresTexts) {
-    this.hasPostgresTexts = hasPostgresTexts;
+      boolean hasPostgresDefaults) {
+    this.hasPostgresDefaults = hasPostgresDefaults;
     this.work = work;
     this.definesTable = Clauses.definesColumns(statement) && !convertsColumn(statement);
     this.isPreparedLate =
@@ -71,6 +71,10 @@ final class ColumnTypes {
   boolean mentionsRecursion() {
     collectOnce();
     return mentionsRecursion;
+  }
+
+  boolean hasPostgresNumbers() {
+    return hasPostgresDefaults && !definesTable;
   }
 
   boolean definesView() {

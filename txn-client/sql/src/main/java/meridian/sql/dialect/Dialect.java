@@ -77,16 +77,18 @@ public final class Dialect {
   private final Function<String, List<Column>> columns;
 
   private final String schema;
-  private final boolean hasPostgresTexts;
+  private final boolean hasPostgresDefaults;
 
   /// @param schema where all tables are
   public Dialect(String schema, Function<String, List<Column>> columns) {
     this(schema, columns, false);
   }
 
-  /// @param hasPostgresTexts whether `MERIDIAN_TEXT` converts values of all types
-  public Dialect(String schema, Function<String, List<Column>> columns, boolean hasPostgresTexts) {
-    this.hasPostgresTexts = hasPostgresTexts;
+  /// @param hasPostgresDefaults whether `MERIDIAN_TEXT` converts values of all types, and numbers
+  ///   follow PostgreSQL where JDBC connections follow H2
+  public Dialect(
+      String schema, Function<String, List<Column>> columns, boolean hasPostgresDefaults) {
+    this.hasPostgresDefaults = hasPostgresDefaults;
     this.schema = schema;
     this.columns = columns;
   }
@@ -146,7 +148,7 @@ public final class Dialect {
     statement = Node.everywhere(statement, work::spendOnKeys);
     VolatileQueries.check(statement);
     var joins = new Joins(columns);
-    var types = new ColumnTypes(statement, columns, work, hasPostgresTexts);
+    var types = new ColumnTypes(statement, columns, work, hasPostgresDefaults);
     OuterAggregates.check(statement, joins);
     statement = Subqueries.withExactRows(statement, false, work.bounded(level -> level));
     statement = Node.everywhere(statement, level -> MergedColumns.qualified(level, joins));

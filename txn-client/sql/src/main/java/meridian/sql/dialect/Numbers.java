@@ -16,7 +16,7 @@ final class Numbers {
           "SUM AVG MIN MAX ABS COALESCE NULLIF GREATEST LEAST ROUND TRUNC LAG LEAD FIRST_VALUE LAST_VALUE"
               .split(" "));
 
-  private static final Set<String> EXACT_TYPES = Set.of("NUMERIC", "DECIMAL", "DEC");
+  static final Set<String> EXACT_TYPES = Set.of("NUMERIC", "DECIMAL", "DEC");
 
   static final Set<String> FLOAT_TYPES = Set.of("REAL", "DOUBLE", "FLOAT", "FLOAT4", "FLOAT8");
 

@@ -7,7 +7,8 @@ import java.util.Set;
 import meridian.sql.dialect.Term.SqlType;
 
 /// Casts a REAL to DOUBLE PRECISION in arithmetic with another type, as PostgreSQL does. H2 would
-/// keep seven digits beside a SMALLINT, and use the REAL's text beside a NUMERIC or a BIGINT.
+/// keep seven digits beside a SMALLINT, and use the REAL's text beside a NUMERIC or a BIGINT. Where
+/// [Doubles] applies, it also casts an exact number beside a DOUBLE PRECISION.
 final class Reals {
   private static final Set<String> NAMES = Set.of("REAL", "FLOAT4");
 
@@ -69,6 +70,7 @@ final class Reals {
   private boolean operation(boolean isSum) throws SQLException {
     int start = out.size();
     boolean isReal = isSum ? operation(false) : factor();
+    boolean isDouble = isDoubleFrom(start);
     while (isOperator(at, isSum ? Arithmetic.SUMS : Arithmetic.PRODUCTS)) {
       int operator = out.size();
       out.add(in.get(at++));
@@ -89,9 +91,22 @@ final class Reals {
           }
           isReal = false;
         }
+        isDouble = isDoubleFrom(start);
+      } else if (isDouble != isDoubleFrom(operator + 1)) {
+        List<Term> other =
+            isDouble ? out.subList(operator + 1, out.size()) : out.subList(start, operator);
+        isDouble = Doubles.isExact(Arithmetic.typeOf(other));
+        if (isDouble) {
+          widen(other);
+        }
       }
     }
     return isReal;
+  }
+
+  private boolean isDoubleFrom(int start) {
+    return columns.hasPostgresNumbers()
+        && Doubles.isDouble(Term.nodes(out.subList(start, out.size())), columns);
   }
 
   private boolean factor() throws SQLException {

@@ -17,6 +17,7 @@ sealed interface Source {
     /// A float or a NUMERIC without a precision, whose text in H2 is not PostgreSQL's.
     FLOAT,
     REAL,
+    DOUBLE,
     /// The result of a function such as `sqrt`, which may be a NUMERIC to PostgreSQL.
     COMPUTED_FLOAT,
     /// A NUMERIC without a precision.
@@ -52,6 +53,7 @@ sealed interface Source {
                 || name.startsWith("REAL")
                 || name.startsWith("FLOAT");
         case REAL -> name.matches("REAL|FLOAT4|FLOAT ?\\((1?\\d|2[0-4])\\)");
+        case DOUBLE -> name.startsWith("DOUBLE") || (name.startsWith("FLOAT") && !has(Trait.REAL));
         case UNLIMITED -> name.startsWith("DECFLOAT") && name.matches("\\w+(\\(\\d{3,}\\))?");
         case PERCENTILE -> name.matches("NUMERIC\\(\\d+, ?\\d{5,}\\)");
         case COMPUTED_FLOAT, DAYS, PARAMETER -> false;
@@ -107,6 +109,7 @@ sealed interface Source {
                 case TEXT -> ExpressionTypes.isText(value, columns);
                 case FLOAT -> Numbers.isFloat(value);
                 case REAL -> Reals.isReal(value, columns);
+                case DOUBLE -> Doubles.isDouble(value, columns);
                 case UNLIMITED -> Numbers.isUnlimited(value, columns);
                 case PERCENTILE -> Numbers.isPercentile(value, columns);
                 case COMPUTED_FLOAT -> Numbers.computesFloat(value);

@@ -121,6 +121,9 @@ final class Terms {
     while (true) {
       int start = at;
       columns.work.spend(term.nodes().size());
+      if (!isTranslated && !peek(0).is("FILTER") && !peek(0).is("OVER")) {
+        term = Doubles.aggregate(term, columns);
+      }
       if (peek(0).is("::") && peek(1).isName()) {
         at++;
         List<Node> type = typeName();

@@ -476,6 +476,11 @@ public final class Engine implements AutoCloseable {
     return h2.session();
   }
 
+  public void setTimeZone(TimeZoneProvider zone) {
+    session().setTimeZone(zone);
+    database().getNextModificationMetaId(); // cached plans hold constants of the old zone
+  }
+
   /// The name of the session's time zone.
   public String timeZone() {
     return session().currentTimeZone().getId();

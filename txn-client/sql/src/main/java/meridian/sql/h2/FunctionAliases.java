@@ -36,7 +36,7 @@ final class FunctionAliases {
       Stream.of(
               of(Functions.class, "STARTS_WITH REVERSE INITCAP SPLIT_PART MD5 ENCODE"),
               of(Functions.class, "MERIDIAN_BYTEA MERIDIAN_IS_COMPARABLE MERIDIAN_DIFFERS"),
-              of(Functions.class, "MERIDIAN_FACTOR MERIDIAN_DIVISOR"),
+              of(Functions.class, "MERIDIAN_FACTOR MERIDIAN_DIVISOR MERIDIAN_ROUND_EVEN"),
               of(TextFunctions.class, "STRPOS MERIDIAN_LEFT MERIDIAN_RIGHT MERIDIAN_TEXT"),
               of(
                   DateFunctions.class,

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class Functions {
   private Functions() {}
 
+  public static double roundEven(double value) {
+    return Math.rint(value);
+  }
+
   // --- independent of the locale ---
 
   public static @Nullable String upper(@Nullable String text) {

@@ -4,9 +4,11 @@ import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.Sequence;
 import org.h2.value.Value;
+import org.h2.value.ValueBigint;
 
 /// The results of `lastval` and `currval` before a statement. The statement may run several times,
 /// and must not see the numbers that a discarded run has drawn.
@@ -21,6 +23,14 @@ public final class LastNumbers {
     session = engine.session();
     last = session.getLastIdentity();
     current().ifPresent(saved::putAll);
+  }
+
+  /// Sets the result of `currval`, but not that of `lastval`.
+  public static void setCurrent(Engine engine, String sequence, long value) {
+    var values = new WeakHashMap<>(new LastNumbers(engine).saved);
+    values.put(
+        engine.database().getSchema(Engine.SCHEMA).getSequence(sequence), ValueBigint.get(value));
+    H2Release.write(CURRENT, engine.session(), values);
   }
 
   public void restore() {

@@ -1,0 +1,113 @@
+package meridian.sql.dialect;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import meridian.sql.dialect.Term.SqlType;
+
+/// PostgreSQL's rules for DOUBLE PRECISION. JDBC connections keep those of H2, which computes sums
+/// and mixed arithmetic in decimal, and rounds a half away from zero.
+final class Doubles {
+  private static final Set<String> TYPE_ENDINGS = Set.of("FLOAT", "FLOAT8", "PRECISION");
+  private static final Set<String> INTEGERS =
+      Set.of("SMALLINT INT INTEGER BIGINT INT2 INT4 INT8".split(" "));
+
+  /// These are a DOUBLE PRECISION if their first argument is.
+  private static final Set<String> KEEP_TYPE =
+      Set.of(
+          ("SUM AVG MIN MAX ABS COALESCE NULLIF GREATEST LEAST LAG LEAD FIRST_VALUE LAST_VALUE"
+                  + " ROUND TRUNC CEIL CEILING FLOOR SQRT POWER EXP LN MERIDIAN_ROUND_EVEN")
+              .split(" "));
+
+  private Doubles() {}
+
+  /// Whether these rules apply, and the statement shows that an expression is a DOUBLE PRECISION.
+  static boolean isDouble(List<Node> value, ColumnTypes columns) {
+    if (!columns.hasPostgresNumbers() || !Node.any(value, Doubles::isOrigin)) {
+      return false;
+    }
+    try {
+      List<Term> operands =
+          Terms.unchanged(value, columns).stream()
+              .filter(term -> !term.isAny(Arithmetic.ARITHMETIC))
+              .toList();
+      List<Term> others =
+          operands.stream().filter(term -> !isDoubleTerm(term.nodes(), columns)).toList();
+      return others.size() < operands.size()
+          && others.stream().allMatch(term -> isExact(term.type()));
+    } catch (SQLException refused) {
+      return false; // the translation of the expression reports it
+    }
+  }
+
+  private static boolean isOrigin(Node node) {
+    return node.isAny(TYPE_ENDINGS) || node.source().has(Source.Trait.DOUBLE);
+  }
+
+  static boolean isExact(SqlType type) {
+    return type == SqlType.INTEGER || type == SqlType.NUMERIC;
+  }
+
+  private static boolean isDoubleTerm(List<Node> term, ColumnTypes columns) {
+    Node first = term.getFirst();
+    if (first.is("CASE") && term.getLast().is("END")) {
+      return CaseResults.values(Node.from(term, 1), columns).stream()
+          .anyMatch(result -> isDouble(result, columns));
+    }
+    if (Node.find(term, 0, "::") < term.size()) {
+      return term.getLast().isAny(TYPE_ENDINGS);
+    }
+    if (first.is("(")) {
+      return term.size() == 1 && isDouble(first.children(), columns);
+    }
+    if (!Node.at(term, 1).is("(")) {
+      return Operators.isColumn(term) && term.getLast().source().has(Source.Trait.DOUBLE);
+    }
+    List<Node> arguments = term.get(1).children();
+    return first.is("CAST")
+        ? Node.at(arguments, arguments.size() - 1).isAny(TYPE_ENDINGS)
+        : first.isAny(KEEP_TYPE)
+            && isDouble(arguments.subList(0, Node.find(arguments, 0, ",")), columns);
+  }
+
+  /// Gives a sum or an average of floats its type.
+  ///
+  /// @param call includes its FILTER and OVER
+  static Term aggregate(Term call, ColumnTypes columns) throws SQLException {
+    if (!columns.hasPostgresNumbers() || !call.first().isAny(Set.of("SUM", "AVG"))) {
+      return call;
+    }
+    List<Node> value = Calls.aggregated(Node.at(call.nodes(), 1).children());
+    if (isDouble(value, columns)) {
+      return Term.of(Node.sql("CAST(# AS DOUBLE PRECISION)", call.nodes()), SqlType.UNKNOWN);
+    }
+    return call.first().is("SUM") && Reals.isReal(value, columns)
+        ? Term.of(Node.sql("CAST(# AS REAL)", call.nodes()), SqlType.UNKNOWN)
+        : call;
+  }
+
+  /// Rounds a float to the nearest integer, and a half to the even one. A view keeps H2's rule,
+  /// because earlier releases lack the function.
+  ///
+  /// @return no nodes for any other value
+  static List<Node> rounded(List<Node> value, ColumnTypes columns) throws SQLException {
+    return columns.hasPostgresNumbers()
+            && !columns.definesView()
+            && (isDouble(value, columns) || Reals.isReal(value, columns))
+        ? Node.sql("MERIDIAN_ROUND_EVEN(#)", value)
+        : List.of();
+  }
+
+  /// The operand of a cast from a float to an exact number.
+  ///
+  /// @return no nodes for any other cast
+  static List<Node> castOperand(List<Node> value, Node type, ColumnTypes columns)
+      throws SQLException {
+    if (type.isAny(INTEGERS)) {
+      return rounded(value, columns);
+    }
+    return type.isAny(Numbers.EXACT_TYPES) && isDouble(value, columns)
+        ? Node.sql("CAST(# AS DECFLOAT(15))", value)
+        : List.of();
+  }
+}
