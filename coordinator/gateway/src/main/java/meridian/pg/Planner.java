@@ -183,6 +183,11 @@ final class Planner implements AutoCloseable {
       ResultSet rows = statement.getResultSet();
       return new Result(tag, countsRows, columns(nodes, rows.getMetaData()), rows);
     }
+    if (nodes.getFirst().is("alter")
+        && Tree.find(nodes, 0, "restart", "with") < nodes.size()
+        && sql.isInTransaction()) {
+      warnings.accept("the sequence has restarted, and ROLLBACK will not undo that");
+    }
     return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
   }
 

@@ -149,6 +149,13 @@ class ReplayTest {
   }
 
   @Test
+  void aRestartWithinATransactionWarns() throws Exception {
+    String restart = "alter sequence log_id_seq restart with 5";
+    assertEquals("C ALTER SEQUENCE, Z I", client.ask(restart));
+    assertEquals("C BEGIN, N 01000, C ALTER SEQUENCE, Z T", client.ask("begin; " + restart));
+  }
+
+  @Test
   void anUnknownOutcomeIsNeverReplayed() throws Exception {
     SqlSession session = other.unwrap(SqlSession.class);
     session.begin();
