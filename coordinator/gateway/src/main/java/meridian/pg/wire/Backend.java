@@ -35,7 +35,7 @@ public sealed interface Backend {
 
   record AuthenticationOk() implements Backend {}
 
-  /// Offers protocol 3.0 instead of a later version.
+  /// Offers protocol version 3 instead of a later version.
   record NegotiateVersion(List<String> unknownOptions) implements Backend {}
 
   record KeyData(long key) implements Backend {}
