@@ -189,6 +189,7 @@
                     <excludes>
                       <exclude>module-info.class</exclude>
                       <exclude>google/protobuf/**</exclude>
+                      <exclude>*.proto</exclude>
                       <!-- Signatures, indexes, and notices, which THIRD-PARTY.txt contains. -->
                       <exclude>%regex[META-INF/(?!MANIFEST.MF|spring.factories)[^/]+]</exclude>
                       <exclude>%regex[META-INF/(jline|maven|native-image|proguard|versions)/.*]</exclude>

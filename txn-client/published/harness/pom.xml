@@ -136,6 +136,7 @@
               <!-- Unused in tests. -->
               <exclude>com.google.code.findbugs:*</exclude>
               <exclude>org.jline:jline-native</exclude>
+              <exclude>org.webjars.npm:*</exclude>
             </excludes>
           </artifactSet>
         </configuration>
