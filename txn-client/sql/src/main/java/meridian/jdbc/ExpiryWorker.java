@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.sql.Errors;
@@ -14,17 +15,18 @@ import meridian.sql.catalog.ExpiryPolicy;
 
 /// Polls all tables that have an expiry policy, until its thread is interrupted.
 final class ExpiryWorker implements Runnable {
-  private static final System.Logger LOG = System.getLogger(RowExpiry.class.getName());
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   /// So that a user without privileges does not flood the audit log.
   private static final Duration FAILURE_PAUSE = Duration.ofMinutes(1);
 
   private final Database database;
+  private final BiConsumer<System.Logger.Level, String> log;
   private final Map<ExpiryPolicy, ExpiredRows> tables = new HashMap<>();
 
-  ExpiryWorker(Database database) {
+  ExpiryWorker(Database database, BiConsumer<System.Logger.Level, String> log) {
     this.database = database.newSession();
+    this.log = log;
   }
 
   @Override
@@ -65,13 +67,13 @@ final class ExpiryWorker implements Runnable {
   }
 
   /// Logs a failure, and returns how long to wait.
-  private static Duration report(String subject, Exception failure) {
+  private Duration report(String subject, Exception failure) {
     Exception error =
         failure instanceof MeridianException store ? Errors.translated(store) : failure;
     String state = error instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
     boolean isTransient = state.matches("(08|40|57).*") || Thread.currentThread().isInterrupted();
     boolean isExpected = isTransient || state.equals("42501");
-    LOG.log(
+    log.accept(
         isExpected ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
         "row expiry failed for " + subject + ": " + error);
     return isTransient ? POLL_INTERVAL : FAILURE_PAUSE;

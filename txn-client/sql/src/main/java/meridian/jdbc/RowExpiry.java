@@ -5,10 +5,11 @@ import meridian.client.Database;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ExpiryPolicy;
 
-/// Starts a database's [ExpiryWorker] once a connection learns of an expiry policy, so that other
+/// Internal: starts a database's [ExpiryWorker] once a connection learns of an expiry policy, so that other
 /// applications get no thread and send no requests. The worker outlives that connection, since a
 /// gateway's connections may be short.
-final class RowExpiry implements Consumer<Catalog> {
+public final class RowExpiry implements Consumer<Catalog> {
+  private static final System.Logger LOG = System.getLogger(RowExpiry.class.getName());
   private static final String NAME = "meridian-row-expiry";
 
   private final Database database;
@@ -18,13 +19,21 @@ final class RowExpiry implements Consumer<Catalog> {
     this.database = database;
   }
 
+  /// Deletes expired rows on this thread until it is interrupted, also for policies that are set
+  /// later.
+  ///
+  /// @param warnings gets every failure, including missing privileges and outages
+  public static void run(Database database, Consumer<String> warnings) {
+    new ExpiryWorker(database, (level, message) -> warnings.accept(message)).run();
+  }
+
   @Override
   public void accept(Catalog known) {
     if (!known.equals(checked) && !ExpiryPolicy.all(known).isEmpty()) {
       database.startOnce(
           NAME,
           () ->
-              Thread.ofPlatform().daemon().name(NAME).start(new ExpiryWorker(database))::interrupt);
+              Thread.ofPlatform().daemon().name(NAME).start(new ExpiryWorker(database, LOG::log))::interrupt);
     }
     checked = known;
   }

@@ -70,6 +70,22 @@ class RowExpiryTest {
   }
 
   @Test
+  @Timeout(60)
+  void aDedicatedWorkerDeletesRowsAndReportsFailures() throws SQLException {
+    run("create table page(id int references visit)", "insert into page values (1)");
+    List<String> warnings = new ArrayList<>();
+    RowExpiry.run(
+        database,
+        warning -> {
+          warnings.add(warning);
+          Thread.currentThread().interrupt();
+        });
+    assertTrue(Thread.interrupted());
+    assertTrue(warnings.getFirst().contains("table visit"), warnings::toString);
+    assertEquals(List.of(1, 3, 4), ids("visit"));
+  }
+
+  @Test
   void aRenewedRowStays() throws SQLException {
     ExpiredRows rows = expiredRows();
     var found = rows.find(LATER);

@@ -21,6 +21,7 @@ import meridian.client.Options;
 import meridian.client.Version;
 import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
+import meridian.jdbc.RowExpiry;
 import meridian.shell.ClusterCommands;
 import meridian.shell.History;
 import meridian.shell.Listings;
@@ -63,6 +64,7 @@ import picocli.CommandLine.Spec;
       "  meridian sql --dev",
       "  meridian sql --connect localhost:7101 -c 'select * from city'",
       "  meridian sql --connect localhost:7101 -o csv < report.sql > report.csv",
+      "  meridian sql --connect localhost:7101 --expire-rows",
       "  meridian sql --connect eu-1:7101 --tls certs/ana"
     })
 public final class SqlCommand implements Callable<Integer> {
@@ -118,6 +120,11 @@ public final class SqlCommand implements Callable<Integer> {
       defaultValue = "table")
   private String format = "table";
 
+  @Option(
+      names = "--expire-rows",
+      description = "Deletes the expired rows of all tables until stopped, instead of opening a shell.")
+  private boolean expiresRows;
+
   @Option(names = "--keep-going", description = "Continues after a failed statement.")
   private boolean keepsGoing;
 
@@ -142,6 +149,10 @@ public final class SqlCommand implements Callable<Integer> {
   public Integer call() {
     if (data.isPresent() && !where.isLocal) {
       throw new ParameterException(spec.commandLine(), "--data requires --dev");
+    }
+    if (expiresRows && (!statements.isEmpty() || !files.isEmpty())) {
+      throw new ParameterException(
+          spec.commandLine(), "--expire-rows runs no statements: remove -c and -f");
     }
     try {
       return where.isLocal ? callLocal() : callRemote();
@@ -206,6 +217,9 @@ public final class SqlCommand implements Callable<Integer> {
     Duration timeout = Duration.ofSeconds(timeoutSeconds);
     Options options =
         Options.defaults().withTimeout(timeout).withConnectTimeout(timeout).withTls(certificates);
+    if (expiresRows) {
+      return expireRows(endpoints, options);
+    }
     Thread.ofPlatform().daemon().name("meridian-sql-warm-up").start(SqlCommand::loadEngine);
     try (Database database = Meridian.connect(endpoints, options);
         Connection connection = MeridianDriver.connect(database);
@@ -229,6 +243,15 @@ public final class SqlCommand implements Callable<Integer> {
       line.getOut().flush();
       line.getErr().flush();
     }
+  }
+
+  private int expireRows(String endpoints, Options options) {
+    var err = new PrintWriter(spec.commandLine().getErr(), true);
+    try (Database database = Meridian.connect(endpoints, options)) {
+      err.println("deleting expired rows until stopped");
+      RowExpiry.run(database, failure -> err.println("warning: " + failure));
+    }
+    return ExitCode.OK;
   }
 
   private int runGiven(SqlShell shell) {
