@@ -28,7 +28,7 @@ record Row(Key key, Optional<Value> value, Optional<Timestamp> deadline) {
   /// The row that a backup has for a version. Leases and their keys count as deleted, because no
   /// holder would renew them in a restored cluster.
   static Row of(Key key, Optional<Value> value, Lifetime lifetime) {
-    return lifetime instanceof Lifetime.Leased || key.startsWith(LeaseSpace.ROOT)
+    return lifetime instanceof Lifetime.Leased || LeaseSpace.contains(key)
         ? new Row(key, Optional.empty())
         : new Row(key, value, lifetime.deadline());
   }

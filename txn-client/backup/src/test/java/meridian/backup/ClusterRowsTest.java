@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import meridian.client.Batch;
@@ -17,6 +19,10 @@ import meridian.client.fake.FakeStore;
 import meridian.client.fake.InMemoryTransport;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Lifetime;
+import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
@@ -59,5 +65,20 @@ class ClusterRowsTest {
   @Test
   void twoMinutesWithoutProgressEndTheRetries() {
     assertThrows(RetriableException.class, () -> firstKey(read -> read >= 5));
+  }
+
+  @Test
+  void onlyTheRowsOfLeasesAreOmittedUnderTheirPrefix() {
+    var lease = new LeaseId("ada", -7);
+    for (Key key : List.of(LeaseSpace.state(lease), LeaseSpace.keepAlive(lease), LeaseSpace.attachment(lease, LIVE))) {
+      assertEquals(Optional.empty(), backedUp(key));
+    }
+    for (Key key : List.of(LeaseSpace.ROOT.next(), UserSpace.LEASES.root(), UserSpace.LEASES.root().next(), UserSpace.LEASES.key("flat", "7"))) {
+      assertEquals(Optional.of(Value.EMPTY), backedUp(key));
+    }
+  }
+
+  private static Optional<Value> backedUp(Key key) {
+    return Row.of(key, Optional.of(Value.EMPTY), Lifetime.none()).value();
   }
 }

@@ -12,6 +12,15 @@ public final class LeaseSpace {
 
   private LeaseSpace() {}
 
+  /// Whether a key is a row of a lease. Earlier releases did not reserve the prefix, so it may have
+  /// users' keys too.
+  public static boolean contains(Key key) {
+    return key.startsWith(ROOT)
+        && (UserSpace.LEASES.matches(key, Long.class)
+            || UserSpace.KEEP_ALIVES.matches(key, Long.class)
+            || UserSpace.LEASED_KEYS.matches(key, Long.class, byte[].class));
+  }
+
   /// The row that has a lease's time to live in milliseconds, or 0 while its keys are being
   /// deleted.
   public static Key state(LeaseId lease) {

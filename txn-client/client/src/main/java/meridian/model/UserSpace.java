@@ -2,6 +2,9 @@ package meridian.model;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Internal: reserved key prefixes under which each user has keys of their own, without a grant. No
@@ -44,5 +47,21 @@ public enum UserSpace {
   /// Whether all keys of a range are a user's own.
   public boolean belongTo(String user, KeyRange keys) {
     return KeyRange.prefix(key(user)).covers(keys);
+  }
+
+  /// Whether a key lies under the root, and continues with a user's name and parts of these types.
+  boolean matches(Key key, Class<?>... types) {
+    if (!key.startsWith(root())) {
+      return false;
+    }
+    try {
+      List<Object> parts =
+          Key.wrap(Arrays.copyOfRange(key.unsafeBytes(), root.length(), key.size())).toTuple();
+      return parts.size() == 1 + types.length
+          && parts.getFirst() instanceof String
+          && IntStream.range(0, types.length).allMatch(i -> types[i].isInstance(parts.get(1 + i)));
+    } catch (IllegalArgumentException noTuple) {
+      return false;
+    }
   }
 }
