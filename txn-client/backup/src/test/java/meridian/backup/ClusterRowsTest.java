@@ -70,10 +70,19 @@ class ClusterRowsTest {
   @Test
   void onlyTheRowsOfLeasesAreOmittedUnderTheirPrefix() {
     var lease = new LeaseId("ada", -7);
-    for (Key key : List.of(LeaseSpace.state(lease), LeaseSpace.keepAlive(lease), LeaseSpace.attachment(lease, LIVE))) {
+    for (Key key :
+        List.of(
+            LeaseSpace.state(lease),
+            LeaseSpace.keepAlive(lease),
+            LeaseSpace.attachment(lease, LIVE))) {
       assertEquals(Optional.empty(), backedUp(key));
     }
-    for (Key key : List.of(LeaseSpace.ROOT.next(), UserSpace.LEASES.root(), UserSpace.LEASES.root().next(), UserSpace.LEASES.key("flat", "7"))) {
+    for (Key key :
+        List.of(
+            LeaseSpace.ROOT.next(),
+            UserSpace.LEASES.root(),
+            UserSpace.LEASES.root().next(),
+            UserSpace.LEASES.key("flat", "7"))) {
       assertEquals(Optional.of(Value.EMPTY), backedUp(key));
     }
   }

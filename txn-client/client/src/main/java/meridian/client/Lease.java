@@ -47,10 +47,16 @@ public final class Lease implements AutoCloseable {
   /// Revokes the lease. If that fails, the lease expires after its time to live.
   @Override
   public void close() {
+    // An interrupt is the usual way to stop a worker, whose keys should go at once.
+    boolean wasInterrupted = Thread.interrupted();
     try {
       leases.revoke(id);
     } catch (MeridianException unreachable) {
       abandon();
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

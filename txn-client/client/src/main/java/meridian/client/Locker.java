@@ -46,9 +46,12 @@ final class Locker {
         cleanUp(tx -> tx.driver().enter(session -> steps.leaveQueue(tx.attempt())));
       }
     }
-    return turn.obstacle().isEmpty()
-        ? Optional.of(new Lock(this, steps.key(), turn.at()))
-        : Optional.empty();
+    if (turn.obstacle().isPresent()) {
+      return Optional.empty();
+    }
+    // The answer may have taken so long that the lock has another holder.
+    requireLease();
+    return Optional.of(new Lock(this, steps.key(), turn.at()));
   }
 
   void release(Timestamp token) {
@@ -121,6 +124,10 @@ final class Locker {
     if (Thread.currentThread().isInterrupted()) {
       throw Driver.interrupted();
     }
+    requireLease();
+  }
+
+  private void requireLease() {
     if (!lease.isAlive()) {
       throw new PermanentException(LeaseSteps.ended(lease.id()));
     }
@@ -133,11 +140,15 @@ final class Locker {
       try {
         db.transact(action);
         break;
-      } catch (PermanentException hopeless) {
-        lease.abandon();
+      } catch (PermanentException failed) {
+        // Interrupting one thread must not cost the lease its other locks and keys.
+        if (!Thread.currentThread().isInterrupted()) {
+          lease.abandon();
+        }
       } catch (RetriableException | UnknownOutcomeException notYet) {
         pause();
       }
+      wasInterrupted |= Thread.interrupted();
     }
     if (wasInterrupted) {
       Thread.currentThread().interrupt();

@@ -75,4 +75,12 @@ class KeepAlivesTest extends SessionBench {
     world.run(10 * SECOND);
     assertEquals(List.of(), lost);
   }
+
+  @Test
+  void aLeaseOutlivesACoordinatorThatHangs() {
+    grant(1);
+    world.coordinator(0).mute(true);
+    world.run(60 * SECOND);
+    assertEquals(List.of(), lost);
+  }
 }

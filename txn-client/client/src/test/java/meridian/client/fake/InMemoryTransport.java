@@ -97,6 +97,12 @@ public final class InMemoryTransport implements Transport {
     return this;
   }
 
+  /// Has all coordinators accept lifetimes.
+  public InMemoryTransport acceptingLifetimes() {
+    places.forEach(place -> place.coordinator.acceptLifetimes());
+    return this;
+  }
+
   /// Whether coordinators run programs, or leave that to the client.
   public InMemoryTransport runningPrograms(boolean doThey) {
     places.forEach(place -> place.coordinator.runningPrograms(doThey));

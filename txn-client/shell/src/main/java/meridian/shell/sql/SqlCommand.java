@@ -122,7 +122,8 @@ public final class SqlCommand implements Callable<Integer> {
 
   @Option(
       names = "--expire-rows",
-      description = "Deletes the expired rows of all tables until stopped, instead of opening a shell.")
+      description =
+          "Deletes the expired rows of all tables until stopped, instead of opening a shell.")
   private boolean expiresRows;
 
   @Option(names = "--keep-going", description = "Continues after a failed statement.")
