@@ -2,6 +2,7 @@ package meridian.changes;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -16,13 +17,15 @@ import meridian.storage.Version;
 
 /// The positions of a range's versions after a cursor, in timestamp order (rule W11). Versions are
 /// stored by key, so a catch-up scan finds the existing ones, while new ones are added as they are
-/// applied. If memory runs out, the index drops its latest positions and scans again when the
-/// reader gets there.
+/// applied. If memory runs out, the index drops its latest positions and scans their zones again
+/// when the reader gets there.
 final class ChangeIndex {
   private static final int POSITION_BYTES = 160;
 
   /// An index may always hold this many positions, so that each scan makes some progress.
   private static final int POSITIONS_MIN = 8;
+
+  private static final int ZONES_MAX = 1024;
 
   /// Reading this much of a value counts as visiting one key.
   private static final int BYTES_PER_VISIT = 1024;
@@ -52,10 +55,12 @@ final class ChangeIndex {
   private final NavigableSet<ChangeCursor> positions = new TreeSet<>();
   private long bytes;
   private ChangeCursor after;
-  private Timestamp refilledAt = Timestamp.ZERO;
 
   /// Positions beyond this one have been dropped.
   private ChangeCursor limit = ChangeCursor.MAX;
+
+  /// Where the dropped positions are; present from an overflow until the reader has caught up.
+  private Optional<ZoneMap> dropped = Optional.empty();
 
   /// Keys whose versions from a timestamp on are still to be found.
   ///
@@ -95,7 +100,13 @@ final class ChangeIndex {
 
   /// Some keys may have versions from a timestamp on that were not added.
   void scanLater(KeyRange keys, Timestamp from) {
-    scans.add(new Scan(keys.intersect(range), from, from));
+    KeyRange watched = keys.intersect(range);
+    Timestamp oldest = from;
+    // Repeated deletions of a range share one scan. The first scan keeps its progress.
+    while (scans.size() > 1 && watched.covers(scans.getLast().keys())) {
+      oldest = Timestamp.min(oldest, scans.removeLast().from());
+    }
+    scans.add(new Scan(watched, oldest, oldest));
   }
 
   NavigableSet<ChangeCursor> positions() {
@@ -104,13 +115,24 @@ final class ChangeIndex {
 
   void add(Key key, Timestamp ts) {
     ChangeCursor position = ChangeCursor.after(ts, key);
-    if (after.isBefore(position) && position.isBefore(limit) && positions.add(position)) {
+    if (endsAt(position)) {
+      drop(KeyRange.point(key), ts);
+    } else if (after.isBefore(position) && positions.add(position)) {
       count(position, 1);
       while (positions.size() > POSITIONS_MIN && budget.isExceededBy(bytes)) {
-        count(positions.removeLast(), -1);
+        ChangeCursor latest = positions.removeLast();
+        count(latest, -1);
+        drop(KeyRange.point(latest.key().orElseThrow()), latest.timestamp());
         limit = positions.last();
       }
     }
+  }
+
+  private void drop(KeyRange keys, Timestamp from) {
+    if (dropped.isEmpty()) {
+      dropped = Optional.of(new ZoneMap(Math.clamp(positions.size(), POSITIONS_MIN, ZONES_MAX)));
+    }
+    dropped.get().add(keys, from);
   }
 
   /// The reader has received everything up to a cursor.
@@ -121,6 +143,8 @@ final class ChangeIndex {
     }
     if (endsAt(after)) {
       refill();
+    } else if (completeThrough().equals(ChangeCursor.MAX)) {
+      dropped = Optional.empty();
     }
   }
 
@@ -129,13 +153,13 @@ final class ChangeIndex {
     return !cursor.isBefore(limit);
   }
 
-  /// A revision that alone overflows the index is read in key order, which takes one pass in total.
   private void refill() {
-    Optional<Key> withinRevision = after.key().filter(key -> after.timestamp().equals(refilledAt));
-    refilledAt = after.timestamp();
-    limit = withinRevision.isPresent() ? ChangeCursor.after(refilledAt) : ChangeCursor.MAX;
+    scans.forEach(scan -> drop(scan.keys(), scan.from()));
     scans.clear();
-    scanLater(withinRevision.map(KeyRange::from).orElse(range), refilledAt);
+    limit = ChangeCursor.MAX;
+    for (ZoneMap.Zone zone : dropped.map(ZoneMap::drain).orElse(List.of())) {
+      scanLater(zone.keys(), Timestamp.max(zone.oldest(), after.timestamp()));
+    }
   }
 
   /// Continues the catch-up scan, and returns whether more remains.
@@ -146,7 +170,9 @@ final class ChangeIndex {
     while (isScanning() && visits < visitsMax) {
       Scan scan = scans.removeFirst();
       var step = new ScanStep(scan, visitsMax - visits);
-      versions.scanSince(scan.keys(), scan.from(), step);
+      if (!step.stopsAt(scan.keys().start())) {
+        versions.scanSince(scan.keys(), scan.from(), step);
+      }
       visits += 1 + step.visits;
     }
     return isScanning();
@@ -183,21 +209,34 @@ final class ChangeIndex {
 
     @Override
     public boolean visit(Key key, Version newest) {
-      if (endsAt(ChangeCursor.after(scan.from(), key))) {
+      if (stopsAt(key)) {
         return false;
       }
+      dropped.ifPresent(zones -> zones.visited(key));
       Timestamp next = key.equals(scan.keys().start()) ? scan.resumeAt() : scan.from();
       do {
         boolean hasMore = !next.isAfter(Timestamp.min(newest.ts(), limit.timestamp()));
         Optional<Version> version = hasMore ? versions.oldestSince(key, next) : Optional.empty();
         visits += 1 + version.orElse(newest).value().map(Value::size).orElse(0) / BYTES_PER_VISIT;
         if (version.isEmpty()) {
+          if (!hasMore && !next.isAfter(newest.ts())) {
+            drop(KeyRange.point(key), next);
+          }
           return visits < visitsMax || pauseAt(key.next(), scan.from());
         }
         add(key, version.get().ts());
         next = version.get().ts().next();
       } while (visits < visitsMax);
       return pauseAt(key, next);
+    }
+
+    /// Leaves the keys from here on to a later scan, if the index has no room for their versions.
+    boolean stopsAt(Key key) {
+      boolean isBeyond = endsAt(ChangeCursor.after(scan.from(), key));
+      if (isBeyond) {
+        drop(new KeyRange(key, scan.keys().end()), scan.from());
+      }
+      return isBeyond;
     }
 
     private boolean pauseAt(Key key, Timestamp ts) {

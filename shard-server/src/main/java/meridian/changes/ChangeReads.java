@@ -30,8 +30,11 @@ import meridian.storage.CorruptRecord;
 /// commits elsewhere do not visit it. Nothing here is durable: a coordinator can continue from its
 /// cursor at any replica.
 public final class ChangeReads {
-  /// How long a subscription outlasts its last answer.
+  /// How long a subscription outlasts its last answer, at least.
   public static final long LINGER_MICROS = 20_000_000;
+
+  private static final long LINGER_MICROS_PER_STEP = 10_000;
+  private static final long LINGER_MICROS_MAX = 600_000_000;
 
   private static final int SUBSCRIPTIONS_MAX = 200_000;
 
@@ -198,6 +201,7 @@ public final class ChangeReads {
   private void scan(Subscription subscription, Effects out) {
     int visitsMax = Math.min(VISITS_PER_STEP, keysMax());
     if (orDrop(subscription, () -> subscription.index.scan(visitsMax), out)) {
+      subscription.scanSteps++;
       scanning.add(subscription);
     }
   }
@@ -218,13 +222,20 @@ public final class ChangeReads {
     } else if (isDue || isStale || subscription.isAnsweredBy(page)) {
       subscription.isWaiting = false;
       active.remove(subscription);
-      deadlines.set(subscription, now.monotonicMicros() + LINGER_MICROS);
+      deadlines.set(subscription, now.monotonicMicros() + lingerMicros(subscription));
       out.send(
           subscription.coordinator,
           new CoordinatorMessage.ChangesReply(state.shard(), request.id(), page));
     } else if (subscription.awaited().isBefore(Timestamp.MAX)) {
       active.add(subscription);
     }
+  }
+
+  /// A coordinator asks again only when its other shards have finished their scans. If the index
+  /// expired meanwhile, large shards would take turns to scan all their keys for each page.
+  private static long lingerMicros(Subscription subscription) {
+    return Math.min(
+        LINGER_MICROS + subscription.scanSteps * LINGER_MICROS_PER_STEP, LINGER_MICROS_MAX);
   }
 
   private int keysMax() {

@@ -29,6 +29,9 @@ final class Subscription {
 
   boolean isWaiting;
 
+  /// How many scan steps the index has taken after its first.
+  long scanSteps;
+
   Subscription(NodeId coordinator, ChangesRequest request, ChangeIndex index) {
     this.coordinator = coordinator;
     this.request = request;

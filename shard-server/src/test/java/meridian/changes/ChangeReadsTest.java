@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import meridian.commit.CoordinatorMessage.ChangesRefused;
@@ -27,6 +28,8 @@ import meridian.model.TxnId;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
 import meridian.participant.LeaderBench;
+import meridian.state.VersionStore;
+import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
 
 /// What one replica answers to requests for changes.
@@ -163,6 +166,24 @@ class ChangeReadsTest {
       index.advanceTo(ChangeCursor.max(index.after(), index.completeThrough()));
     }
     assertEquals(List.copyOf(written), found);
+  }
+
+  @Test
+  void anIndexThatTookLongToBuildOutlastsAPauseOfItsReader() {
+    VersionStore versions = bench.shardState().versions();
+    for (int i = 0; i < 40_000; i++) {
+      versions.put(Key.utf8("a" + i), new Version(new Timestamp(1 + i), 1, Optional.empty()));
+    }
+    request(ChangeCursor.after(new Timestamp(39_999)), false);
+    for (int i = 0; i < 100; i++) {
+      bench.tick();
+    }
+    assertEquals(List.of("a39999"), keys());
+    for (long micros = 0; micros <= ChangeReads.LINGER_MICROS; micros += 1_000_000) {
+      close();
+    }
+    request(ChangeCursor.after(new Timestamp(39_999)), false);
+    assertEquals(List.of("a39999"), keys());
   }
 
   private void request(ChangeCursor after, boolean isPrompt) {
