@@ -31,6 +31,8 @@ final class Span {
   /// Refusals and timeouts since the last reply.
   int failures;
 
+  final Congestion congestion = new Congestion();
+
   Span(long id, ChangeStream stream, ShardId shard, KeyRange range, ChangeCursor cursor) {
     this.id = id;
     this.stream = stream;

@@ -25,7 +25,6 @@ final class SpanReads {
 
   private static final long WAIT_MICROS_MIN = 1_000_000;
   private static final long WAIT_MICROS_MAX = 8_000_000;
-  private static final long REPLY_MICROS = 1_000_000;
   private static final long BACKOFF_MICROS = 10_000;
   private static final int DOUBLINGS_MAX = 5;
   private static final long RESELECT_MICROS = 60_000_000;
@@ -33,6 +32,9 @@ final class SpanReads {
   /// A wider stream gets smaller pages, and no quick closing: each commit would cost a log entry in
   /// every shard.
   private static final int PROMPT_SPANS_MAX = 16;
+
+  /// Stands for the request during a backoff, since no other is more urgent.
+  private static final Optional<Timestamp> REFUSED = Optional.of(Timestamp.ZERO);
 
   private final WatchHost host;
   private final Map<Long, Span> spans = new LinkedHashMap<>();
@@ -70,7 +72,8 @@ final class SpanReads {
     }
   }
 
-  void answered(Span span, NodeId replica) {
+  void answered(Span span, NodeId replica, Now now) {
+    span.congestion.answered(now);
     span.replica = replica;
     span.requested = Optional.empty();
     span.failures = 0;
@@ -79,7 +82,7 @@ final class SpanReads {
 
   void refused(Span span, NodeId replica, Now now) {
     if (span.requested.isPresent() && span.replica.equals(replica)) {
-      span.requested = Optional.of(Timestamp.ZERO); // No request is more urgent than this.
+      span.requested = REFUSED;
       retries.set(span, now.monotonicMicros() + backoffMicros(span));
     }
   }
@@ -88,6 +91,9 @@ final class SpanReads {
     retries.expire(
         now,
         span -> {
+          if (!span.requested.equals(REFUSED)) {
+            span.congestion.timedOut(now);
+          }
           reroute(span, now);
           request(span.stream, now, out);
         });
@@ -134,7 +140,7 @@ final class SpanReads {
         new WatchSpec(
             span.range, whole.hasOldValues(), whole.isPrompt() && width == PROMPT_SPANS_MAX);
     span.requested = Optional.of(until);
-    retries.set(span, now.monotonicMicros() + waitMicros + REPLY_MICROS);
+    retries.set(span, now.monotonicMicros() + waitMicros + span.congestion.replyMicros());
     out.send(
         span.replica,
         new ParticipantMessage.ChangesRequest(
@@ -144,7 +150,7 @@ final class SpanReads {
             span.cursor,
             until,
             waitMicros,
-            PROMPT_SPANS_MAX * Limits.PAGE_BYTES_MAX / width));
+            span.congestion.pageBytes(PROMPT_SPANS_MAX * Limits.PAGE_BYTES_MAX / width)));
   }
 
   private static long backoffMicros(Span span) {

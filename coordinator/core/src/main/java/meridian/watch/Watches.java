@@ -62,10 +62,13 @@ public final class Watches {
     Optional<Span> span =
         reads.find(reply.id()).filter(found -> found.cursor.equals(reply.page().after()));
     if (span.isEmpty()) {
+      if (!reply.page().changes().isEmpty()) {
+        reads.find(reply.id()).ifPresent(found -> found.congestion.duplicated(now));
+      }
       return;
     }
     ChangeStream stream = span.get().stream;
-    reads.answered(span.get(), from);
+    reads.answered(span.get(), from, now);
     streams.merge(span.get(), reply.page());
     Map<ChangeCursor, ChangePage> pages = new TreeMap<>();
     for (WaitingPoll poll : stream.polls.stream().filter(stream::canAnswer).toList()) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage.ChangesRequest;
@@ -30,6 +32,8 @@ import meridian.txn.ClientMessage.Changes;
 import meridian.txn.ClientMessage.Poll;
 import meridian.txn.ClientMessage.Refused;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A coordinator's watches, with the test as their host, their clients and two shards.
 class PollsTest implements WatchHost {
@@ -147,6 +151,39 @@ class PollsTest implements WatchHost {
     IntStream.rangeClosed(0, Watches.WAITING_MAX).forEach(i -> poll(LOW, Poll.Stage.CONTINUE, 1));
     poll(LOW, Poll.Stage.START, 1);
     assertEquals(List.of(ErrorReason.UNAVAILABLE, ErrorReason.LIMIT_EXCEEDED), refusals());
+  }
+
+  /// The link carries 100 kB per second, so a page takes longer than a request's first timeout.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 500_000})
+  void aSlowLinkIsNotFilledWithRepeatedPages(int changeBytes) {
+    var link = new TreeMap<Long, CoordinatorMessage.ChangesReply>();
+    long freeMicros = 0;
+    long usefulBytes = 0;
+    var requested = new TreeSet<ChangeCursor>();
+    ChangeCursor cursor = at(1);
+    for (long micros = 0; micros < 300_000_000; micros += 100_000) {
+      var now = new Now(micros, micros);
+      while (link.floorKey(micros) != null) {
+        watches.on(link.pollFirstEntry().getValue(), REPLICA, now, out);
+      }
+      watches.tick(now, out);
+      for (Changes answer : take(Changes.class)) {
+        cursor = answer.page().through();
+      }
+      var spec = new WatchSpec(LOW, false, true);
+      watches.on(new Poll(1, spec, Poll.Stage.CONTINUE, cursor, 7, 1_000_000), CLIENT, now, out);
+      for (ChangesRequest request : take(ChangesRequest.class)) {
+        long bytes = Math.max(changeBytes, request.bytesMax());
+        usefulBytes += requested.add(request.after()) ? bytes : 0;
+        freeMicros = Math.max(freeMicros, micros) + 10 * bytes;
+        long next = request.after().timestamp().millis() + 1;
+        var page = new ChangePage(request.after(), List.of(change("a", next)), at(next));
+        link.put(
+            freeMicros, new CoordinatorMessage.ChangesReply(request.shard(), request.id(), page));
+      }
+    }
+    assertTrue(usefulBytes > 18_000_000, usefulBytes + " of 30 MB");
   }
 
   private void poll(KeyRange range, Poll.Stage stage, long after) {
