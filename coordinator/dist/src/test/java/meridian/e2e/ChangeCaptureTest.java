@@ -317,6 +317,13 @@ class ChangeCaptureTest {
         lines(file, "op", "key", "value", "value_hex", "old", "old_hex"));
 
     run(0, new AdminCommand(), "feed", "drop", "keys", "--at", at);
+    db.put(Key.utf8("k/meanwhile"), ONE);
+    long length = Files.size(file);
+    try (var _ =
+        new InProcessCommand(
+            new ChangesCommand(), "-c", at, "--prefix=k/", "--follow", "--to", file)) {
+      Look.await("the change after the file's last token", () -> file.toFile().length() > length);
+    }
     run(ExitCode.USAGE, new ChangesCommand(), "-c", at, "--feed=keys");
     run(ExitCode.USAGE, new ChangesCommand(), "-c", at, "--after=wrong");
     run(

@@ -20,7 +20,11 @@ import meridian.txn.MetadataRow;
 /// A finished backup, with those that it builds on: together they show one moment.
 final class Backup {
 
-  private record Layer(Folder folder, Manifest manifest) {}
+  private record Layer(Folder folder, Manifest manifest) {
+    ChangeLog log() throws IOException {
+      return new ChangeLog(folder, manifest);
+    }
+  }
 
   /// The first of them is whole, the others have what has changed since the next.
   private final List<Layer> newestFirst;
@@ -118,6 +122,21 @@ final class Backup {
             + newestFirst.reversed().stream()
                 .map(layer -> Moments.text(layer.manifest().head().moment()))
                 .collect(Collectors.joining(", ")));
+  }
+
+  /// The backup of this chain from which to restore a time. That is the last one before it, unless
+  /// only the log of an earlier one has the changes since.
+  Backup baseFor(Timestamp time) throws IOException {
+    Backup last = asOf(time);
+    List<Layer> layers = last.newestFirst;
+    if (time.millis() > last.moment().millis() && layers.getFirst().log().length() == 0) {
+      for (int i = 1; i < layers.size(); i++) {
+        if (layers.get(i).log().reaches(time)) {
+          return new Backup(layers.subList(i, layers.size()));
+        }
+      }
+    }
+    return last;
   }
 
   /// Reads every file through.

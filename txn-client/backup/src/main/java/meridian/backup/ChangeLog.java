@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import meridian.exit.ExitCode;
+import meridian.model.Timestamp;
 
 /// The changes after a backup's snapshot, as immutable [Segment] files numbered from 1.
 ///
@@ -23,10 +24,16 @@ import meridian.exit.ExitCode;
 final class ChangeLog {
   private static final int SUM_BYTES = 32;
 
+  /// An empty file beside the manifest. Without it, a copy that lacks the log's directory would
+  /// pass for an ordinary backup.
+  private static final String MARKER = "continuous";
+
+  private final Folder backup;
   private final Folder folder;
   private final Codec codec;
   private final byte[] seal;
   private long length;
+  private boolean isMarked;
 
   /// The number and the checksum of the file that was read or written last.
   private long lastNumber;
@@ -34,11 +41,13 @@ final class ChangeLog {
   private byte[] lastSum;
 
   ChangeLog(Folder backup, Manifest finished) throws IOException {
+    this.backup = backup;
     this.folder = backup.resolve("log");
     this.codec = finished.head().codec();
     this.seal = HexFormat.of().parseHex(finished.seal().orElseThrow());
     this.lastSum = seal;
-    this.length = numbers().max().orElse(0);
+    this.isMarked = backup.storage().list().contains(MARKER);
+    this.length = numbers().max().orElse(isMarked ? 1 : 0);
   }
 
   private LongStream numbers() throws IOException {
@@ -50,6 +59,11 @@ final class ChangeLog {
   /// The number of the last segment; 0 if the backup is not continuous.
   long length() {
     return length;
+  }
+
+  /// Whether the log has all changes up to a timestamp.
+  boolean reaches(Timestamp time) throws IOException {
+    return length > 0 && !read(length).through().isBefore(time);
   }
 
   /// The segment after which the log continues.
@@ -96,6 +110,10 @@ final class ChangeLog {
     length++;
     lastNumber = length;
     lastSum = sum;
+    if (!isMarked) {
+      backup.storage().create(MARKER, new byte[0]);
+      isMarked = true;
+    }
   }
 
   private byte[] checksum(long number, byte[] body) throws IOException {

@@ -121,11 +121,15 @@ public final class ChangesCommand implements Callable<Integer> {
     Optional<WatchToken> start = after.map(ChangesCommand::position);
     try (Database database = connection.open()) {
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
-      From from =
-          from(start.or(() -> feed.map(named -> WatchToken.after(named.position()))))
-              .withOldValues();
-      try (Watch watch = database.watch(keys(feed, err), from);
-          var out = new EventOutput(file)) {
+      KeyRange keys = keys(feed, err);
+      try (var out = new EventOutput(file);
+          Watch watch =
+              watch(
+                  database,
+                  keys,
+                  start
+                      .or(() -> feed.map(named -> WatchToken.after(named.position())))
+                      .or(() -> out.earlierToken().map(ChangesCommand::position)))) {
         copy(database, watch, feed, out, err);
         err.println("continue with --after " + watch.token());
         err.flush();
@@ -151,6 +155,11 @@ public final class ChangesCommand implements Callable<Integer> {
       new FeedReader(database, watch, feed.filter(_ -> !skipsConfirm), Timestamp.ZERO, err)
           .copy(new Lines(format, out, reportsProgress), SYNC_INTERVAL, end);
     }
+  }
+
+  /// Resuming scans the range, which may take longer than one attempt.
+  private Watch watch(Database database, KeyRange keys, Optional<WatchToken> start) {
+    return new Patience().retry(() -> database.watch(keys, from(start).withOldValues()));
   }
 
   private From from(Optional<WatchToken> start) {

@@ -10,11 +10,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
-import meridian.exit.ExitCode;
 
 /// Writes the JSON lines of `meridian changes`. It holds the last line back, so that this can carry
 /// the token of its revision.
@@ -22,16 +20,17 @@ final class EventOutput implements Closeable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int BLOCK_BYTES = 64 * 1024;
 
-  /// How every line begins.
-  private static final String START = "{\"op\":";
-
   private final Optional<FileChannel> file;
+  private final Optional<String> earlierToken;
   private final OutputStream out;
   private Optional<ObjectNode> held = Optional.empty();
 
   /// @param path a file to append to; empty for standard output
   EventOutput(Optional<Path> path) throws IOException {
-    file = path.isPresent() ? Optional.of(open(path.get())) : Optional.empty();
+    Optional<EventFile> opened =
+        path.isPresent() ? Optional.of(EventFile.open(path.get())) : Optional.empty();
+    file = opened.map(EventFile::channel);
+    earlierToken = opened.flatMap(EventFile::lastToken);
     // System.out would hide a closed pipe.
     out =
         new BufferedOutputStream(
@@ -40,33 +39,9 @@ final class EventOutput implements Closeable {
             BLOCK_BYTES);
   }
 
-  private static FileChannel open(Path path) throws IOException {
-    FileChannel file =
-        LockedFile.open(path, "another command is writing to " + path + ": name another file");
-    if (!START.startsWith(new String(read(file, 0, START.length()), StandardCharsets.UTF_8))) {
-      file.close();
-      throw new BackupException(
-          ExitCode.CANNOT_CREATE, path + " has other content: name a new file");
-    }
-    Folders.syncParent(path);
-    long end = endOfLastLine(file);
-    return file.truncate(end).position(end);
-  }
-
-  /// A command that was killed may have left part of a line.
-  private static long endOfLastLine(FileChannel file) throws IOException {
-    for (long end = file.size(); end > 0; end -= BLOCK_BYTES) {
-      long start = Math.max(0, end - BLOCK_BYTES);
-      int whole = ManifestText.wholeLines(read(file, start, (int) (end - start)));
-      if (whole > 0) {
-        return start + whole;
-      }
-    }
-    return 0;
-  }
-
-  private static byte[] read(FileChannel file, long start, int length) throws IOException {
-    return Channels.newInputStream(file.position(start)).readNBytes(length);
+  /// The last token that an earlier command wrote to the file.
+  Optional<String> earlierToken() {
+    return earlierToken;
   }
 
   /// Begins a line, for the caller to fill.

@@ -63,22 +63,29 @@ final class FollowRun implements FeedReader.Sink {
     Timestamp through = last.map(Segment::through).orElse(base.head().moment());
     From from = last.map(segment -> From.after(segment.token())).orElse(From.after(through));
     KeyRange keys = base.head().keys();
+    if (last.isEmpty()) { // Later, the token identifies the cluster.
+      ClusterWitness.refuseAnotherCluster(database, folder, base);
+      // Servers retain a finished snapshot only briefly (rule G5), and starting a watch scans all
+      // keys. So the feed comes first.
+      var _ = feed(keep, through);
+    }
     try (Watch watch = new Patience().retry(() -> database.watch(keys, from.batched()))) {
-      if (last.isEmpty()) { // Later, the token identifies the cluster.
-        ClusterWitness.refuseAnotherCluster(database, folder, base);
-      }
-      // Servers still retain the snapshot of a backup that has just finished (rule G5).
-      String name = "backup-" + base.seal().orElseThrow().substring(0, NAME_DIGITS);
-      ChangeFeeds feeds = database.feeds();
-      ChangeFeed feed = feeds.find(name).orElseGet(() -> feeds.create(name, keys, keep, through));
+      ChangeFeed feed = feed(keep, through);
       sync(through, watch.token());
-      out.printf("following changes after %s, with the feed %s%n", Moments.text(through), name);
+      out.printf(
+          "following changes after %s, with the feed %s%n", Moments.text(through), feed.name());
       out.flush();
       new FeedReader(database, watch, Optional.of(feed), through, err)
           .copy(this, interval, Timestamp.MAX);
     } catch (PermanentException never) {
       throw FeedReader.explained(never, "begin a new backup; this one remains valid up to its end");
     }
+  }
+
+  private ChangeFeed feed(Duration keep, Timestamp position) {
+    String name = "backup-" + base.seal().orElseThrow().substring(0, NAME_DIGITS);
+    ChangeFeeds feeds = database.feeds();
+    return feeds.find(name).orElseGet(() -> feeds.create(name, base.head().keys(), keep, position));
   }
 
   @Override

@@ -113,7 +113,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     Backup whole = Backup.open(storage.folder(location));
     Optional<Timestamp> at = time.map(Moments::parse);
-    Backup base = at.map(whole::asOf).orElse(whole);
+    Backup base = at.isPresent() ? whole.baseFor(at.get()) : whole;
     base.verify(new Progress(err, "verified"));
     try (var replay = new LogReplay(base, LogReplay.SORT_BYTES)) {
       Backup backup = replay.until(at, new Progress(err, "replayed"));

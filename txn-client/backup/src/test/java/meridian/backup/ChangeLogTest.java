@@ -117,6 +117,28 @@ class ChangeLogTest {
   }
 
   @Test
+  void aCopyWithoutTheLogIsDamaged() throws IOException {
+    Files.move(directory.resolve("log"), directory.resolve("elsewhere"));
+    assertExit(ExitCode.DATA, () -> assertState(Optional.empty()));
+    assertExit(ExitCode.DATA, () -> assertState(Optional.of(START.plusMillis(6))));
+    assertExit(ExitCode.DATA, () -> log().last());
+  }
+
+  @Test
+  void anIncrementalBackupDoesNotHideTheLogOfItsBase() throws IOException {
+    Folder later = Folder.of(directory.resolve("later"));
+    try (var manifest = ManifestFile.open(later)) {
+      manifest.begin(
+          new Manifest.Head(
+              START.plusMillis(3), KeyRange.ALL, Optional.empty(), Optional.empty(), Codec.gzip));
+      manifest.finish();
+    }
+    Backup chain = Backup.open(Folder.of(directory)).plus(later, ManifestFile.read(later));
+    assertEquals(START, chain.baseFor(START.plusMillis(16)).moment());
+    assertEquals(chain.moment(), chain.baseFor(START.plusMillis(17)).moment());
+  }
+
+  @Test
   void aSecondWriterIsRefused() throws IOException {
     ChangeLog second = log();
     log().append(segment(10), 1);

@@ -1,0 +1,49 @@
+package meridian.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Reopening the output of an interrupted `meridian changes`.
+class EventFileTest {
+  private static final String KEY =
+      "{\"op\":\"put\",\"key\":\"ü\",\"timestamp\":\"1\",\"token\":\"wA\"}\n";
+  private static final String ROW =
+      "{\"op\":\"c\",\"source\":{\"timestamp\":\"2\",\"token\":\"wB\"},\"ts_ms\":3}\n";
+
+  /// Its columns only look like a token.
+  private static final String PART =
+      "{\"op\":\"r\",\"after\":{\"timestamp\":\"2\",\"token\":\"wC\"},\"source\":{\"timestamp\":\"2\"},\"ts_ms\":3}\n";
+
+  @TempDir private Path directory;
+
+  @Test
+  void anIncompleteRevisionIsRemoved() throws IOException {
+    assertReopened("", PART, Optional.empty());
+    assertReopened(KEY, ROW.strip(), Optional.of("wA"));
+    assertReopened(KEY + PART + ROW, PART.repeat(2_000) + "{\"o", Optional.of("wB"));
+  }
+
+  @Test
+  void theEventsOfAnotherProgramAreLeftAlone() throws IOException {
+    String foreign = "{\"op\":\"c\"}\n";
+    Path path = Files.writeString(directory.resolve("out"), foreign);
+    assertThrows(BackupException.class, () -> EventFile.open(path));
+    assertEquals(foreign, Files.readString(path));
+  }
+
+  private void assertReopened(String kept, String removed, Optional<String> token)
+      throws IOException {
+    Path path = Files.writeString(directory.resolve("out"), kept + removed);
+    EventFile file = EventFile.open(path);
+    file.channel().close();
+    assertEquals(token, file.lastToken());
+    assertEquals(kept, Files.readString(path));
+  }
+}
