@@ -33,6 +33,7 @@ final class ControlClients implements Observer {
   private final List<NodeId> roaming;
   private final SortedMap<NodeId, SimClient> running = new TreeMap<>();
   private boolean trustsClocks;
+  private boolean hasWatchers;
 
   ControlClients(ControlCluster cluster) {
     ControlPlan plan = cluster.plan();
@@ -118,6 +119,12 @@ final class ControlClients implements Observer {
             });
   }
 
+  /// Gives a watcher to each client that starts from now on, and restarts the roaming ones.
+  void addWatchers() {
+    hasWatchers = true;
+    reconnect();
+  }
+
   private List<NodeId> nearest(NodeId client) {
     return cluster.nodes().stream()
         .sorted(Comparator.comparing(node -> !node.equals(home(client))))
@@ -125,9 +132,11 @@ final class ControlClients implements Observer {
   }
 
   private Node start(Machine.Boot boot, List<NodeId> nodes) {
+    var session =
+        new Session(SessionConfig.of(nodes.size()), name(boot), boot.chance().split("session"));
     SimClient client =
         new SimClient(
-            new Session(SessionConfig.of(nodes.size()), name(boot), boot.chance().split("session")),
+            session,
             name(boot),
             nodes,
             cluster.plan().workload(),
@@ -135,6 +144,9 @@ final class ControlClients implements Observer {
             boot.chance().split("client"),
             boot.id().equals(roaming.getFirst()));
     client.followBound(() -> trustsClocks && ControlPlan.rule(cluster.map()).bound().isKnown());
+    if (hasWatchers) {
+      client.addWatcher(new SimWatcher(session, cluster, boot.chance().split("watcher")));
+    }
     running.put(boot.id(), client);
     return client;
   }

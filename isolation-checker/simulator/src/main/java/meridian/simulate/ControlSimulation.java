@@ -23,6 +23,9 @@ public final class ControlSimulation {
 
   private static final long DEADLINE_MICROS = 120 * SECONDS;
 
+  /// Tests and mutants rely on the runs of the seeds up to this one.
+  private static final long PINNED_SEEDS = 1_000;
+
   private ControlSimulation() {}
 
   /// Runs and judges one seed.
@@ -40,7 +43,11 @@ public final class ControlSimulation {
         new ControlCluster(
             seed, ControlPlan.draw(chance), printer.map(Trace::to).orElseGet(Trace::silent));
     try {
-      play(cluster, chance, hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty());
+      play(
+          cluster,
+          chance,
+          hasLedger ? Optional.of(new LedgerChecks(cluster)) : Optional.empty(),
+          hasWatchers(seed, cluster.plan()));
       long presents = cluster.oracles().promises().presents();
       cluster.world().tally().count("reads of the present by the clock", presents);
       return cluster.oracles().summary(seed, "control", cluster.world());
@@ -55,7 +62,13 @@ public final class ControlSimulation {
     }
   }
 
-  private static void play(ControlCluster cluster, Chance chance, Optional<LedgerChecks> ledger) {
+  /// These runs lose no data on purpose, since watchers are compared with a single history.
+  private static boolean hasWatchers(long seed, ControlPlan plan) {
+    return seed > PINNED_SEEDS && seed % 4 == 1 && !plan.isOfEarlierRelease();
+  }
+
+  private static void play(
+      ControlCluster cluster, Chance chance, Optional<LedgerChecks> ledger, boolean hasWatchers) {
     Operator operator = new Operator(cluster, DEADLINE_MICROS);
     ControlFaults faults = new ControlFaults(cluster, operator);
     Episodes episodes = new Episodes(cluster, operator, faults);
@@ -66,7 +79,9 @@ public final class ControlSimulation {
     }
     operator.awaitSetup();
     faults.start();
-    if (chance.split("lost cluster").percent(15)) {
+    if (hasWatchers) {
+      cluster.clients().addWatchers();
+    } else if (chance.split("lost cluster").percent(15)) {
       episodes.play(Kind.LOST_CLUSTER);
     }
     // Only a cluster that has not changed confirms an empty disk.
@@ -85,6 +100,7 @@ public final class ControlSimulation {
     List<Kind> all =
         Stream.of(Kind.values())
             .filter(kind -> kind != Kind.TURNOVER && kind != Kind.DISASTER)
+            .filter(kind -> !hasWatchers || kind != Kind.LOST_CLUSTER)
             .toList();
     List<Kind> kinds = List.of(chance.pick(all), chance.pick(all), chance.pick(all));
     if (cluster.has(Ingredient.LOST_ORDERS) && chance.flip()) {
@@ -103,7 +119,7 @@ public final class ControlSimulation {
       operator.pause(chance.skewed(6 * SECONDS));
     }
     Chance disasters = chance.split("disaster");
-    for (int percent = 30; disasters.percent(percent); percent /= 3) {
+    for (int percent = 30; !hasWatchers && disasters.percent(percent); percent /= 3) {
       episodes.play(Kind.DISASTER);
     }
     faults.stop();

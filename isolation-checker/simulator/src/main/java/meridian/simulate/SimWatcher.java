@@ -27,7 +27,7 @@ final class SimWatcher {
   private static final long SECONDS = 1_000_000;
 
   private final Session session;
-  private final Cluster cluster;
+  private final Fleet cluster;
   private final WatchHistory history;
   private final Chance chance;
 
@@ -38,7 +38,7 @@ final class SimWatcher {
   private long stalledUntilMicros;
   private long closeMicros;
 
-  SimWatcher(Session session, Cluster cluster, Chance chance) {
+  SimWatcher(Session session, Fleet cluster, Chance chance) {
     this.session = session;
     this.cluster = cluster;
     this.history = cluster.oracles().watches();
