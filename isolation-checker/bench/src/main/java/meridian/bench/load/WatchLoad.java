@@ -1,12 +1,13 @@
 package meridian.bench.load;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Gatherers;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /// Writers and watchers of one prefix.
@@ -56,7 +57,9 @@ public enum WatchLoad {
           return done;
         };
     List<Runnable> watches =
-        Stream.generate(() -> store.watch(prefix, listener)).limit(watchers).toList();
+        Collections.nCopies(watchers, prefix).stream()
+            .gather(Gatherers.mapConcurrent(writers, same -> store.watch(same, listener)))
+            .toList();
     try {
       long start = System.nanoTime();
       Loop.run(writer, RECORDS, Workload.PUT, writers, time);
