@@ -14,6 +14,7 @@ import meridian.cli.GatewayCommand;
 import meridian.cli.ServerCommand;
 import meridian.cli.admin.AdminCommand;
 import meridian.cli.admin.InitUsersCommand;
+import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.client.Version;
 import meridian.dev.DevCommand;
@@ -57,7 +58,7 @@ public final class Main implements Runnable {
           ExportCommand.class,
           ImportCommand.class,
           ChangesCommand.class,
-          LedgerCommand.class,
+          LedgerCommand.class, LearnerCommand.class,
           QuickStart.class);
 
   /// Commands of modules that depend on this one. The release has all of them.

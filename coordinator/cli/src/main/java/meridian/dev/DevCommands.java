@@ -41,6 +41,7 @@ final class DevCommands implements ClusterCommands {
           new Command("\\resume", "\\resume NODE", "resumes a paused node"),
           new Command("\\partition", "\\partition A B", "partitions two nodes or regions"),
           new Command("\\heal", "\\heal", "ends all partitions"),
+          new Command("\\lie", "\\lie NODE garbage|off", "makes a node send garbage to learners"),
           new Command("\\clock", "\\clock NODE +500ms", "offsets a node's clock; 0ms resets it"));
 
   private static final Pattern OFFSET = Pattern.compile("([+-]?\\d{1,9})(ms|s)");
@@ -96,6 +97,7 @@ final class DevCommands implements ClusterCommands {
       case "\\resume" -> with(name, arguments, 1, () -> pause(node(arguments.get(0)), false));
       case "\\partition" ->
           with(name, arguments, 2, () -> partition(arguments.get(0), arguments.get(1)));
+      case "\\lie" -> with(name, arguments, 2, () -> lie(node(arguments.get(0)), arguments.get(1)));
       case "\\heal" -> with(name, arguments, 0, this::heal);
       case "\\clock" ->
           with(name, arguments, 2, () -> clock(node(arguments.get(0)), arguments.get(1)));
@@ -122,6 +124,7 @@ final class DevCommands implements ClusterCommands {
       case "\\kill", "\\restart", "\\pause", "\\resume", "\\clock", "\\drain" ->
           argumentsSoFar.isEmpty() ? nodes.toList() : List.of();
       case "\\partition" -> Stream.concat(nodes, regions().stream().map(RegionId::name)).toList();
+      case "\\lie" -> argumentsSoFar.isEmpty() ? nodes.toList() : List.of("garbage", "off");
       case "\\add" -> regions().stream().map(RegionId::name).toList();
       case "\\split", "\\merge" -> shards().stream().map(shard -> shard.id().toString()).toList();
       case "\\leader", "\\pin", "\\move" ->
@@ -217,6 +220,13 @@ final class DevCommands implements ClusterCommands {
     }
     left.forEach(a -> right.forEach(b -> cluster.wan().partition(a, b)));
     return Table.line(left + " and " + right + " cannot reach each other; \\heal ends it");
+  }
+
+  private Table lie(NodeId node, String mode) {
+    boolean lies = mode.equals("garbage");
+    if (!lies && !mode.equals("off")) { throw usage("expected garbage or off, but got '" + mode + "'"); }
+    cluster.node(node).orElseThrow(() -> failed(node + " is down")).garbleShares(lies);
+    return Table.line(node + " sends " + (lies ? "garbage" : "correct shares") + " to learners");
   }
 
   private Table heal() {

@@ -16,6 +16,7 @@ import meridian.admin.LedgerRequest;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
+import meridian.admin.ShareQuery;
 import meridian.admin.client.AdminClient;
 import meridian.audit.ClusterLedger;
 import meridian.cli.ledger.LedgerCommand;
@@ -51,6 +52,8 @@ class LedgerRoutesTest {
         assertTrue(ledger.currentChains().getFirst().block(0).isPresent());
         denies(clerk, Routes.LEDGER, new LedgerRequest.Status(Optional.empty()));
         denies(clerk, Routes.LEDGER_SEGMENT, new LedgerRequest.Segment(Optional.empty(), 1, 0, 0));
+        denies(clerk, Routes.LEDGER_OFFER, new Request.None());
+        denies(clerk, Routes.LEDGER_SHARE, new ShareQuery(1, 0, 0, 1, 1, 0));
         denies(auditor, Routes.LEDGER_PRUNE, new LedgerRequest.Prune(Optional.empty(), 1, 1));
       }
     }

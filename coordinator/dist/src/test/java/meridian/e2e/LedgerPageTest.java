@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.dev.DevCommand;
 import meridian.shell.ShellCommand;
@@ -35,6 +36,7 @@ class LedgerPageTest {
       page.takeSection("Keep a head").forEach(line -> run(0, line));
       detectChange(page);
       prove(page);
+      learn(page);
       prune(page.take("ledger prune"));
     }
     page.assertCovered();
@@ -64,6 +66,21 @@ class LedgerPageTest {
 
     run(0, page.take("prove --txn").replace("$TXN", txn));
     find("(?s)" + txn + ".*committed.*basis +head", run(0, page.take("check txn.proof")));
+  }
+
+  private void learn(Page page) throws Exception {
+    run(0, page.take("lie n2"));
+    String command = page.take("meridian learner").replace(":7201", ":0");
+    find("requires --head", run(64, command.replace("--head second.head", "")));
+    String get = page.take("get invoice/7");
+    try (InProcessCommand learner = start(command)) {
+      String port = learner.awaitMatch("listens on localhost:(\\d+),");
+      assertEquals("n2", learner.awaitMatch("faulty replica: (\\w+) at \\S+ sent a wrong share"));
+      find("paid", run(0, get.replace("7201", port)));
+      find("paid", run(0, get.replace("7201", port).replace("get invoice/7", "scan")));
+      find("read-only", run(77, get.replace("7201", port).replace("get invoice/7", "put a 1")));
+    }
+    find("another head", run(64, command.replace("second.head", "first.head")));
   }
 
   private void prune(String line) {
@@ -96,6 +113,7 @@ class LedgerPageTest {
         switch (words.get(1)) {
           case "dev" -> new DevCommand();
           case "shell" -> new ShellCommand();
+          case "learner" -> new LearnerCommand();
           case "ledger" -> new LedgerCommand();
           default -> throw new AssertionError("unknown command: " + line);
         };

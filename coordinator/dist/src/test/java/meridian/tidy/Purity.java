@@ -26,7 +26,7 @@ final class Purity {
           "meridian.commit",
           "meridian.state",
           "meridian.chain",
-          "meridian.ledger",
+          "meridian.ledger", "meridian.dispersal", "meridian.learner",
           "meridian.shard",
           "meridian.storage",
           "meridian.sim",

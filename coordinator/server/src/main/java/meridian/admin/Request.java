@@ -9,7 +9,7 @@ public sealed interface Request
         HistoryRequest,
         DebugRequest,
         VerifyRequest,
-        LedgerRequest,
+        LedgerRequest, ShareQuery,
         ConsoleRequest {
   /// The request of a route without parameters.
   record None() implements Request {}

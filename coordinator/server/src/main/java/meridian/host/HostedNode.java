@@ -85,6 +85,7 @@ public final class HostedNode {
   private final SampleHistory history = new SampleHistory();
   private volatile List<Cluster.Member> joined = List.of();
   private volatile boolean isStopped;
+  private volatile boolean garblesShares;
   private volatile Optional<GatewayStatus> gateway = Optional.empty();
 
   private HostedNode(
@@ -488,6 +489,11 @@ public final class HostedNode {
   public Telemetry telemetry() {
     return telemetry;
   }
+
+  /// Injects a fault for `meridian dev`: learners get random bytes instead of shares.
+  public void garbleShares(boolean on) { garblesShares = on; }
+
+  public boolean garblesShares() { return garblesShares; }
 
   public Inspections inspections() {
     return overseer.inspections();

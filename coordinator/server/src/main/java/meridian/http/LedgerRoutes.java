@@ -1,5 +1,8 @@
 package meridian.http;
 
+import java.util.concurrent.ThreadLocalRandom;
+import meridian.dispersal.Offer;
+import meridian.dispersal.ShareRequest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +56,8 @@ final class LedgerRoutes {
     serve(handlers, Routes.LEDGER, _ -> status());
     serve(handlers, Routes.LEDGER_SEGMENT, this::segment);
     serve(handlers, Routes.LEDGER_PRUNE, this::prune);
+    handlers.async(Routes.LEDGER_OFFER, (_, _) -> VirtualThreads.call(this::offer));
+    handlers.async(Routes.LEDGER_SHARE, (_, query) -> VirtualThreads.call(() -> share(query.toRequest())));
   }
 
   private <Q extends LedgerRequest, A> void serve(
@@ -147,6 +152,18 @@ final class LedgerRoutes {
                         + " of shard "
                         + shard))
         .encode();
+  }
+
+  private byte[] offer() throws AdminException, InterruptedException {
+    List<Offer.Server> servers = node.map().map().nodes().values().stream().filter(server -> server.state() != ClusterMap.State.RETIRED).map(server -> new Offer.Server(server.id(), server.address().toString())).toList();
+    return inspect(shards -> Optional.of(Offer.of(servers, shards.ledger()))).orElseThrow().encode();
+  }
+
+  /// Only the read runs on the node's thread; coding and hashing do not.
+  private byte[] share(ShareRequest request) throws AdminException, InterruptedException {
+    byte[] share = inspect(shards -> request.read(shards.ledger())).map(request::answer).orElse(new byte[0]);
+    if (node.garblesShares()) { ThreadLocalRandom.current().nextBytes(share); }
+    return share;
   }
 
   private String prune(LedgerRequest.Prune request) throws AdminException, InterruptedException {

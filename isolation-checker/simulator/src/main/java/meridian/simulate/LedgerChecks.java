@@ -43,6 +43,7 @@ final class LedgerChecks implements Observer {
   private static final long RETRY_MICROS = 500_000;
 
   private final Fleet fleet;
+  private final SimLearner learner;
   private final SortedMap<ShardId, SortedMap<Long, Hash>> hashes = new TreeMap<>();
 
   /// The shards for which any server has stored a certificate.
@@ -52,6 +53,7 @@ final class LedgerChecks implements Observer {
 
   LedgerChecks(Fleet fleet) {
     this.fleet = fleet;
+ this.learner = new SimLearner(fleet, fleet.oracles().versions()::hasRebuild);
     Chance chance = fleet.world().chance("ledger");
     fleet.world().observe(this);
     fleet.world().after(chance.flip() ? 1 : chance.between(1, START_MICROS_MAX), this::enable);
@@ -96,7 +98,7 @@ final class LedgerChecks implements Observer {
         }
       }
     }
-    return Optional.empty();
+    return learner.unsettled();
   }
 
   private Optional<String> lack(ShardId shard, NodeId server, List<NodeId> keepers) {

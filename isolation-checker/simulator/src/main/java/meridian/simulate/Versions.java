@@ -38,6 +38,7 @@ final class Versions {
   private final SortedMap<ShardId, SortedMap<TxnId, TxnPart>> prepared = new TreeMap<>();
 
   private final Losses losses;
+  private boolean hasRebuild;
   private final Lifetimes lifetimes = new Lifetimes();
 
   /// The newest timestamp of any version, lost ones too, and what that was at the last rebuild.
@@ -65,6 +66,7 @@ final class Versions {
 
   /// A shard was rebuilt, and may have lost any version so far.
   void rebuilt() {
+ hasRebuild = true;
     newestAtRebuild = newest;
     overwritten.clear();
   }
@@ -141,6 +143,8 @@ final class Versions {
         key,
         held);
   }
+
+  boolean hasRebuild() { return hasRebuild; }
 
   Timestamp newest() {
     return newest;

@@ -368,6 +368,10 @@ public final class Database implements AutoCloseable {
   /// @param age the age of the snapshot. Below one second, reads have to wait. If zero, the
   ///   snapshot includes everything that this session has written or read
   public Snapshot snapshot(Duration age) {
+    if (age.isZero() && driver.tell(Session::isOnLearners)) {
+      get(Key.EMPTY.next()); // Any read advances the session to the learner's newest snapshot.
+      return snapshotAt(seen());
+    }
     // The estimate of the time can come from a coordinator whose clock is behind.
     return snapshotAt(
         age.isZero() ? Timestamp.max(now(), seen()) : now().minusMillis(age.toMillis()));

@@ -292,6 +292,7 @@ public sealed interface ClientMessage extends Message {
   /// @param knowsExpiry whether it can read lifetimes, range deletions and programs that expire
   ///   keys
   /// @param user whom the stream is logged in as; empty in a cluster without users
+  /// @param isLearner whether it serves only snapshot reads, and mode NOW reads its newest snapshot
   record Welcome(
       long id,
       Timestamp clock,
@@ -304,8 +305,12 @@ public sealed interface ClientMessage extends Message {
       boolean knowsTuples,
       boolean knowsWatches,
       boolean knowsExpiry,
-      String user)
-      implements Reply {
+      String user, boolean isLearner) implements Reply {
+    /// A learner decodes every request, so that it can say why it refuses one.
+    public static Welcome ofLearner(long id, Timestamp clock, RegionId region) {
+      return new Welcome(id, clock, region, 0, true, true, true, true, true, true, true, "", true);
+    }
+
     /// Of a coordinator that cannot read lifetimes.
     public Welcome(
         long id,
@@ -329,8 +334,7 @@ public sealed interface ClientMessage extends Message {
           knowsMetadata,
           knowsTuples,
           knowsWatches,
-          false,
-          "");
+          false, "", false);
     }
 
     /// Of a coordinator without watches.

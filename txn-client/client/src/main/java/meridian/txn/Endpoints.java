@@ -54,6 +54,7 @@ final class Endpoints {
     private boolean knowsTuples;
     private boolean knowsExpiry;
     private boolean knowsWatches;
+    private boolean isLearner;
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -141,6 +142,7 @@ final class Endpoints {
     endpoint.knowsTuples = welcome.knowsTuples();
     endpoint.knowsExpiry = welcome.knowsExpiry();
     endpoint.knowsWatches = welcome.knowsWatches();
+    endpoint.isLearner = welcome.isLearner();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
@@ -285,6 +287,18 @@ final class Endpoints {
   /// An earlier release closes the stream on an instruction that it does not know (rule Q16).
   private boolean canRead(int index, Program program) {
     return endpoints.get(index).knowsTuples || !program.computesTuples();
+  }
+
+  boolean isLearner(int index) { return endpoints.get(index).isLearner; }
+
+  /// Whether some endpoints have answered, and all of those are learners.
+  boolean areLearners() {
+    boolean hasLearner = false;
+    for (Endpoint endpoint : endpoints) {
+      if (endpoint.region.isPresent() && !endpoint.isLearner) { return false; }
+      hasLearner |= endpoint.isLearner;
+    }
+    return hasLearner;
   }
 
   boolean knowsExpiry(int index) {

@@ -46,6 +46,7 @@ final class Run implements Underway {
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn = new TxnId(Timestamp.ZERO, 0, 0, 0);
   private int attempts;
+  private TxnOptions.Reads reads;
 
   /// Attempts that ended because the estimate of the clock was behind. They met no conflict, so the
   /// next one reads as they did.
@@ -80,6 +81,7 @@ final class Run implements Underway {
     this.memory = memory;
     this.requests = session.requests();
     this.options = options;
+    this.reads = options.reads();
     this.body = body;
     this.done = done;
     this.deadlineMicros = nowMicros() + options.timeoutMicros();
@@ -125,13 +127,15 @@ final class Run implements Underway {
   /// Whether pages lack what the session has written, where the transaction would only fail over
   /// them at its commit. Who wants whatever the nearest replica has, gets that.
   boolean isBehind(List<Reading.Page> pages) {
-    return options.reads() == TxnOptions.Reads.VALIDATED
+    return reads == TxnOptions.Reads.VALIDATED
         && pages.stream().anyMatch(page -> session.recent().isMissingFrom(page, session.now()));
   }
 
   boolean knowsExpiry(int endpoint) {
     return requests.endpoints().knowsExpiry(endpoint);
   }
+
+  boolean isLearner(int endpoint) { return requests.endpoints().isLearner(endpoint); }
 
   boolean lacksExpiry() {
     return requests.endpoints().lackExpiry(nowMicros());
@@ -172,8 +176,9 @@ final class Run implements Underway {
       return;
     }
     shards.clear();
+    reads = session.isOnLearners() && !namesItsSnapshot() ? TxnOptions.Reads.NOW : options.reads();
     Reading.Mode mode =
-        switch (options.reads()) {
+        switch (reads) {
           case VALIDATED -> attempts == 0 ? Reading.Mode.NEAREST : Reading.Mode.LEADER;
           case STRICT -> Reading.Mode.STRICT;
           case NOW -> Reading.Mode.NOW;
@@ -182,7 +187,7 @@ final class Run implements Underway {
           case SNAPSHOT ->
               isFirst() || !canReadLater() ? Reading.Mode.NEAREST : Reading.Mode.LEADER;
         };
-    Timestamp at = options.reads() == TxnOptions.Reads.SNAPSHOT ? moment() : Timestamp.ZERO;
+    Timestamp at = reads == TxnOptions.Reads.SNAPSHOT ? moment() : Timestamp.ZERO;
     attempts++;
     attemptedMicros = nowMicros();
     kept = at;
@@ -195,6 +200,11 @@ final class Run implements Underway {
     var attempt = new Attempt(this, txn, mode, at, expected);
     step = () -> cancel(attempt);
     body.run(attempt);
+  }
+
+  /// Whether the caller has chosen a timestamp or an age. Otherwise a learner chooses.
+  private boolean namesItsSnapshot() {
+    return options.reads() == TxnOptions.Reads.SNAPSHOT && !(options.moment() instanceof Moment.Recent recent && recent.isAfterSession() && recent.agoMicros() <= Moment.SETTLED_MICROS);
   }
 
   private void claim() {
@@ -212,7 +222,7 @@ final class Run implements Underway {
   /// Whether a coordinator's clock proves that the snapshot was older than requested when this
   /// attempt began (rule C17).
   boolean isMisdated(Timestamp clock) {
-    if (options.reads() != TxnOptions.Reads.SNAPSHOT
+    if (reads != TxnOptions.Reads.SNAPSHOT
         || !(options.moment() instanceof Moment.Recent recent)) {
       return false;
     }
@@ -257,7 +267,7 @@ final class Run implements Underway {
       return;
     }
     boolean readsAreTrue =
-        switch (options.reads()) {
+        switch (reads) {
           case VALIDATED -> !attempt.hasRead();
           case STRICT -> attempt.isStrong();
           case NOW -> attempt.isStrong() || attempt.snapshot().isAfter(Timestamp.ZERO);
@@ -379,7 +389,7 @@ final class Run implements Underway {
   /// leaders keep it.
   private boolean staysTrue() {
     return txn.hasTriedOften()
-        || switch (options.reads()) {
+        || switch (reads) {
           case STRICT, NOW, SNAPSHOT -> true;
           case VALIDATED, NEAREST -> false;
         };

@@ -363,6 +363,9 @@ public final class Session {
     return memory.seen();
   }
 
+  /// Whether it is connected to learners instead of the cluster.
+  public boolean isOnLearners() { return requests.endpoints().areLearners(); }
+
   /// What the coordinators' clock says now, as far as can be told.
   public Timestamp now() {
     return clock.at(timers.nowMicros());

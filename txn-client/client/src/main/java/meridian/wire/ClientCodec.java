@@ -219,6 +219,7 @@ public final class ClientCodec {
     out.flag(12, welcome.knowsWatches());
     out.flag(13, welcome.knowsExpiry());
     out.text(14, welcome.user());
+    out.flag(15, welcome.isLearner());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -234,7 +235,7 @@ public final class ClientCodec {
         in.flag(9),
         in.flag(12),
         in.flag(13),
-        in.text(14));
+        in.text(14), in.flag(15));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -17,7 +17,7 @@ import meridian.chain.TrustedHeads;
 import picocli.CommandLine.Option;
 
 /// Which signers to trust besides those of a kept head.
-final class TrustOptions {
+public final class TrustOptions {
   @Option(
       names = "--accept-signers",
       paramLabel = "HASH",
@@ -25,7 +25,7 @@ final class TrustOptions {
           "Trust the signer set that an error names, for example after a rebuild. Confirm the hash with the operator first. Repeatable.")
   private List<String> accepted = new ArrayList<>();
 
-  Set<Hash> accepted() {
+  public Set<Hash> accepted() {
     return accepted.stream().map(TrustOptions::parse).collect(Collectors.toSet());
   }
 
@@ -34,7 +34,7 @@ final class TrustOptions {
   }
 
   /// The signatures of a kept head reveal accidental damage.
-  static Heads read(Optional<Path> headFile) throws IOException {
+  public static Heads read(Optional<Path> headFile) throws IOException {
     if (headFile.isEmpty()) {
       return Heads.NONE;
     }

@@ -1,0 +1,2 @@
+/// `meridian learner`: the process around [meridian.learner.Learner].
+package meridian.cli.learner;

@@ -1,0 +1,51 @@
+package meridian.dispersal;
+
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import meridian.chain.ChainReader;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Head;
+import meridian.chain.Heads;
+import meridian.chain.InvalidChain;
+import meridian.chain.LedgerArchive;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+
+/// A server's heads, and the addresses of all servers.
+public record Offer(List<Server> servers, List<Head> heads) {
+  public static final int BYTES_MAX = Heads.BYTES_MAX;
+  private static final int VERSION = 1;
+  private static final int COUNT_MAX = 65_536;
+  private static final int ADDRESS_BYTES_MAX = 300;
+
+  public record Server(NodeId id, String address) {
+    private static Server read(Decoder in) {
+      return new Server(new NodeId(in.u63()), Value.wrap(in.bytes(ADDRESS_BYTES_MAX)).toUtf8());
+    }
+
+    private void write(Encoder out) { out.i64(id.number()).value(Value.utf8(address)); }
+  }
+
+  public Offer { servers = List.copyOf(servers); heads = List.copyOf(heads); }
+
+  public static Offer of(List<Server> servers, LedgerArchive archive) {
+    return new Offer(servers, archive.shards().stream().flatMap(shard -> archive.chain(shard).flatMap(ChainReader::head).stream()).toList());
+  }
+
+  /// @throws InvalidChain if it is malformed
+  public static Offer decode(byte[] bytes) { return Decoder.decode(bytes, Offer::read); }
+
+  private static Offer read(Decoder in) {
+    if (in.u8() != VERSION) { throw new InvalidChain("unknown version: this release reads version " + VERSION); }
+    var offer = new Offer(in.list(COUNT_MAX, Server::read), in.list(COUNT_MAX, Head::read));
+    if (offer.shards().size() < offer.heads.size()) { throw new InvalidChain("a shard has two heads"); }
+    return offer;
+  }
+
+  public SortedSet<ShardId> shards() { return new TreeSet<>(heads.stream().map(head -> head.header().shard()).toList()); }
+
+  public byte[] encode() { return new Encoder().u8(VERSION).list(servers, Server::write).list(heads, Head::write).toBytes(); }
+}

@@ -1,0 +1,34 @@
+package meridian.dispersal;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.model.Value;
+
+/// One share of a segment, with its path in the Merkle tree of all shares.
+public record Share(Hash root, List<Hash> path, Value data) {
+  public static final int BYTES_MAX = 4 * 1024 * 1024;
+
+  public Share { path = List.copyOf(path); }
+
+  static List<Share> allOf(byte[] data, ReedSolomon code) {
+    List<byte[]> shares = code.encode(data);
+    List<Hash> leaves = shares.stream().map(MerkleTree::leaf).toList();
+    Hash root = MerkleTree.rootOf(leaves);
+    return IntStream.range(0, code.total())
+        .mapToObj(i -> new Share(root, MerkleTree.of(leaves).inclusionProof(i, code.total()), Value.wrap(shares.get(i)))).toList();
+  }
+
+  boolean isAt(int index, int total) {
+    return MerkleTree.isIncluded(MerkleTree.leaf(data.unsafeBytes()), index, total, path, root);
+  }
+
+  static Share decode(byte[] bytes) {
+    return Decoder.decode(bytes, in -> new Share(Hash.read(in), in.list(MerkleTree.PATH_MAX, Hash::read), Value.wrap(in.bytes(BYTES_MAX))));
+  }
+
+  public byte[] encode() { return new Encoder().hash(root).list(path, Hash::write).value(data).toBytes(); }
+}

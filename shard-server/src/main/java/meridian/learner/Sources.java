@@ -1,0 +1,94 @@
+package meridian.learner;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import meridian.chain.Head;
+import meridian.chain.InvalidChain;
+import meridian.chain.SignerSet;
+import meridian.dispersal.Offer;
+import meridian.dispersal.ShareRequest;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// The servers that a learner asks. The list changes only to one that a majority of them reports,
+/// so a faulty server can neither redirect the learner nor take another's name.
+final class Sources {
+  /// Bounds what a silent server ties up.
+  private static final int OPEN_SHARES_MAX = 16;
+
+  /// One server, with its last offer and its open requests.
+  final class Source {
+    private final String address;
+    private Optional<Offer> offer = Optional.empty();
+    private SortedSet<ShardId> shards = new TreeSet<>();
+    private boolean isPolled;
+    private int openShares;
+
+    private Source(String address) { this.address = address; }
+
+    Optional<NodeId> id() {
+      return members.stream().filter(member -> member.address().equals(address)).map(Offer.Server::id).findFirst();
+    }
+
+    String name() { return id().map(id -> id + " at " + address).orElse(address); }
+
+    void requestShare(ShareRequest request, Consumer<Optional<byte[]>> callback) {
+      openShares++;
+      host.requestShare(address, request, answer -> { openShares--; callback.accept(answer); });
+    }
+
+    private void poll(BiConsumer<Source, Head> onHead) {
+      if (isPolled) { return; }
+      isPolled = true;
+      host.requestOffer(address, answer -> {
+        isPolled = false;
+        offer = answer.flatMap(this::parse);
+        shards = offer.map(Offer::shards).orElseGet(TreeSet::new);
+        offer.ifPresent(received -> {
+          adoptIfAgreed(received.servers());
+          received.heads().forEach(head -> onHead.accept(this, head));
+        });
+      });
+    }
+
+    private Optional<Offer> parse(byte[] answer) {
+      try { return Optional.of(Offer.decode(answer)); } catch (InvalidChain malformed) {
+        host.faulty(name(), "sent malformed heads: " + malformed.getMessage());
+        return Optional.empty();
+      }
+    }
+  }
+
+  private final LearnerHost host;
+  private final SortedMap<String, Source> byAddress = new TreeMap<>();
+  private List<Offer.Server> members = List.of();
+
+  Sources(List<String> seeds, LearnerHost host) {
+    this.host = host;
+    seeds.forEach(address -> byAddress.put(address, new Source(address)));
+  }
+
+  void poll(BiConsumer<Source, Head> onHead) { byAddress.values().forEach(source -> source.poll(onHead)); }
+
+  /// The responsive servers that claim to have a chain.
+  List<Source> holdersOf(ShardId shard) {
+    return byAddress.values().stream().filter(source -> source.shards.contains(shard) && source.openShares < OPEN_SHARES_MAX).limit(SignerSet.MEMBERS_MAX).toList();
+  }
+
+  private void adoptIfAgreed(List<Offer.Server> reported) {
+    if (reported.isEmpty() || reported.equals(members)) { return; }
+    long votes = byAddress.values().stream().flatMap(source -> source.offer.stream()).filter(offer -> offer.servers().equals(reported)).count();
+    if (votes > byAddress.size() / 2) {
+      members = reported;
+      List<String> addresses = reported.stream().map(Offer.Server::address).toList();
+      byAddress.keySet().retainAll(addresses);
+      addresses.forEach(address -> byAddress.computeIfAbsent(address, Source::new));
+    }
+  }
+}

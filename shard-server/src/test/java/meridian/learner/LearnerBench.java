@@ -1,0 +1,116 @@
+package meridian.learner;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import meridian.chain.ChainReader;
+import meridian.chain.Hash;
+import meridian.chain.Head;
+import meridian.chain.Heads;
+import meridian.chain.LedgerArchive;
+import meridian.chain.TestChain;
+import meridian.dispersal.Offer;
+import meridian.dispersal.ShareRequest;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Now;
+import meridian.storage.StateStore;
+import meridian.storage.lmdb.StoredRecords;
+import meridian.storage.memory.MemoryDisk;
+import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/// A learner whose servers serve test chains. A server's address is its number.
+final class LearnerBench implements LearnerHost {
+  static final long RETENTION_MILLIS = 1_000;
+
+  final SortedMap<ShardId, TestChain> chains = new TreeMap<>();
+  final List<String> servers = new ArrayList<>(List.of("1", "2", "3"));
+  final Set<String> silent = new TreeSet<>();
+  final Set<String> garbling = new TreeSet<>();
+  final Map<String, Offer> falseOffers = new TreeMap<>();
+  final Set<String> named = new TreeSet<>();
+  final StringBuilder warnings = new StringBuilder();
+  final StateStore disk = new MemoryDisk(new StoredRecords()).openState();
+  LearnerState state = new LearnerState(disk, RETENTION_MILLIS);
+  long shareBytes;
+  private final Deque<Runnable> answers = new ArrayDeque<>();
+
+  private record Archive(SortedMap<ShardId, TestChain> chains) implements LedgerArchive {
+    @Override public List<ShardId> shards() { return List.copyOf(chains.keySet()); }
+    @Override public Optional<ChainReader> chain(ShardId shard) { return Optional.ofNullable(chains.get(shard)); }
+    @Override public void prune(ShardId shard, long belowHeight) { throw new UnsupportedOperationException(); }
+  }
+
+  TestChain chain(int shard, KeyRange keys) {
+    var chain = new TestChain(new ShardId(shard), keys);
+    chains.put(new ShardId(shard), chain);
+    return chain;
+  }
+
+  void pin() {
+    SortedMap<ShardId, Head> heads = new TreeMap<>();
+    chains.forEach((shard, chain) -> heads.put(shard, chain.head().orElseThrow()));
+    state.initialize(new Heads(heads));
+  }
+
+  void restart() { state = new LearnerState(disk, RETENTION_MILLIS); }
+
+  void follow(Hash... accepted) {
+    if (!state.isInitialized()) { pin(); }
+    var learner = new Learner(state, List.of("1", "2", "3"), Set.of(accepted), this);
+    for (int round = 0; round < 4; round++) {
+      learner.poll();
+      while (!answers.isEmpty()) { answers.remove().run(); }
+    }
+  }
+
+  /// The rows of the newest snapshot, or the reason for a refusal.
+  String read() { return read(Reading.Mode.NOW, Timestamp.ZERO, false); }
+
+  String read(Reading.Mode mode, Timestamp at, boolean reverse) {
+    var rows = new StringJoiner(" ");
+    for (var rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
+      var request = new ClientMessage.Read(1, List.of(new Reading.Range(rest.get(), 1, reverse)), mode, 1, at);
+      var reply = new LearnerReads(state).answer(NodeId.NONE, request, new Now(0, 0)).orElseThrow();
+      if (reply instanceof ClientMessage.Refused refused) { return refused.reason().name(); }
+      var result = ((ClientMessage.ReadDone) reply).results().getFirst();
+      result.pages().getFirst().rows().forEach(row -> rows.add(row.key().toUtf8() + "=" + row.value().toUtf8()));
+      rest = result.rest();
+    }
+    return rows.toString();
+  }
+
+  @Override
+  public void requestOffer(String address, Consumer<Optional<byte[]>> callback) {
+    assertTrue(servers.contains(address), address);
+    var members = servers.stream().map(n -> new Offer.Server(new NodeId(Long.parseLong(n)), n)).toList();
+    Offer offer = falseOffers.getOrDefault(address, Offer.of(members, new Archive(chains)));
+    if (!silent.contains(address)) { answers.add(() -> callback.accept(Optional.of(offer.encode()))); }
+  }
+
+  @Override
+  public void requestShare(String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
+    Optional<byte[]> share = request.read(new Archive(chains)).map(request::answer);
+    shareBytes += share.map(bytes -> bytes.length).orElse(0);
+    share.filter(_ -> garbling.contains(address)).ifPresent(new Random(1)::nextBytes);
+    answers.add(() -> callback.accept(share));
+  }
+
+  @Override public void faulty(String server, String evidence) { named.add(server); }
+
+  @Override public void warn(String subject, String problem) { warnings.append(problem); }
+}
