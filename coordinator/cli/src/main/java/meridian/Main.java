@@ -58,7 +58,8 @@ public final class Main implements Runnable {
           ExportCommand.class,
           ImportCommand.class,
           ChangesCommand.class,
-          LedgerCommand.class, LearnerCommand.class,
+          LedgerCommand.class,
+          LearnerCommand.class,
           QuickStart.class);
 
   /// Commands of modules that depend on this one. The release has all of them.

@@ -26,26 +26,49 @@ public record Offer(List<Server> servers, List<Head> heads) {
       return new Server(new NodeId(in.u63()), Value.wrap(in.bytes(ADDRESS_BYTES_MAX)).toUtf8());
     }
 
-    private void write(Encoder out) { out.i64(id.number()).value(Value.utf8(address)); }
+    private void write(Encoder out) {
+      out.i64(id.number()).value(Value.utf8(address));
+    }
   }
 
-  public Offer { servers = List.copyOf(servers); heads = List.copyOf(heads); }
+  public Offer {
+    servers = List.copyOf(servers);
+    heads = List.copyOf(heads);
+  }
 
   public static Offer of(List<Server> servers, LedgerArchive archive) {
-    return new Offer(servers, archive.shards().stream().flatMap(shard -> archive.chain(shard).flatMap(ChainReader::head).stream()).toList());
+    return new Offer(
+        servers,
+        archive.shards().stream()
+            .flatMap(shard -> archive.chain(shard).flatMap(ChainReader::head).stream())
+            .toList());
   }
 
   /// @throws InvalidChain if it is malformed
-  public static Offer decode(byte[] bytes) { return Decoder.decode(bytes, Offer::read); }
+  public static Offer decode(byte[] bytes) {
+    return Decoder.decode(bytes, Offer::read);
+  }
 
   private static Offer read(Decoder in) {
-    if (in.u8() != VERSION) { throw new InvalidChain("unknown version: this release reads version " + VERSION); }
+    if (in.u8() != VERSION) {
+      throw new InvalidChain("unknown version: this release reads version " + VERSION);
+    }
     var offer = new Offer(in.list(COUNT_MAX, Server::read), in.list(COUNT_MAX, Head::read));
-    if (offer.shards().size() < offer.heads.size()) { throw new InvalidChain("a shard has two heads"); }
+    if (offer.shards().size() < offer.heads.size()) {
+      throw new InvalidChain("a shard has two heads");
+    }
     return offer;
   }
 
-  public SortedSet<ShardId> shards() { return new TreeSet<>(heads.stream().map(head -> head.header().shard()).toList()); }
+  public SortedSet<ShardId> shards() {
+    return new TreeSet<>(heads.stream().map(head -> head.header().shard()).toList());
+  }
 
-  public byte[] encode() { return new Encoder().u8(VERSION).list(servers, Server::write).list(heads, Head::write).toBytes(); }
+  public byte[] encode() {
+    return new Encoder()
+        .u8(VERSION)
+        .list(servers, Server::write)
+        .list(heads, Head::write)
+        .toBytes();
+  }
 }

@@ -18,7 +18,12 @@ public record ReedSolomon(int required, int total) {
 
   public ReedSolomon {
     if (required < 1 || required > total || total >= FIELD_SIZE) {
-      throw new IllegalArgumentException("expected 1 <= required <= total <= 255, but got " + required + " of " + total + " shares");
+      throw new IllegalArgumentException(
+          "expected 1 <= required <= total <= 255, but got "
+              + required
+              + " of "
+              + total
+              + " shares");
     }
   }
 
@@ -49,12 +54,17 @@ public record ReedSolomon(int required, int total) {
 
   private static byte[] interpolate(SortedMap<Integer, byte[]> points, int x, int length) {
     byte[] known = points.get(x);
-    if (known != null) { return known; }
+    if (known != null) {
+      return known;
+    }
     byte[] sum = new byte[length];
-    points.forEach((index, share) -> {
-      byte[] scaled = PRODUCTS[lagrangeWeight(points.keySet(), index, x)];
-      for (int i = 0; i < length; i++) { sum[i] ^= scaled[share[i] & 0xff]; }
-    });
+    points.forEach(
+        (index, share) -> {
+          byte[] scaled = PRODUCTS[lagrangeWeight(points.keySet(), index, x)];
+          for (int i = 0; i < length; i++) {
+            sum[i] ^= scaled[share[i] & 0xff];
+          }
+        });
     return sum;
   }
 
@@ -68,11 +78,15 @@ public record ReedSolomon(int required, int total) {
       }
     }
     int quotient = 0;
-    while (multiply(quotient, denominator) != numerator) { quotient++; }
+    while (multiply(quotient, denominator) != numerator) {
+      quotient++;
+    }
     return quotient;
   }
 
-  private static int multiply(int a, int b) { return PRODUCTS[a][b] & 0xff; }
+  private static int multiply(int a, int b) {
+    return PRODUCTS[a][b] & 0xff;
+  }
 
   private static byte[][] products() {
     byte[][] table = new byte[FIELD_SIZE][FIELD_SIZE];

@@ -18,29 +18,38 @@ public record Segment(List<Block> blocks, List<Hash> path) {
   /// Bounds a replica's reads for one request when blocks are small.
   private static final int BLOCKS_MAX = 1_024;
 
-  public Segment { blocks = List.copyOf(blocks); path = List.copyOf(path); }
+  public Segment {
+    blocks = List.copyOf(blocks);
+    path = List.copyOf(path);
+  }
 
   static Optional<Segment> of(ChainReader chain, long from, long head) {
     List<Block> blocks = chain.segment(from, from + Math.min(head - from, BLOCKS_MAX - 1));
-    if (blocks.isEmpty()) { return Optional.empty(); }
+    if (blocks.isEmpty()) {
+      return Optional.empty();
+    }
     try {
-      return Optional.of(new Segment(blocks, chain.historyPath(blocks.getLast().header().height(), head)));
+      return Optional.of(
+          new Segment(blocks, chain.historyPath(blocks.getLast().header().height(), head)));
     } catch (InvalidChain _) {
       return Optional.empty(); // The path needs a block that this replica lacks.
     }
   }
 
-  /// Decodes the one segment that begins at a height and leads to a certified header (rule T3).
-  /// The data does not say where it ends: a shorter segment would incriminate correct replicas.
+  /// Decodes the one segment that begins at a height and leads to a certified header (rule T3). The
+  /// data does not say where it ends: a shorter segment would incriminate correct replicas.
   ///
   /// @throws InvalidChain if the data is anything else
   static Segment authenticate(byte[] padded, long from, Header head) {
     var in = new Decoder(padded);
     List<Block> blocks = new ArrayList<>();
     long bytes = 0;
-    for (long height = from; height <= head.height() && bytes < ChainReader.SEGMENT_BYTES && blocks.size() < BLOCKS_MAX; height++) {
+    for (long height = from;
+        height <= head.height() && bytes < ChainReader.SEGMENT_BYTES && blocks.size() < BLOCKS_MAX;
+        height++) {
       Block block = Block.read(in);
-      boolean isLinked = blocks.isEmpty() || block.header().parent().equals(blocks.getLast().header().hash());
+      boolean isLinked =
+          blocks.isEmpty() || block.header().parent().equals(blocks.getLast().header().hash());
       if (block.header().height() != height || !isLinked || !block.matchesHeader()) {
         throw new InvalidChain(head.shard(), height, "the block was altered");
       }

@@ -12,14 +12,22 @@ import meridian.model.Value;
 public record Share(Hash root, List<Hash> path, Value data) {
   public static final int BYTES_MAX = 4 * 1024 * 1024;
 
-  public Share { path = List.copyOf(path); }
+  public Share {
+    path = List.copyOf(path);
+  }
 
   static List<Share> allOf(byte[] data, ReedSolomon code) {
     List<byte[]> shares = code.encode(data);
     List<Hash> leaves = shares.stream().map(MerkleTree::leaf).toList();
     Hash root = MerkleTree.rootOf(leaves);
     return IntStream.range(0, code.total())
-        .mapToObj(i -> new Share(root, MerkleTree.of(leaves).inclusionProof(i, code.total()), Value.wrap(shares.get(i)))).toList();
+        .mapToObj(
+            i ->
+                new Share(
+                    root,
+                    MerkleTree.of(leaves).inclusionProof(i, code.total()),
+                    Value.wrap(shares.get(i))))
+        .toList();
   }
 
   boolean isAt(int index, int total) {
@@ -27,8 +35,16 @@ public record Share(Hash root, List<Hash> path, Value data) {
   }
 
   static Share decode(byte[] bytes) {
-    return Decoder.decode(bytes, in -> new Share(Hash.read(in), in.list(MerkleTree.PATH_MAX, Hash::read), Value.wrap(in.bytes(BYTES_MAX))));
+    return Decoder.decode(
+        bytes,
+        in ->
+            new Share(
+                Hash.read(in),
+                in.list(MerkleTree.PATH_MAX, Hash::read),
+                Value.wrap(in.bytes(BYTES_MAX))));
   }
 
-  public byte[] encode() { return new Encoder().hash(root).list(path, Hash::write).value(data).toBytes(); }
+  public byte[] encode() {
+    return new Encoder().hash(root).list(path, Hash::write).value(data).toBytes();
+  }
 }

@@ -8,8 +8,8 @@ import meridian.chain.Hash;
 import meridian.chain.Header;
 import meridian.chain.InvalidChain;
 
-/// Rebuilds one segment from untrusted shares (rule T3). It decodes only shares with the same
-/// root, so wrong shares cause no search through subsets.
+/// Rebuilds one segment from untrusted shares (rule T3). It decodes only shares with the same root,
+/// so wrong shares cause no search through subsets.
 public final class ShareCollector {
   private final long from;
   private final Header head;
@@ -23,12 +23,19 @@ public final class ShareCollector {
   /// @param head its certificate must have been verified
   /// @param onWrongShare receives the index of each share that is certainly wrong
   public ShareCollector(long from, Header head, ReedSolomon code, IntConsumer onWrongShare) {
-    this.from = from; this.head = head; this.code = code; this.onWrongShare = onWrongShare;
+    this.from = from;
+    this.head = head;
+    this.code = code;
+    this.onWrongShare = onWrongShare;
   }
 
-  public ShareRequest request(int index) { return new ShareRequest(head.shard(), from, head.height(), code, index); }
+  public ShareRequest request(int index) {
+    return new ShareRequest(head.shard(), from, head.height(), code, index);
+  }
 
-  public boolean isComplete() { return correctRoot.isPresent(); }
+  public boolean isComplete() {
+    return correctRoot.isPresent();
+  }
 
   /// Takes the answer to a request, and returns the segment if that completes it.
   public Optional<Segment> add(int index, byte[] answer) {
@@ -44,13 +51,24 @@ public final class ShareCollector {
   }
 
   private static Optional<Share> parse(byte[] answer) {
-    try { return Optional.of(Share.decode(answer)); } catch (InvalidChain _) { return Optional.empty(); }
+    try {
+      return Optional.of(Share.decode(answer));
+    } catch (InvalidChain _) {
+      return Optional.empty();
+    }
   }
 
   private Optional<Segment> rebuild(Hash root) {
     SortedMap<Integer, byte[]> matching = new TreeMap<>();
-    pending.forEach((index, share) -> { if (share.root().equals(root)) { matching.put(index, share.data().unsafeBytes()); } });
-    if (matching.size() < code.required()) { return Optional.empty(); }
+    pending.forEach(
+        (index, share) -> {
+          if (share.root().equals(root)) {
+            matching.put(index, share.data().unsafeBytes());
+          }
+        });
+    if (matching.size() < code.required()) {
+      return Optional.empty();
+    }
     try {
       Segment segment = Segment.authenticate(code.decode(matching), from, head);
       correctRoot = Optional.of(segment.shares(code).getFirst().root());
@@ -63,7 +81,12 @@ public final class ShareCollector {
   }
 
   private void judgePending(Hash correct) {
-    pending.forEach((index, share) -> { if (!share.root().equals(correct)) { onWrongShare.accept(index); } });
+    pending.forEach(
+        (index, share) -> {
+          if (!share.root().equals(correct)) {
+            onWrongShare.accept(index);
+          }
+        });
     pending.clear();
   }
 }

@@ -19,5 +19,7 @@ public record ShareRequest(ShardId shard, long from, long head, ReedSolomon code
     return archive.chain(shard).flatMap(chain -> Segment.of(chain, from, head));
   }
 
-  public byte[] answer(Segment segment) { return segment.shares(code).get(index).encode(); }
+  public byte[] answer(Segment segment) {
+    return segment.shares(code).get(index).encode();
+  }
 }

@@ -16,8 +16,8 @@ import meridian.chain.SignerSet;
 import meridian.dispersal.ReedSolomon;
 import meridian.dispersal.Segment;
 import meridian.dispersal.ShareCollector;
-import meridian.model.ShardId;
 import meridian.learner.Sources.Source;
+import meridian.model.ShardId;
 
 /// Follows all chains. It only pulls, so servers keep no state for it and never wait for it.
 public final class Learner {
@@ -43,7 +43,13 @@ public final class Learner {
 
   /// Asks for new heads, and downloads towards the known ones. Call it periodically.
   public void poll() {
-    forks.forEach((shard, why) -> host.warn("shard " + shard, "has forked from this copy (" + why + "). Keep the data directory as evidence, and start a new learner"));
+    forks.forEach(
+        (shard, why) ->
+            host.warn(
+                "shard " + shard,
+                "has forked from this copy ("
+                    + why
+                    + "). Keep the data directory as evidence, and start a new learner"));
     heads.repin();
     sources.poll(this::onHead);
     waiting.addAll(heads.newest().keySet());
@@ -51,7 +57,9 @@ public final class Learner {
   }
 
   private void onHead(Source source, Head head) {
-    try { heads.offer(head); } catch (InvalidChain untrusted) {
+    try {
+      heads.offer(head);
+    } catch (InvalidChain untrusted) {
       host.warn(source.name(), "sent an untrusted head: " + untrusted.getMessage());
     }
   }
@@ -77,30 +85,58 @@ public final class Learner {
     private final long from;
     private int unanswered;
 
-    Download(Head target, long from) { this.target = target; this.shard = target.header().shard(); this.from = from; }
+    Download(Head target, long from) {
+      this.target = target;
+      this.shard = target.header().shard();
+      this.from = from;
+    }
 
     void fromSigners(SignerSet signers) {
-      List<Source> replicas = sources.holdersOf(shard).stream().filter(source -> source.id().flatMap(signers::key).isPresent()).toList();
-      if (replicas.size() < signers.quorum()) { fromAnybody(); } else { ask(replicas, signers.quorum(), this::fromAnybody); }
+      List<Source> replicas =
+          sources.holdersOf(shard).stream()
+              .filter(source -> source.id().flatMap(signers::key).isPresent())
+              .toList();
+      if (replicas.size() < signers.quorum()) {
+        fromAnybody();
+      } else {
+        ask(replicas, signers.quorum(), this::fromAnybody);
+      }
     }
 
     /// Asks for whole copies. After a move or a merge, few of the signers may have old blocks.
     private void fromAnybody() {
       List<Source> holders = sources.holdersOf(shard);
-      if (holders.isEmpty()) { downloading.remove(shard); } else { ask(holders, 1, this::fail); }
+      if (holders.isEmpty()) {
+        downloading.remove(shard);
+      } else {
+        ask(holders, 1, this::fail);
+      }
     }
 
     private void ask(List<Source> servers, int required, Runnable onFailure) {
-      var collector = new ShareCollector(from, target.header(), new ReedSolomon(required, servers.size()),
-          index -> host.faulty(servers.get(index).name(), "sent a wrong share of shard " + shard + ", block " + from));
+      var collector =
+          new ShareCollector(
+              from,
+              target.header(),
+              new ReedSolomon(required, servers.size()),
+              index ->
+                  host.faulty(
+                      servers.get(index).name(),
+                      "sent a wrong share of shard " + shard + ", block " + from));
       unanswered = servers.size();
       for (int i = 0; i < servers.size(); i++) {
         int index = i;
-        servers.get(index).requestShare(collector.request(index), answer -> {
-          answer.flatMap(share -> collector.add(index, share)).ifPresent(this::apply);
-          if (--unanswered == 0 && !collector.isComplete()) { onFailure.run(); }
-          startDownloads();
-        });
+        servers
+            .get(index)
+            .requestShare(
+                collector.request(index),
+                answer -> {
+                  answer.flatMap(share -> collector.add(index, share)).ifPresent(this::apply);
+                  if (--unanswered == 0 && !collector.isComplete()) {
+                    onFailure.run();
+                  }
+                  startDownloads();
+                });
       }
     }
 
@@ -115,7 +151,11 @@ public final class Learner {
     }
 
     private void fail() {
-      host.warn("shard " + shard, "is stuck at block " + from + ": its servers are down, have pruned it, or have another chain than the trusted head");
+      host.warn(
+          "shard " + shard,
+          "is stuck at block "
+              + from
+              + ": its servers are down, have pruned it, or have another chain than the trusted head");
       downloading.remove(shard);
     }
   }

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.dispersal.ShareRequest;
 
-/// A learner's network and log. Each request gets exactly one callback after the call has
-/// returned. The answer is empty after a failure or a timeout.
+/// A learner's network and log. Each request gets exactly one callback after the call has returned.
+/// The answer is empty after a failure or a timeout.
 public interface LearnerHost {
   void requestOffer(String address, Consumer<Optional<byte[]>> callback);
 

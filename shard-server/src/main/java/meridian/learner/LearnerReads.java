@@ -34,57 +34,100 @@ public final class LearnerReads {
   private final LearnerState state;
   private final SortedMap<NodeId, Claim> claims = new TreeMap<>();
 
-  public LearnerReads(LearnerState state) { this.state = state; }
+  public LearnerReads(LearnerState state) {
+    this.state = state;
+  }
 
-  public Optional<ClientMessage.Reply> answer(NodeId client, ClientMessage.Request request, Now now) {
+  public Optional<ClientMessage.Reply> answer(
+      NodeId client, ClientMessage.Request request, Now now) {
     Timestamp clock = Timestamp.ofMicros(now.wallMicros());
     return switch (request) {
-      case ClientMessage.Hello m -> Optional.of(ClientMessage.Welcome.ofLearner(m.id(), clock, REGION));
-      case ClientMessage.Read m -> Optional.of(complaintAbout(m, clock).map(why -> refuse(m, why, clock)).orElseGet(() -> read(m, clock)));
+      case ClientMessage.Hello m ->
+          Optional.of(ClientMessage.Welcome.ofLearner(m.id(), clock, REGION));
+      case ClientMessage.Read m ->
+          Optional.of(
+              complaintAbout(m, clock)
+                  .map(why -> refuse(m, why, clock))
+                  .orElseGet(() -> read(m, clock)));
       case ClientMessage.KeepSnapshot m -> {
         if (claims.size() < CLAIMS_MAX || claims.containsKey(client)) {
-          claims.put(client, new Claim(m.at(), now.monotonicMicros() + Limits.SNAPSHOT_SILENCE_MICROS_MAX));
+          claims.put(
+              client,
+              new Claim(m.at(), now.monotonicMicros() + Limits.SNAPSHOT_SILENCE_MICROS_MAX));
         }
         yield Optional.empty();
       }
-      case ClientMessage.Commit _, ClientMessage.Execute _ -> Optional.of(refuse(request,
-          new Complaint(ErrorReason.PERMISSION_DENIED, "a learner is read-only: send writes and programs to the cluster"), clock));
-      case ClientMessage.Resolve _, ClientMessage.Poll _, ClientMessage.OfDirectory _ -> Optional.of(refuse(request,
-          Complaint.invalid("a learner serves no watches, outcomes, procedures, users or metadata: connect to the cluster"), clock));
+      case ClientMessage.Commit _, ClientMessage.Execute _ ->
+          Optional.of(
+              refuse(
+                  request,
+                  new Complaint(
+                      ErrorReason.PERMISSION_DENIED,
+                      "a learner is read-only: send writes and programs to the cluster"),
+                  clock));
+      case ClientMessage.Resolve _, ClientMessage.Poll _, ClientMessage.OfDirectory _ ->
+          Optional.of(
+              refuse(
+                  request,
+                  Complaint.invalid(
+                      "a learner serves no watches, outcomes, procedures, users or metadata: connect to the cluster"),
+                  clock));
     };
   }
 
   /// Retains the snapshots that clients still claim. Call it periodically.
   public void tick(Now now) {
-    Timestamp limit = state.snapshot().orElse(Timestamp.ZERO).minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX);
-    claims.values().removeIf(claim -> claim.expiresMicros() < now.monotonicMicros() || claim.at().isBefore(limit));
+    Timestamp limit =
+        state.snapshot().orElse(Timestamp.ZERO).minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX);
+    claims
+        .values()
+        .removeIf(
+            claim -> claim.expiresMicros() < now.monotonicMicros() || claim.at().isBefore(limit));
     state.retainFrom(claims.values().stream().map(Claim::at).reduce(Timestamp.MAX, Timestamp::min));
   }
 
   private Optional<Complaint> complaintAbout(ClientMessage.Read read, Timestamp clock) {
     boolean wantsNewest = read.mode() == Reading.Mode.NOW;
     if (!wantsNewest && read.at().equals(Timestamp.ZERO)) {
-      return Optional.of(Complaint.invalid("a learner serves only snapshot reads: upgrade the client, and do not list learners together with other nodes"));
+      return Optional.of(
+          Complaint.invalid(
+              "a learner serves only snapshot reads: upgrade the client, and do not list learners together with other nodes"));
     }
     if (state.view().isEmpty()) {
-      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, "the learner has no complete snapshot yet: wait, or check its log"));
+      return Optional.of(
+          new Complaint(
+              ErrorReason.UNAVAILABLE,
+              "the learner has no complete snapshot yet: wait, or check its log"));
     }
     ReadView view = state.view().get();
     if (read.at().isAfter(view.newest())) {
-      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, "the learner is %d ms behind and has not reached %s: wait, or read an older snapshot".formatted(clock.millis() - view.newest().millis(), read.at())));
+      return Optional.of(
+          new Complaint(
+              ErrorReason.UNAVAILABLE,
+              "the learner is %d ms behind and has not reached %s: wait, or read an older snapshot"
+                  .formatted(clock.millis() - view.newest().millis(), read.at())));
     }
     Timestamp oldest = Timestamp.max(view.oldest(), state.store().horizon());
     if (!wantsNewest && read.at().isBefore(oldest)) {
-      return Optional.of(new Complaint(ErrorReason.SNAPSHOT_TOO_OLD, "the learner has no snapshot before " + oldest + ": read a later one"));
+      return Optional.of(
+          new Complaint(
+              ErrorReason.SNAPSHOT_TOO_OLD,
+              "the learner has no snapshot before " + oldest + ": read a later one"));
     }
-    return read.ranges().stream().flatMap(range -> complaintAbout(range).stream()).findFirst().map(Complaint::invalid);
+    return read.ranges().stream()
+        .flatMap(range -> complaintAbout(range).stream())
+        .findFirst()
+        .map(Complaint::invalid);
   }
 
   private static Optional<String> complaintAbout(Reading.Range range) {
-    return range.limit() < 0 ? Optional.of("a limit must not be negative") : Limits.complaintAbout(range.keys());
+    return range.limit() < 0
+        ? Optional.of("a limit must not be negative")
+        : Limits.complaintAbout(range.keys());
   }
 
-  private static ClientMessage.Reply refuse(ClientMessage.Request request, Complaint why, Timestamp clock) {
+  private static ClientMessage.Reply refuse(
+      ClientMessage.Request request, Complaint why, Timestamp clock) {
     return ClientMessage.Refused.of(request.id(), why, RETRY_MICROS, clock);
   }
 
@@ -102,19 +145,42 @@ public final class LearnerReads {
       }
       ReadView.Piece piece = view.first(keys, range.reverse());
       KeyRange part = keys.intersect(piece.keys());
-      int limit = range.limit() == 0 ? Limits.PAGE_ROWS_MAX : Math.min(range.limit(), Limits.PAGE_ROWS_MAX);
-      LearnerStore.Slice slice = state.store().firstRows(piece.shard(), part, range.reverse(), at, limit);
-      KeyRange covered = slice.last().map(last -> range.reverse() ? new KeyRange(last, part.end()) : KeyRange.of(part.start(), last.next())).orElse(part);
-      var page = new Reading.Page(piece.shard(), GENERATION, 0, covered, slice.rows(), rest(part, covered, range.reverse()));
-      results.add(new ClientMessage.RangeResult(List.of(page), rest(keys, covered, range.reverse())));
-      bytes += slice.cost() + 3L * (covered.start().size() + covered.end().map(Key::size).orElse(0));
+      int limit =
+          range.limit() == 0 ? Limits.PAGE_ROWS_MAX : Math.min(range.limit(), Limits.PAGE_ROWS_MAX);
+      LearnerStore.Slice slice =
+          state.store().firstRows(piece.shard(), part, range.reverse(), at, limit);
+      KeyRange covered =
+          slice
+              .last()
+              .map(
+                  last ->
+                      range.reverse()
+                          ? new KeyRange(last, part.end())
+                          : KeyRange.of(part.start(), last.next()))
+              .orElse(part);
+      var page =
+          new Reading.Page(
+              piece.shard(),
+              GENERATION,
+              0,
+              covered,
+              slice.rows(),
+              rest(part, covered, range.reverse()));
+      results.add(
+          new ClientMessage.RangeResult(List.of(page), rest(keys, covered, range.reverse())));
+      bytes +=
+          slice.cost() + 3L * (covered.start().size() + covered.end().map(Key::size).orElse(0));
     }
     return new ClientMessage.ReadDone(read.id(), results, false, clock, at, at);
   }
 
   private static Optional<KeyRange> rest(KeyRange keys, KeyRange covered, boolean reverse) {
-    return reverse ? nonEmpty(KeyRange.of(keys.start(), covered.start())) : covered.end().flatMap(end -> nonEmpty(new KeyRange(end, keys.end())));
+    return reverse
+        ? nonEmpty(KeyRange.of(keys.start(), covered.start()))
+        : covered.end().flatMap(end -> nonEmpty(new KeyRange(end, keys.end())));
   }
 
-  private static Optional<KeyRange> nonEmpty(KeyRange keys) { return keys.isEmpty() ? Optional.empty() : Optional.of(keys); }
+  private static Optional<KeyRange> nonEmpty(KeyRange keys) {
+    return keys.isEmpty() ? Optional.empty() : Optional.of(keys);
+  }
 }

@@ -1,7 +1,6 @@
 package meridian.learner;
 
 import java.util.Arrays;
-import meridian.chain.Hash;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -12,18 +11,18 @@ import meridian.chain.ChainRecord;
 import meridian.chain.ChainVerifier;
 import meridian.chain.Decoder;
 import meridian.chain.Encoder;
+import meridian.chain.Hash;
 import meridian.chain.Head;
 import meridian.chain.Heads;
+import meridian.learner.LearnerStore.Rank;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
-import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.state.ShardState;
 import meridian.storage.StateStore;
-import meridian.learner.LearnerStore.Rank;
 
 /// Applies certified blocks to a learner's durable copy.
 ///
@@ -48,11 +47,14 @@ public final class LearnerState {
       ShardProgress progress = Decoder.decode(bytes, ShardProgress::read);
       shards.put(progress.shard(), progress);
     }
-    view = ReadView.of(shards.values()).filter(stored -> !stored.newest().isBefore(store.horizon()));
+    view =
+        ReadView.of(shards.values()).filter(stored -> !stored.newest().isBefore(store.horizon()));
   }
 
   /// Whether it has heads to trust.
-  public boolean isInitialized() { return !shards.isEmpty(); }
+  public boolean isInitialized() {
+    return !shards.isEmpty();
+  }
 
   /// Pins the first heads. Each chain must lead to its head before it may go beyond it.
   public void initialize(Heads trusted) {
@@ -62,20 +64,34 @@ public final class LearnerState {
     pin(trusted);
   }
 
-  public boolean wasInitializedWith(Heads heads) { return Arrays.equals(store.metadata(ORIGIN).getFirst(), Hash.of(heads.encode()).bytes()); }
+  public boolean wasInitializedWith(Heads heads) {
+    return Arrays.equals(store.metadata(ORIGIN).getFirst(), Hash.of(heads.encode()).bytes());
+  }
 
-  public long appliedBlocks() { return shards.values().stream().mapToLong(shard -> shard.position().height()).sum(); }
+  public long appliedBlocks() {
+    return shards.values().stream().mapToLong(shard -> shard.position().height()).sum();
+  }
 
   /// The newest timestamp at which all keys can be read.
-  public Optional<Timestamp> snapshot() { return view.map(ReadView::newest); }
+  public Optional<Timestamp> snapshot() {
+    return view.map(ReadView::newest);
+  }
 
-  Optional<ReadView> view() { return view; }
+  Optional<ReadView> view() {
+    return view;
+  }
 
-  LearnerStore store() { return store; }
+  LearnerStore store() {
+    return store;
+  }
 
-  SortedMap<ShardId, ShardProgress> shards() { return Collections.unmodifiableSortedMap(shards); }
+  SortedMap<ShardId, ShardProgress> shards() {
+    return Collections.unmodifiableSortedMap(shards);
+  }
 
-  void retainFrom(Timestamp ts) { oldestInUse = ts; }
+  void retainFrom(Timestamp ts) {
+    oldestInUse = ts;
+  }
 
   Heads pinned() {
     SortedMap<ShardId, Head> heads = new TreeMap<>();
@@ -87,7 +103,9 @@ public final class LearnerState {
   }
 
   void pin(Heads heads) {
-    heads.byShard().forEach((shard, head) -> store.putMetadata(PINNED + shard, Encoder.encode(head::write)));
+    heads
+        .byShard()
+        .forEach((shard, head) -> store.putMetadata(PINNED + shard, Encoder.encode(head::write)));
     store.flush();
   }
 
@@ -97,12 +115,17 @@ public final class LearnerState {
   void apply(Head head, List<Block> blocks) {
     ShardProgress progress = shards.getOrDefault(head.header().shard(), ShardProgress.start(head));
     var verifier = new ChainVerifier(progress.position());
-    List<ChainRecord> records = blocks.stream().flatMap(block -> verifier.append(block).stream()).toList();
+    List<ChainRecord> records =
+        blocks.stream().flatMap(block -> verifier.append(block).stream()).toList();
     progress = progress.at(head, verifier.checkpoint());
-    for (ChainRecord record : records) { progress = apply(record, progress); }
+    for (ChainRecord record : records) {
+      progress = apply(record, progress);
+    }
     record(progress);
     store.flush();
-    ReadView.of(shards.values()).filter(next -> !next.newest().isBefore(snapshot().orElse(store.horizon()))).ifPresent(this::publish);
+    ReadView.of(shards.values())
+        .filter(next -> !next.newest().isBefore(snapshot().orElse(store.horizon())))
+        .ifPresent(this::publish);
   }
 
   private ShardProgress apply(ChainRecord record, ShardProgress progress) {
@@ -111,7 +134,9 @@ public final class LearnerState {
     switch (record) {
       case ChainRecord.Written r -> store.put(shard, r.key(), r.ts(), Rank.WRITE, r.value());
       case ChainRecord.Added r -> {
-        Optional<Value> sum = ShardState.result(new Write.Add(r.key(), r.delta()), store.before(shard, r.key(), r.ts()));
+        Optional<Value> sum =
+            ShardState.result(
+                new Write.Add(r.key(), r.delta()), store.before(shard, r.key(), r.ts()));
         store.put(shard, r.key(), r.ts(), Rank.WRITE, sum);
       }
       case ChainRecord.RangeDeleted r -> store.deleteRange(shard, r.range(), r.ts());
@@ -121,15 +146,22 @@ public final class LearnerState {
         Timestamp ts = isHandedOff ? Timestamp.max(r.ts(), afterAllViews) : r.ts();
         store.put(shard, r.key(), ts, Rank.ROW, r.value());
       }
-      case ChainRecord.BaseComplete r -> { return progress.withBase(r.ts()); }
+      case ChainRecord.BaseComplete r -> {
+        return progress.withBase(r.ts());
+      }
       case ChainRecord.Owns r -> {
         if (r.range().isEmpty() && !progress.owned().isEmpty()) {
           // The chain of a merged shard does not record the removal of its keys.
-          store.deleteRange(shard, KeyRange.ALL, Timestamp.max(afterAllViews, store.newestVersion().next()));
+          store.deleteRange(
+              shard, KeyRange.ALL, Timestamp.max(afterAllViews, store.newestVersion().next()));
         }
         return progress.owning(r.range(), r.ts());
       }
-      case ChainRecord.Committed _, ChainRecord.Aborted _, ChainRecord.Ran _, ChainRecord.Read _, ChainRecord.SignersChanged _ -> {}
+      case ChainRecord.Committed _,
+          ChainRecord.Aborted _,
+          ChainRecord.Ran _,
+          ChainRecord.Read _,
+          ChainRecord.SignersChanged _ -> {}
     }
     return progress;
   }

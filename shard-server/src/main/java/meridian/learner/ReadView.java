@@ -24,7 +24,11 @@ record ReadView(NavigableMap<Key, Piece> pieces, Timestamp oldest, Timestamp new
   /// @param shards in ascending order
   static Optional<ReadView> of(Collection<ShardProgress> shards) {
     // Keys migrate only to higher shards (rule H1), so the highest claim is the most recent.
-    List<ShardProgress> owners = shards.stream().filter(shard -> shard.hasBase() && !shard.owned().isEmpty()).toList().reversed();
+    List<ShardProgress> owners =
+        shards.stream()
+            .filter(shard -> shard.hasBase() && !shard.owned().isEmpty())
+            .toList()
+            .reversed();
     NavigableSet<Key> bounds = new TreeSet<>(List.of(Key.EMPTY));
     for (ShardProgress owner : owners) {
       bounds.add(owner.owned().start());
@@ -35,7 +39,9 @@ record ReadView(NavigableMap<Key, Piece> pieces, Timestamp oldest, Timestamp new
     Timestamp newest = Timestamp.MAX;
     for (ShardProgress owner : owners) {
       for (Key start : bounds.tailSet(owner.owned().start())) {
-        if (!owner.owned().contains(start)) { break; }
+        if (!owner.owned().contains(start)) {
+          break;
+        }
         var keys = new KeyRange(start, Optional.ofNullable(bounds.higher(start)));
         if (pieces.putIfAbsent(start, new Piece(owner.shard(), keys)) == null) {
           oldest = Timestamp.max(oldest, owner.validFrom());
@@ -44,12 +50,17 @@ record ReadView(NavigableMap<Key, Piece> pieces, Timestamp oldest, Timestamp new
       }
     }
     boolean hasAllKeys = pieces.size() == bounds.size();
-    return hasAllKeys && !oldest.isAfter(newest) ? Optional.of(new ReadView(pieces, oldest, newest)) : Optional.empty();
+    return hasAllKeys && !oldest.isAfter(newest)
+        ? Optional.of(new ReadView(pieces, oldest, newest))
+        : Optional.empty();
   }
 
   /// The piece in which a scan of a non-empty range begins.
   Piece first(KeyRange range, boolean reverse) {
-    var entry = reverse ? range.end().map(pieces::lowerEntry).orElseGet(pieces::lastEntry) : pieces.floorEntry(range.start());
+    var entry =
+        reverse
+            ? range.end().map(pieces::lowerEntry).orElseGet(pieces::lastEntry)
+            : pieces.floorEntry(range.start());
     return Objects.requireNonNull(entry).getValue();
   }
 }

@@ -12,16 +12,24 @@ import meridian.model.Timestamp;
 ///
 /// @param head certifies all applied blocks, and possibly later ones
 /// @param validFrom the owned keys are known as of this timestamp or later, given the base
-record ShardProgress(Head head, Checkpoint position, KeyRange owned, boolean hasBase, Timestamp validFrom) {
+record ShardProgress(
+    Head head, Checkpoint position, KeyRange owned, boolean hasBase, Timestamp validFrom) {
   static ShardProgress start(Head head) {
-    return new ShardProgress(head, Checkpoint.start(head.header().shard()), KeyRange.NONE, false, Timestamp.ZERO);
+    return new ShardProgress(
+        head, Checkpoint.start(head.header().shard()), KeyRange.NONE, false, Timestamp.ZERO);
   }
 
-  ShardId shard() { return position.shard(); }
+  ShardId shard() {
+    return position.shard();
+  }
 
-  boolean hasReachedHead() { return position.height() > head.header().height(); }
+  boolean hasReachedHead() {
+    return position.height() > head.header().height();
+  }
 
-  ShardProgress at(Head certified, Checkpoint next) { return new ShardProgress(certified, next, owned, hasBase, validFrom); }
+  ShardProgress at(Head certified, Checkpoint next) {
+    return new ShardProgress(certified, next, owned, hasBase, validFrom);
+  }
 
   ShardProgress owning(KeyRange keys, Timestamp from) {
     return new ShardProgress(head, position, keys, hasBase, Timestamp.max(validFrom, from));
@@ -32,7 +40,8 @@ record ShardProgress(Head head, Checkpoint position, KeyRange owned, boolean has
   }
 
   static ShardProgress read(Decoder in) {
-    return new ShardProgress(Head.read(in), Checkpoint.read(in), in.range(), in.flag(), in.timestamp());
+    return new ShardProgress(
+        Head.read(in), Checkpoint.read(in), in.range(), in.flag(), in.timestamp());
   }
 
   void write(Encoder out) {

@@ -30,35 +30,55 @@ final class Sources {
     private boolean isPolled;
     private int openShares;
 
-    private Source(String address) { this.address = address; }
-
-    Optional<NodeId> id() {
-      return members.stream().filter(member -> member.address().equals(address)).map(Offer.Server::id).findFirst();
+    private Source(String address) {
+      this.address = address;
     }
 
-    String name() { return id().map(id -> id + " at " + address).orElse(address); }
+    Optional<NodeId> id() {
+      return members.stream()
+          .filter(member -> member.address().equals(address))
+          .map(Offer.Server::id)
+          .findFirst();
+    }
+
+    String name() {
+      return id().map(id -> id + " at " + address).orElse(address);
+    }
 
     void requestShare(ShareRequest request, Consumer<Optional<byte[]>> callback) {
       openShares++;
-      host.requestShare(address, request, answer -> { openShares--; callback.accept(answer); });
+      host.requestShare(
+          address,
+          request,
+          answer -> {
+            openShares--;
+            callback.accept(answer);
+          });
     }
 
     private void poll(BiConsumer<Source, Head> onHead) {
-      if (isPolled) { return; }
+      if (isPolled) {
+        return;
+      }
       isPolled = true;
-      host.requestOffer(address, answer -> {
-        isPolled = false;
-        offer = answer.flatMap(this::parse);
-        shards = offer.map(Offer::shards).orElseGet(TreeSet::new);
-        offer.ifPresent(received -> {
-          adoptIfAgreed(received.servers());
-          received.heads().forEach(head -> onHead.accept(this, head));
-        });
-      });
+      host.requestOffer(
+          address,
+          answer -> {
+            isPolled = false;
+            offer = answer.flatMap(this::parse);
+            shards = offer.map(Offer::shards).orElseGet(TreeSet::new);
+            offer.ifPresent(
+                received -> {
+                  adoptIfAgreed(received.servers());
+                  received.heads().forEach(head -> onHead.accept(this, head));
+                });
+          });
     }
 
     private Optional<Offer> parse(byte[] answer) {
-      try { return Optional.of(Offer.decode(answer)); } catch (InvalidChain malformed) {
+      try {
+        return Optional.of(Offer.decode(answer));
+      } catch (InvalidChain malformed) {
         host.faulty(name(), "sent malformed heads: " + malformed.getMessage());
         return Optional.empty();
       }
@@ -74,16 +94,27 @@ final class Sources {
     seeds.forEach(address -> byAddress.put(address, new Source(address)));
   }
 
-  void poll(BiConsumer<Source, Head> onHead) { byAddress.values().forEach(source -> source.poll(onHead)); }
+  void poll(BiConsumer<Source, Head> onHead) {
+    byAddress.values().forEach(source -> source.poll(onHead));
+  }
 
   /// The responsive servers that claim to have a chain.
   List<Source> holdersOf(ShardId shard) {
-    return byAddress.values().stream().filter(source -> source.shards.contains(shard) && source.openShares < OPEN_SHARES_MAX).limit(SignerSet.MEMBERS_MAX).toList();
+    return byAddress.values().stream()
+        .filter(source -> source.shards.contains(shard) && source.openShares < OPEN_SHARES_MAX)
+        .limit(SignerSet.MEMBERS_MAX)
+        .toList();
   }
 
   private void adoptIfAgreed(List<Offer.Server> reported) {
-    if (reported.isEmpty() || reported.equals(members)) { return; }
-    long votes = byAddress.values().stream().flatMap(source -> source.offer.stream()).filter(offer -> offer.servers().equals(reported)).count();
+    if (reported.isEmpty() || reported.equals(members)) {
+      return;
+    }
+    long votes =
+        byAddress.values().stream()
+            .flatMap(source -> source.offer.stream())
+            .filter(offer -> offer.servers().equals(reported))
+            .count();
     if (votes > byAddress.size() / 2) {
       members = reported;
       List<String> addresses = reported.stream().map(Offer.Server::address).toList();

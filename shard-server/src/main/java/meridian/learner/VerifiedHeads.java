@@ -18,7 +18,9 @@ import meridian.model.ShardId;
 
 /// The newest head of each shard whose signers descend from the pinned heads (rule T22).
 final class VerifiedHeads {
-  private static final Comparator<Head> AGE = Comparator.<Head>comparingInt(head -> head.handovers().size()).thenComparingLong(head -> head.header().height());
+  private static final Comparator<Head> AGE =
+      Comparator.<Head>comparingInt(head -> head.handovers().size())
+          .thenComparingLong(head -> head.header().height());
 
   private final LearnerState state;
   private final Set<Hash> accepted;
@@ -33,23 +35,33 @@ final class VerifiedHeads {
     // Stored heads were verified before. Verifying them again restores the keys that they added.
     Set<Hash> known = new LinkedHashSet<>(accepted);
     Heads pinned = state.pinned();
-    newest.forEach((shard, head) -> head.handovers().stream().skip(pinned.of(shard).map(old -> old.handovers().size()).orElse(0)).forEach(handover -> known.add(handover.next().hash())));
+    newest.forEach(
+        (shard, head) ->
+            head.handovers().stream()
+                .skip(pinned.of(shard).map(old -> old.handovers().size()).orElse(0))
+                .forEach(handover -> known.add(handover.next().hash())));
     trusted = new TrustedHeads(pinned, known);
     newest.values().forEach(trusted::verify);
   }
 
-  SortedMap<ShardId, Head> newest() { return Collections.unmodifiableSortedMap(newest); }
+  SortedMap<ShardId, Head> newest() {
+    return Collections.unmodifiableSortedMap(newest);
+  }
 
   /// @throws InvalidChain if the head claims to be newer, and is not authentic
   void offer(Head head) {
     Header header = head.header();
     Head known = newest.get(header.shard());
-    if (known != null && AGE.compare(head, known) <= 0) { return; }
+    if (known != null && AGE.compare(head, known) <= 0) {
+      return;
+    }
     if (header.shard().number() <= ShardId.DIRECTORY.number()) {
       throw new InvalidChain(header.shard(), header.height(), "no such shard has a chain");
     }
-    if (known != null && !head.handovers().subList(0, known.handovers().size()).equals(known.handovers())) {
-      throw new InvalidChain(header.shard(), header.height(), "the signers differ from those of an earlier head");
+    if (known != null
+        && !head.handovers().subList(0, known.handovers().size()).equals(known.handovers())) {
+      throw new InvalidChain(
+          header.shard(), header.height(), "the signers differ from those of an earlier head");
     }
     trusted.verify(head);
     newest.put(header.shard(), head);
@@ -59,8 +71,13 @@ final class VerifiedHeads {
   /// that is still unknown may have begun with those signers.
   void repin() {
     Collection<ShardProgress> shards = state.shards().values();
-    boolean hasChanged = shards.stream().anyMatch(shard -> shard.head().handovers().size() > trusted.handovers(shard.shard()).size());
-    if (hasChanged && shards.stream().allMatch(ShardProgress::hasReachedHead) && ReadView.of(shards).isPresent()) {
+    boolean hasChanged =
+        shards.stream()
+            .anyMatch(
+                shard -> shard.head().handovers().size() > trusted.handovers(shard.shard()).size());
+    if (hasChanged
+        && shards.stream().allMatch(ShardProgress::hasReachedHead)
+        && ReadView.of(shards).isPresent()) {
       var heads = new Heads(applied());
       state.pin(heads);
       trusted = new TrustedHeads(heads, accepted);

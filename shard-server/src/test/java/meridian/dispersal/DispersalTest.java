@@ -1,5 +1,11 @@
 package meridian.dispersal;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,11 +24,6 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class DispersalTest {
   private static final ReedSolomon CODE = new ReedSolomon(2, 3);
@@ -38,7 +39,9 @@ class DispersalTest {
     return chain;
   }
 
-  private Segment segment(TestChain of) { return Segment.of(of, 0, head.height()).orElseThrow(); }
+  private Segment segment(TestChain of) {
+    return Segment.of(of, 0, head.height()).orElseThrow();
+  }
 
   @Test
   void everySubsetOfTheRequiredSizeRestoresTheData() {
@@ -64,7 +67,8 @@ class DispersalTest {
       List<Block> received = new ArrayList<>();
       while (received.size() <= last.header().height()) {
         var collector = new ShareCollector(received.size(), last.header(), code, named::add);
-        List<Share> shares = Segment.of(chain, received.size(), last.header().height()).orElseThrow().shares(code);
+        List<Share> shares =
+            Segment.of(chain, received.size(), last.header().height()).orElseThrow().shares(code);
         for (int i = n - 1; i >= 0; i--) {
           byte[] share = shares.get(i).encode();
           sent[i] += share.length + new Offer(List.of(), List.of(last)).encode().length;
@@ -94,7 +98,9 @@ class DispersalTest {
       named.clear();
       var collector = new ShareCollector(0, head, CODE, named::add);
       List<Segment> rebuilt = new ArrayList<>();
-      for (int i = 0; i < 3; i++) { collector.add(i, i == liar ? wrong : correct.get(i).encode()).ifPresent(rebuilt::add); }
+      for (int i = 0; i < 3; i++) {
+        collector.add(i, i == liar ? wrong : correct.get(i).encode()).ifPresent(rebuilt::add);
+      }
       assertEquals(List.of(segment(chain)), rebuilt);
       assertEquals(List.of(liar), named);
     }
@@ -104,21 +110,34 @@ class DispersalTest {
   void consistentSharesOfAnyOtherSegmentAreRejected() {
     List<Block> real = chain.blocks();
     Block fake = chain("fake").blocks().get(2);
-    for (Segment other : List.of(segment(chain("fake")), replacing(fake), replacing(new Block(real.get(2).header(), fake.encodedRecords())), new Segment(real.subList(0, 3), chain.historyPath(2, 3)))) {
+    for (Segment other :
+        List.of(
+            segment(chain("fake")),
+            replacing(fake),
+            replacing(new Block(real.get(2).header(), fake.encodedRecords())),
+            new Segment(real.subList(0, 3), chain.historyPath(2, 3)))) {
       named.clear();
       var collector = new ShareCollector(0, head, CODE, named::add);
-      for (int i = 0; i < 2; i++) { assertEquals(Optional.empty(), collector.add(i, other.shares(CODE).get(i).encode())); }
+      for (int i = 0; i < 2; i++) {
+        assertEquals(Optional.empty(), collector.add(i, other.shares(CODE).get(i).encode()));
+      }
       assertEquals(List.of(0, 1), named);
     }
   }
 
   @Test
   void anAlteredOfferFailsOnlyAsInvalid() {
-    var offer = new Offer(List.of(new Offer.Server(new NodeId(1), "a:1")), List.of(chain.head().orElseThrow()));
+    var offer =
+        new Offer(
+            List.of(new Offer.Server(new NodeId(1), "a:1")), List.of(chain.head().orElseThrow()));
     for (int run = 0; run < 5_000; run++) {
       byte[] bytes = offer.encode();
       bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-      try { assertNotEquals(offer, Offer.decode(bytes)); } catch (InvalidChain rejected) { assertNotNull(rejected.getMessage()); }
+      try {
+        assertNotEquals(offer, Offer.decode(bytes));
+      } catch (InvalidChain rejected) {
+        assertNotNull(rejected.getMessage());
+      }
     }
   }
 

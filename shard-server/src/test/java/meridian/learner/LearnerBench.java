@@ -1,5 +1,7 @@
 package meridian.learner;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,7 +33,6 @@ import meridian.storage.lmdb.StoredRecords;
 import meridian.storage.memory.MemoryDisk;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /// A learner whose servers serve test chains. A server's address is its number.
 final class LearnerBench implements LearnerHost {
@@ -50,9 +51,20 @@ final class LearnerBench implements LearnerHost {
   private final Deque<Runnable> answers = new ArrayDeque<>();
 
   private record Archive(SortedMap<ShardId, TestChain> chains) implements LedgerArchive {
-    @Override public List<ShardId> shards() { return List.copyOf(chains.keySet()); }
-    @Override public Optional<ChainReader> chain(ShardId shard) { return Optional.ofNullable(chains.get(shard)); }
-    @Override public void prune(ShardId shard, long belowHeight) { throw new UnsupportedOperationException(); }
+    @Override
+    public List<ShardId> shards() {
+      return List.copyOf(chains.keySet());
+    }
+
+    @Override
+    public Optional<ChainReader> chain(ShardId shard) {
+      return Optional.ofNullable(chains.get(shard));
+    }
+
+    @Override
+    public void prune(ShardId shard, long belowHeight) {
+      throw new UnsupportedOperationException();
+    }
   }
 
   TestChain chain(int shard, KeyRange keys) {
@@ -67,28 +79,44 @@ final class LearnerBench implements LearnerHost {
     state.initialize(new Heads(heads));
   }
 
-  void restart() { state = new LearnerState(disk, RETENTION_MILLIS); }
+  void restart() {
+    state = new LearnerState(disk, RETENTION_MILLIS);
+  }
 
   void follow(Hash... accepted) {
-    if (!state.isInitialized()) { pin(); }
+    if (!state.isInitialized()) {
+      pin();
+    }
     var learner = new Learner(state, List.of("1", "2", "3"), Set.of(accepted), this);
     for (int round = 0; round < 4; round++) {
       learner.poll();
-      while (!answers.isEmpty()) { answers.remove().run(); }
+      while (!answers.isEmpty()) {
+        answers.remove().run();
+      }
     }
   }
 
   /// The rows of the newest snapshot, or the reason for a refusal.
-  String read() { return read(Reading.Mode.NOW, Timestamp.ZERO, false); }
+  String read() {
+    return read(Reading.Mode.NOW, Timestamp.ZERO, false);
+  }
 
   String read(Reading.Mode mode, Timestamp at, boolean reverse) {
     var rows = new StringJoiner(" ");
     for (var rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
-      var request = new ClientMessage.Read(1, List.of(new Reading.Range(rest.get(), 1, reverse)), mode, 1, at);
+      var request =
+          new ClientMessage.Read(
+              1, List.of(new Reading.Range(rest.get(), 1, reverse)), mode, 1, at);
       var reply = new LearnerReads(state).answer(NodeId.NONE, request, new Now(0, 0)).orElseThrow();
-      if (reply instanceof ClientMessage.Refused refused) { return refused.reason().name(); }
+      if (reply instanceof ClientMessage.Refused refused) {
+        return refused.reason().name();
+      }
       var result = ((ClientMessage.ReadDone) reply).results().getFirst();
-      result.pages().getFirst().rows().forEach(row -> rows.add(row.key().toUtf8() + "=" + row.value().toUtf8()));
+      result
+          .pages()
+          .getFirst()
+          .rows()
+          .forEach(row -> rows.add(row.key().toUtf8() + "=" + row.value().toUtf8()));
       rest = result.rest();
     }
     return rows.toString();
@@ -97,20 +125,30 @@ final class LearnerBench implements LearnerHost {
   @Override
   public void requestOffer(String address, Consumer<Optional<byte[]>> callback) {
     assertTrue(servers.contains(address), address);
-    var members = servers.stream().map(n -> new Offer.Server(new NodeId(Long.parseLong(n)), n)).toList();
+    var members =
+        servers.stream().map(n -> new Offer.Server(new NodeId(Long.parseLong(n)), n)).toList();
     Offer offer = falseOffers.getOrDefault(address, Offer.of(members, new Archive(chains)));
-    if (!silent.contains(address)) { answers.add(() -> callback.accept(Optional.of(offer.encode()))); }
+    if (!silent.contains(address)) {
+      answers.add(() -> callback.accept(Optional.of(offer.encode())));
+    }
   }
 
   @Override
-  public void requestShare(String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
+  public void requestShare(
+      String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
     Optional<byte[]> share = request.read(new Archive(chains)).map(request::answer);
     shareBytes += share.map(bytes -> bytes.length).orElse(0);
     share.filter(_ -> garbling.contains(address)).ifPresent(new Random(1)::nextBytes);
     answers.add(() -> callback.accept(share));
   }
 
-  @Override public void faulty(String server, String evidence) { named.add(server); }
+  @Override
+  public void faulty(String server, String evidence) {
+    named.add(server);
+  }
 
-  @Override public void warn(String subject, String problem) { warnings.append(problem); }
+  @Override
+  public void warn(String subject, String problem) {
+    warnings.append(problem);
+  }
 }

@@ -1,5 +1,8 @@
 package meridian.learner;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,32 +20,44 @@ import meridian.node.Now;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LearnerTest {
   private static final KeyRange LOW = KeyRange.of(Key.EMPTY, Key.utf8("m"));
   private static final KeyRange HIGH = KeyRange.from(Key.utf8("m"));
   private final LearnerBench bench = new LearnerBench();
 
-  private static Timestamp ts(long millis) { return Timestamp.ofMillis(millis); }
+  private static Timestamp ts(long millis) {
+    return Timestamp.ofMillis(millis);
+  }
 
-  private static ChainRecord put(String key, long millis, String value) { return new ChainRecord.Written(Key.utf8(key), ts(millis), Optional.of(Value.utf8(value))); }
+  private static ChainRecord put(String key, long millis, String value) {
+    return new ChainRecord.Written(Key.utf8(key), ts(millis), Optional.of(Value.utf8(value)));
+  }
 
-  private static ChainRecord row(String key, long millis, String value) { return new ChainRecord.Row(Key.utf8(key), ts(millis), Optional.of(Value.utf8(value))); }
+  private static ChainRecord row(String key, long millis, String value) {
+    return new ChainRecord.Row(Key.utf8(key), ts(millis), Optional.of(Value.utf8(value)));
+  }
 
-  private static ChainRecord add(String key, long millis, long delta) { return new ChainRecord.Added(Key.utf8(key), ts(millis), delta); }
+  private static ChainRecord add(String key, long millis, long delta) {
+    return new ChainRecord.Added(Key.utf8(key), ts(millis), delta);
+  }
 
-  private static String number(long value) { return Value.number(value).toUtf8(); }
+  private static String number(long value) {
+    return Value.number(value).toUtf8();
+  }
 
   private void shows(String expected) {
     bench.follow();
     assertEquals(expected, bench.read());
   }
 
-  private String readAt(long millis) { return bench.read(Reading.Mode.NEAREST, ts(millis), false); }
+  private String readAt(long millis) {
+    return bench.read(Reading.Mode.NEAREST, ts(millis), false);
+  }
 
-  private void warned(String text) { assertTrue(bench.warnings.toString().contains(text), bench.warnings::toString); }
+  private void warned(String text) {
+    assertTrue(bench.warnings.toString().contains(text), bench.warnings::toString);
+  }
 
   @Test
   void aLiarCostsNoExtraBytesAndOneCorrectServerSuffices() {
@@ -77,7 +92,10 @@ class LearnerTest {
     TestChain source = bench.chain(1, KeyRange.ALL);
     source.append(ts(10), put("a", 5, "1"), put("z", 5, "1"));
     shows("a=1 z=1");
-    source.append(ts(20), new ChainRecord.Owns(LOW, ts(0)), new ChainRecord.Row(Key.utf8("z"), ts(5).next(), Optional.empty()));
+    source.append(
+        ts(20),
+        new ChainRecord.Owns(LOW, ts(0)),
+        new ChainRecord.Row(Key.utf8("z"), ts(5).next(), Optional.empty()));
     shows("a=1 z=1");
     TestChain target = bench.chain(2, KeyRange.NONE);
     target.append(ts(30), row("z", 5, "1"), new ChainRecord.Owns(HIGH, ts(8)), put("z", 18, "2"));
@@ -85,7 +103,8 @@ class LearnerTest {
     assertEquals("SNAPSHOT_TOO_OLD", readAt(7));
     source.append(ts(35), new ChainRecord.Owns(KeyRange.NONE, ts(0)));
     shows("a=1 z=2");
-    target.append(ts(50), row("a", 5, "1"), new ChainRecord.Owns(KeyRange.ALL, ts(8)), put("a", 45, "3"));
+    target.append(
+        ts(50), row("a", 5, "1"), new ChainRecord.Owns(KeyRange.ALL, ts(8)), put("a", 45, "3"));
     bench.restart();
     shows("a=3 z=2");
   }
@@ -95,7 +114,8 @@ class LearnerTest {
     TestChain chain = bench.chain(1, KeyRange.ALL);
     chain.append(ts(1), put("a", 1, "1"), put("b", 1, "1"), add("n", 1, 2));
     bench.follow();
-    chain.append(ts(2), put("c", 2, "1"), row("n", 1, number(12)), new ChainRecord.RangeDeleted(LOW, ts(3)));
+    chain.append(
+        ts(2), put("c", 2, "1"), row("n", 1, number(12)), new ChainRecord.RangeDeleted(LOW, ts(3)));
     bench.follow();
     String longest = "z".repeat(Limits.KEY_BYTES_MAX);
     chain.append(ts(4), add("b", 3, 7), add("n", 3, 1), add("n", 4, 1), put(longest, 4, "1"));
@@ -113,11 +133,16 @@ class LearnerTest {
     shows("a=2");
     assertEquals("a=1", readAt(1));
     reads.tick(new Now(Limits.SNAPSHOT_SILENCE_MICROS_MAX + 1, 0));
-    for (String value : List.of("3", "4")) { chain.put("a", value); shows("a=" + value); }
+    for (String value : List.of("3", "4")) {
+      chain.put("a", value);
+      shows("a=" + value);
+    }
     bench.restart();
     assertEquals("SNAPSHOT_TOO_OLD", readAt(1));
     assertEquals("a=2", readAt(4_500));
-    assertEquals(List.of(), bench.state.store().firstRows(new ShardId(1), KeyRange.ALL, false, ts(1), 1).rows());
+    assertEquals(
+        List.of(),
+        bench.state.store().firstRows(new ShardId(1), KeyRange.ALL, false, ts(1), 1).rows());
   }
 
   @Test

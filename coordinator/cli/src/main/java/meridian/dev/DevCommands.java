@@ -224,7 +224,9 @@ final class DevCommands implements ClusterCommands {
 
   private Table lie(NodeId node, String mode) {
     boolean lies = mode.equals("garbage");
-    if (!lies && !mode.equals("off")) { throw usage("expected garbage or off, but got '" + mode + "'"); }
+    if (!lies && !mode.equals("off")) {
+      throw usage("expected garbage or off, but got '" + mode + "'");
+    }
     cluster.node(node).orElseThrow(() -> failed(node + " is down")).garbleShares(lies);
     return Table.line(node + " sends " + (lies ? "garbage" : "correct shares") + " to learners");
   }

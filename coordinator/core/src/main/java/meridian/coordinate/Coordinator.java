@@ -309,7 +309,8 @@ public final class Coordinator implements Node {
                   true,
                   true,
                   true,
-                  gate.userName(client), false));
+                  gate.userName(client),
+                  false));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

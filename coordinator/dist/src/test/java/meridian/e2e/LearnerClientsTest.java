@@ -1,13 +1,20 @@
 package meridian.e2e;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import meridian.cert.Authority;
+import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -23,12 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.sql.Connection;
-import java.sql.Statement;
-import meridian.cli.learner.LearnerCommand;
 
 /// Ordinary clients of a learner that listens with TLS.
 @Tag("slow")
@@ -40,7 +41,15 @@ class LearnerClientsTest {
   @Test
   void aLearnerWithoutAnAllowListDoesNotStart() throws Exception {
     createCertificates();
-    String said = InProcessCommand.run(64, new LearnerCommand(), "--connect=localhost:0", "--data", path("copy"), "--listen-tls", path("certs/learner"));
+    String said =
+        InProcessCommand.run(
+            64,
+            new LearnerCommand(),
+            "--connect=localhost:0",
+            "--data",
+            path("copy"),
+            "--listen-tls",
+            path("certs/learner"));
     assertTrue(said.contains("--allow"), said);
   }
 
@@ -48,19 +57,33 @@ class LearnerClientsTest {
   void clientsReadButCannotWriteAndTheCopyOutlivesTheCluster() throws Exception {
     createCertificates();
     String cluster;
-    try (var dev = new InProcessCommand(new DevCommand(), "--ledger", "--headless", "--regions=oregon", "--shards=1", "--data", path("dev"))) {
+    try (var dev =
+        new InProcessCommand(
+            new DevCommand(),
+            "--ledger",
+            "--headless",
+            "--regions=oregon",
+            "--shards=1",
+            "--data",
+            path("dev"))) {
       cluster = dev.awaitMatch("meridian://(127\\.0\\.0\\.1:\\d+)");
       sql(cluster, "CREATE TABLE t (id INT PRIMARY KEY)");
       sql(cluster, "INSERT INTO t SELECT * FROM generate_series(1, 2500)");
-      InProcessCommand.run(0, new LedgerCommand(), "export", "--at", cluster, "--out", path("export"));
-      InProcessCommand.run(0, new LedgerCommand(), "verify", path("export"), "--save-head", path("head"));
-      try (InProcessCommand learner = start(cluster); Database primary = Meridian.connect(cluster); Database copy = Meridian.connect("meridian://" + address(learner, "ana"))) {
+      InProcessCommand.run(
+          0, new LedgerCommand(), "export", "--at", cluster, "--out", path("export"));
+      InProcessCommand.run(
+          0, new LedgerCommand(), "verify", path("export"), "--save-head", path("head"));
+      try (InProcessCommand learner = start(cluster);
+          Database primary = Meridian.connect(cluster);
+          Database copy = Meridian.connect("meridian://" + address(learner, "ana"))) {
         checkKeys(primary, copy);
         String stranger = "meridian://" + address(learner, "bob");
         fails("--allow", () -> Meridian.connect(stranger).close());
       }
     }
-    try (InProcessCommand learner = start(cluster)) { checkSql(address(learner, "ana")); }
+    try (InProcessCommand learner = start(cluster)) {
+      checkSql(address(learner, "ana"));
+    }
   }
 
   private static void checkKeys(Database primary, Database copy) {
@@ -74,18 +97,31 @@ class LearnerClientsTest {
       tx.commit();
     }
     fails("read-only", () -> copy.put(KEY, Value.EMPTY));
-    fails("lifetimes", () -> copy.pagesWithLifetimes(KeyRange.ALL, ReadOptions.STRICT, () -> {}).get());
+    fails(
+        "lifetimes",
+        () -> copy.pagesWithLifetimes(KeyRange.ALL, ReadOptions.STRICT, () -> {}).get());
   }
 
   private static void checkSql(String address) throws SQLException {
-    String said = InProcessCommand.run(0, new SqlCommand(), "--connect", "meridian://" + address, "-e", "SELECT max(id) + count(*) FROM t");
+    String said =
+        InProcessCommand.run(
+            0,
+            new SqlCommand(),
+            "--connect",
+            "meridian://" + address,
+            "-e",
+            "SELECT max(id) + count(*) FROM t");
     assertTrue(said.contains("5000"), said);
-    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address); Statement statement = connection.createStatement()) {
+    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address);
+        Statement statement = connection.createStatement()) {
       statement.setFetchSize(10);
       for (boolean autoCommit : List.of(true, false)) {
         connection.setAutoCommit(autoCommit);
         try (ResultSet rows = statement.executeQuery("SELECT id FROM t ORDER BY id DESC")) {
-          for (int id = 2500; id > 0; id--) { assertTrue(rows.next()); assertEquals(id, rows.getInt(1)); }
+          for (int id = 2500; id > 0; id--) {
+            assertTrue(rows.next());
+            assertEquals(id, rows.getInt(1));
+          }
         }
       }
       connection.commit();
@@ -95,7 +131,10 @@ class LearnerClientsTest {
   }
 
   private static void sql(String address, String text) throws SQLException {
-    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address); Statement statement = connection.createStatement()) { statement.execute(text); }
+    try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address);
+        Statement statement = connection.createStatement()) {
+      statement.execute(text);
+    }
   }
 
   private static void fails(String text, Executable action) {
@@ -104,7 +143,18 @@ class LearnerClientsTest {
   }
 
   private InProcessCommand start(String cluster) {
-    return new InProcessCommand(new LearnerCommand(), "--connect", cluster, "--head", path("head"), "--data", path("copy"), "--listen=127.0.0.1:0", "--listen-tls", path("certs/learner"), "--allow=client/ana");
+    return new InProcessCommand(
+        new LearnerCommand(),
+        "--connect",
+        cluster,
+        "--head",
+        path("head"),
+        "--data",
+        path("copy"),
+        "--listen=127.0.0.1:0",
+        "--listen-tls",
+        path("certs/learner"),
+        "--allow=client/ana");
   }
 
   private String address(InProcessCommand learner, String client) throws InterruptedException {
@@ -119,5 +169,7 @@ class LearnerClientsTest {
     authority.signClient("bob", validity);
   }
 
-  private Path path(String name) { return directory.resolve(name); }
+  private Path path(String name) {
+    return directory.resolve(name);
+  }
 }

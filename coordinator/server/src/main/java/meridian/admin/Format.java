@@ -1,8 +1,8 @@
 package meridian.admin;
 
-import java.nio.charset.StandardCharsets;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.SortedMap;
@@ -19,7 +19,11 @@ public record Format<A>(
       new Format<>("text/plain; charset=utf-8", text -> text, String::strip);
 
   /// Sent as it is. Its text form has one character for each byte.
-  public static final Format<byte[]> BINARY = new Format<>("application/octet-stream", bytes -> new String(bytes, StandardCharsets.ISO_8859_1), text -> text.getBytes(StandardCharsets.ISO_8859_1));
+  public static final Format<byte[]> BINARY =
+      new Format<>(
+          "application/octet-stream",
+          bytes -> new String(bytes, StandardCharsets.ISO_8859_1),
+          text -> text.getBytes(StandardCharsets.ISO_8859_1));
 
   static final Format<byte[]> BASE64 =
       new Format<>(

@@ -9,7 +9,8 @@ public sealed interface Request
         HistoryRequest,
         DebugRequest,
         VerifyRequest,
-        LedgerRequest, ShareQuery,
+        LedgerRequest,
+        ShareQuery,
         ConsoleRequest {
   /// The request of a route without parameters.
   record None() implements Request {}

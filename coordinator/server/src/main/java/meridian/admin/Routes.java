@@ -426,8 +426,24 @@ public final class Routes {
           LedgerRequest.Segment.class,
           Format.BASE64,
           "A ledger segment, in Base64");
-  public static final Route<Request.None, byte[]> LEDGER_OFFER = add("GET", "/ledger/offer", Access.PEER_READER, READ_ONLY, Request.None.class, Format.BINARY, "Heads and server addresses, for learners");
-  public static final Route<ShareQuery, byte[]> LEDGER_SHARE = add("GET", "/ledger/share", Access.PEER_READER, READ_ONLY, ShareQuery.class, Format.BINARY, "A share of a segment, for learners; empty if the server lacks it");
+  public static final Route<Request.None, byte[]> LEDGER_OFFER =
+      add(
+          "GET",
+          "/ledger/offer",
+          Access.PEER_READER,
+          READ_ONLY,
+          Request.None.class,
+          Format.BINARY,
+          "Heads and server addresses, for learners");
+  public static final Route<ShareQuery, byte[]> LEDGER_SHARE =
+      add(
+          "GET",
+          "/ledger/share",
+          Access.PEER_READER,
+          READ_ONLY,
+          ShareQuery.class,
+          Format.BINARY,
+          "A share of a segment, for learners; empty if the server lacks it");
   public static final Route<LedgerRequest.Prune, String> LEDGER_PRUNE =
       add(
           "POST",

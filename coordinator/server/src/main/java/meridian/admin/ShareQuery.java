@@ -8,11 +8,21 @@ import meridian.model.ShardId;
 ///
 /// @param from the segment's first height
 /// @param head the height of the certified block that the segment must lead to
-public record ShareQuery(int shard, long from, long head, int required, int total, int index) implements Request {
+public record ShareQuery(int shard, long from, long head, int required, int total, int index)
+    implements Request {
   public static ShareQuery of(ShareRequest request) {
-    return new ShareQuery(request.shard().number(), request.from(), request.head(), request.code().required(), request.code().total(), request.index());
+    return new ShareQuery(
+        request.shard().number(),
+        request.from(),
+        request.head(),
+        request.code().required(),
+        request.code().total(),
+        request.index());
   }
 
   /// @throws IllegalArgumentException if the numbers contradict each other
-  public ShareRequest toRequest() { return new ShareRequest(new ShardId(shard), from, head, new ReedSolomon(required, total), index); }
+  public ShareRequest toRequest() {
+    return new ShareRequest(
+        new ShardId(shard), from, head, new ReedSolomon(required, total), index);
+  }
 }

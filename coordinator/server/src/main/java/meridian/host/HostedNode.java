@@ -491,9 +491,13 @@ public final class HostedNode {
   }
 
   /// Injects a fault for `meridian dev`: learners get random bytes instead of shares.
-  public void garbleShares(boolean on) { garblesShares = on; }
+  public void garbleShares(boolean on) {
+    garblesShares = on;
+  }
 
-  public boolean garblesShares() { return garblesShares; }
+  public boolean garblesShares() {
+    return garblesShares;
+  }
 
   public Inspections inspections() {
     return overseer.inspections();

@@ -186,7 +186,10 @@ public final class ApiRouter {
     http.response()
         .setStatusCode(isUnhealthy ? HttpURLConnection.HTTP_UNAVAILABLE : HttpURLConnection.HTTP_OK)
         .putHeader("content-type", format.contentType())
-        .end(answer instanceof byte[] bytes && Format.BINARY.equals(format) ? Buffer.buffer(bytes) : Buffer.buffer(format.writer().apply(answer) + "\n"));
+        .end(
+            answer instanceof byte[] bytes && Format.BINARY.equals(format)
+                ? Buffer.buffer(bytes)
+                : Buffer.buffer(format.writer().apply(answer) + "\n"));
   }
 
   public static void fail(HttpServerRequest http, Throwable cause) {

@@ -1,13 +1,11 @@
 package meridian.http;
 
-import java.util.concurrent.ThreadLocalRandom;
-import meridian.dispersal.Offer;
-import meridian.dispersal.ShareRequest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import meridian.admin.AdminException;
@@ -21,6 +19,8 @@ import meridian.chain.ExportSegment;
 import meridian.chain.Header;
 import meridian.config.MapFile;
 import meridian.directory.ClusterMap;
+import meridian.dispersal.Offer;
+import meridian.dispersal.ShareRequest;
 import meridian.host.HostedNode;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
@@ -57,7 +57,8 @@ final class LedgerRoutes {
     serve(handlers, Routes.LEDGER_SEGMENT, this::segment);
     serve(handlers, Routes.LEDGER_PRUNE, this::prune);
     handlers.async(Routes.LEDGER_OFFER, (_, _) -> VirtualThreads.call(this::offer));
-    handlers.async(Routes.LEDGER_SHARE, (_, query) -> VirtualThreads.call(() -> share(query.toRequest())));
+    handlers.async(
+        Routes.LEDGER_SHARE, (_, query) -> VirtualThreads.call(() -> share(query.toRequest())));
   }
 
   private <Q extends LedgerRequest, A> void serve(
@@ -155,14 +156,23 @@ final class LedgerRoutes {
   }
 
   private byte[] offer() throws AdminException, InterruptedException {
-    List<Offer.Server> servers = node.map().map().nodes().values().stream().filter(server -> server.state() != ClusterMap.State.RETIRED).map(server -> new Offer.Server(server.id(), server.address().toString())).toList();
-    return inspect(shards -> Optional.of(Offer.of(servers, shards.ledger()))).orElseThrow().encode();
+    List<Offer.Server> servers =
+        node.map().map().nodes().values().stream()
+            .filter(server -> server.state() != ClusterMap.State.RETIRED)
+            .map(server -> new Offer.Server(server.id(), server.address().toString()))
+            .toList();
+    return inspect(shards -> Optional.of(Offer.of(servers, shards.ledger())))
+        .orElseThrow()
+        .encode();
   }
 
   /// Only the read runs on the node's thread; coding and hashing do not.
   private byte[] share(ShareRequest request) throws AdminException, InterruptedException {
-    byte[] share = inspect(shards -> request.read(shards.ledger())).map(request::answer).orElse(new byte[0]);
-    if (node.garblesShares()) { ThreadLocalRandom.current().nextBytes(share); }
+    byte[] share =
+        inspect(shards -> request.read(shards.ledger())).map(request::answer).orElse(new byte[0]);
+    if (node.garblesShares()) {
+      ThreadLocalRandom.current().nextBytes(share);
+    }
     return share;
   }
 

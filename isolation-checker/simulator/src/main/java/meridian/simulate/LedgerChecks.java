@@ -53,7 +53,7 @@ final class LedgerChecks implements Observer {
 
   LedgerChecks(Fleet fleet) {
     this.fleet = fleet;
- this.learner = new SimLearner(fleet, fleet.oracles().versions()::hasRebuild);
+    this.learner = new SimLearner(fleet, fleet.oracles().versions()::hasRebuild);
     Chance chance = fleet.world().chance("ledger");
     fleet.world().observe(this);
     fleet.world().after(chance.flip() ? 1 : chance.between(1, START_MICROS_MAX), this::enable);

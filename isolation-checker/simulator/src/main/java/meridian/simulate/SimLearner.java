@@ -73,12 +73,20 @@ final class SimLearner {
   }
 
   Optional<String> unsettled() {
-    boolean isCurrent = state.snapshot().filter(at -> !at.isBefore(fleet.oracles().versions().newest())).isPresent();
-    return isCurrent || mayHaveForked.getAsBoolean() ? Optional.empty() : Optional.of("the learner is at " + state.snapshot() + ": " + lastWarning);
+    boolean isCurrent =
+        state
+            .snapshot()
+            .filter(at -> !at.isBefore(fleet.oracles().versions().newest()))
+            .isPresent();
+    return isCurrent || mayHaveForked.getAsBoolean()
+        ? Optional.empty()
+        : Optional.of("the learner is at " + state.snapshot() + ": " + lastWarning);
   }
 
   private void poll() {
-    if (mayHaveForked.getAsBoolean()) { return; }
+    if (mayHaveForked.getAsBoolean()) {
+      return;
+    }
     if (chance.percent(3)) {
       crash();
       fleet.world().after(chance.between(1, ABSENCE_MICROS_MAX), this::poll);
@@ -99,38 +107,83 @@ final class SimLearner {
     SortedMap<ShardId, Head> heads = new TreeMap<>();
     boolean hasNewSigners = false;
     for (NodeId server : fleet.servers()) {
-      for (Head head : archive(server).map(archive -> Offer.of(List.of(), archive).heads()).orElse(List.of())) {
+      for (Head head :
+          archive(server).map(archive -> Offer.of(List.of(), archive).heads()).orElse(List.of())) {
         heads.put(head.header().shard(), head);
-        hasNewSigners |= accepted.addAll(head.handovers().stream().filter(handover -> !handover.isEndorsed()).map(handover -> handover.next().hash()).toList());
+        hasNewSigners |=
+            accepted.addAll(
+                head.handovers().stream()
+                    .filter(handover -> !handover.isEndorsed())
+                    .map(handover -> handover.next().hash())
+                    .toList());
       }
     }
-    if (!heads.isEmpty() && !state.isInitialized()) { state.initialize(new Heads(heads)); }
-    if (hasNewSigners) { crash(); }
+    if (!heads.isEmpty() && !state.isInitialized()) {
+      state.initialize(new Heads(heads));
+    }
+    if (hasNewSigners) {
+      crash();
+    }
     if (learner.isEmpty() && state.isInitialized()) {
-      learner = Optional.of(new Learner(state, members().stream().map(Offer.Server::address).toList(), accepted, new Network(state)));
+      learner =
+          Optional.of(
+              new Learner(
+                  state,
+                  members().stream().map(Offer.Server::address).toList(),
+                  accepted,
+                  new Network(state)));
     }
   }
 
-  private List<Offer.Server> members() { return fleet.servers().stream().map(id -> new Offer.Server(id, Long.toString(id.number()))).toList(); }
+  private List<Offer.Server> members() {
+    return fleet.servers().stream()
+        .map(id -> new Offer.Server(id, Long.toString(id.number())))
+        .toList();
+  }
 
-  private Optional<LedgerArchive> archive(NodeId server) { return fleet.process(server).flatMap(Replicas::shardNode).map(ShardNode::ledger); }
+  private Optional<LedgerArchive> archive(NodeId server) {
+    return fleet.process(server).flatMap(Replicas::shardNode).map(ShardNode::ledger);
+  }
 
   private void check(Timestamp at) {
     boolean reverse = chance.flip();
     SortedMap<Key, Value> shown = new TreeMap<>();
     for (var rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
-      var read = new ClientMessage.Read(1, List.of(new Reading.Range(rest.get(), chance.nextInt(50), reverse)), Reading.Mode.NEAREST, 1, at);
+      var read =
+          new ClientMessage.Read(
+              1,
+              List.of(new Reading.Range(rest.get(), chance.nextInt(50), reverse)),
+              Reading.Mode.NEAREST,
+              1,
+              at);
       var reply = new LearnerReads(state).answer(NodeId.NONE, read, new Now(0, 0)).orElseThrow();
       if (!(reply instanceof ClientMessage.ReadDone done)) {
-        Invariant.check(at.isBefore(state.snapshot().orElseThrow()), "the learner refuses its newest snapshot: %s", reply);
+        Invariant.check(
+            at.isBefore(state.snapshot().orElseThrow()),
+            "the learner refuses its newest snapshot: %s",
+            reply);
         return;
       }
-      done.results().getFirst().pages().getFirst().rows().forEach(row -> shown.put(row.key(), row.value()));
+      done.results()
+          .getFirst()
+          .pages()
+          .getFirst()
+          .rows()
+          .forEach(row -> shown.put(row.key(), row.value()));
       rest = done.results().getFirst().rest();
     }
     SortedMap<Key, Value> committed = new TreeMap<>();
-    fleet.oracles().versions().asOf(KeyRange.ALL, at).forEach((key, row) -> committed.put(key, row.value()));
-    Invariant.check(shown.equals(committed), "the learner shows %s as of %s, and the logs say %s", shown, at, committed);
+    fleet
+        .oracles()
+        .versions()
+        .asOf(KeyRange.ALL, at)
+        .forEach((key, row) -> committed.put(key, row.value()));
+    Invariant.check(
+        shown.equals(committed),
+        "the learner shows %s as of %s, and the logs say %s",
+        shown,
+        at,
+        committed);
     fleet.world().tally().count("learner snapshots checked");
   }
 
@@ -138,7 +191,9 @@ final class SimLearner {
   private final class Network implements LearnerHost {
     private final LearnerState owner;
 
-    Network(LearnerState owner) { this.owner = owner; }
+    Network(LearnerState owner) {
+      this.owner = owner;
+    }
 
     @Override
     public void requestOffer(String address, Consumer<Optional<byte[]>> callback) {
@@ -146,40 +201,79 @@ final class SimLearner {
     }
 
     @Override
-    public void requestShare(String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
+    public void requestShare(
+        String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
       boolean forges = isLiar(address) && chance.flip();
-      request(address, archive -> request.read(archive).map(segment -> request.answer(forges ? forged(segment) : segment)), callback);
+      request(
+          address,
+          archive ->
+              request
+                  .read(archive)
+                  .map(segment -> request.answer(forges ? forged(segment) : segment)),
+          callback);
     }
 
     @Override
     public void faulty(String server, String evidence) {
-      Invariant.check(isLiar(server.substring(server.lastIndexOf(' ') + 1)), "the learner names a correct server: %s %s", server, evidence);
+      Invariant.check(
+          isLiar(server.substring(server.lastIndexOf(' ') + 1)),
+          "the learner names a correct server: %s %s",
+          server,
+          evidence);
       fleet.world().tally().count("learner named the liar");
     }
 
     @Override
-    public void warn(String subject, String problem) { lastWarning = subject + " " + problem; }
-
-    private boolean isLiar(String address) { return Long.parseLong(address) == liar.number(); }
-
-    private void request(String address, Function<LedgerArchive, Optional<byte[]>> handler, Consumer<Optional<byte[]>> callback) {
-      Optional<byte[]> answer = answer(address, handler);
-      fleet.world().after(chance.between(1, answer.isPresent() ? DELAY_MICROS_MAX : TIMEOUT_MICROS), () -> {
-        if (owner.equals(state) && !mayHaveForked.getAsBoolean()) {
-          long applied = state.appliedBlocks();
-          callback.accept(answer);
-          state.snapshot().filter(_ -> state.appliedBlocks() > applied).ifPresent(at -> check(at.minusMillis(chance.flip() ? 0 : chance.between(0, 2 * RETENTION_MILLIS))));
-        }
-      });
+    public void warn(String subject, String problem) {
+      lastWarning = subject + " " + problem;
     }
 
-    private Optional<byte[]> answer(String address, Function<LedgerArchive, Optional<byte[]>> handler) {
-      if (chance.percent(isLiar(address) ? 25 : 2)) { return Optional.empty(); }
+    private boolean isLiar(String address) {
+      return Long.parseLong(address) == liar.number();
+    }
+
+    private void request(
+        String address,
+        Function<LedgerArchive, Optional<byte[]>> handler,
+        Consumer<Optional<byte[]>> callback) {
+      Optional<byte[]> answer = answer(address, handler);
+      fleet
+          .world()
+          .after(
+              chance.between(1, answer.isPresent() ? DELAY_MICROS_MAX : TIMEOUT_MICROS),
+              () -> {
+                if (owner.equals(state) && !mayHaveForked.getAsBoolean()) {
+                  long applied = state.appliedBlocks();
+                  callback.accept(answer);
+                  state
+                      .snapshot()
+                      .filter(_ -> state.appliedBlocks() > applied)
+                      .ifPresent(
+                          at ->
+                              check(
+                                  at.minusMillis(
+                                      chance.flip()
+                                          ? 0
+                                          : chance.between(0, 2 * RETENTION_MILLIS))));
+                }
+              });
+    }
+
+    private Optional<byte[]> answer(
+        String address, Function<LedgerArchive, Optional<byte[]>> handler) {
+      if (chance.percent(isLiar(address) ? 25 : 2)) {
+        return Optional.empty();
+      }
       try {
         Optional<byte[]> answer = archive(new NodeId(Long.parseLong(address))).flatMap(handler);
-        if (isLiar(address) && chance.flip()) { answer.ifPresent(bytes -> bytes[chance.nextInt(bytes.length)] ^= (byte) (1 << chance.nextInt(8))); }
+        if (isLiar(address) && chance.flip()) {
+          answer.ifPresent(
+              bytes -> bytes[chance.nextInt(bytes.length)] ^= (byte) (1 << chance.nextInt(8)));
+        }
         return answer;
-      } catch (CorruptRecord _) { return Optional.empty(); }
+      } catch (CorruptRecord _) {
+        return Optional.empty();
+      }
     }
   }
 
@@ -187,8 +281,21 @@ final class SimLearner {
   private static Segment forged(Segment segment) {
     List<Block> blocks = new ArrayList<>(segment.blocks());
     Header real = blocks.removeLast().header();
-    Value write = new ChainRecord.Written(Key.utf8("forged"), real.closed(), Optional.of(Value.EMPTY)).encode();
-    blocks.add(new Block(new Header(real.shard(), real.height(), real.closed(), 1, MerkleTree.leaf(write.unsafeBytes()), real.parent(), real.historyRoot(), real.signers()), List.of(write)));
+    Value write =
+        new ChainRecord.Written(Key.utf8("forged"), real.closed(), Optional.of(Value.EMPTY))
+            .encode();
+    blocks.add(
+        new Block(
+            new Header(
+                real.shard(),
+                real.height(),
+                real.closed(),
+                1,
+                MerkleTree.leaf(write.unsafeBytes()),
+                real.parent(),
+                real.historyRoot(),
+                real.signers()),
+            List.of(write)));
     return new Segment(blocks, segment.path());
   }
 }

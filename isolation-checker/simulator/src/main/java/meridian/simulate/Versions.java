@@ -66,7 +66,7 @@ final class Versions {
 
   /// A shard was rebuilt, and may have lost any version so far.
   void rebuilt() {
- hasRebuild = true;
+    hasRebuild = true;
     newestAtRebuild = newest;
     overwritten.clear();
   }
@@ -144,7 +144,9 @@ final class Versions {
         held);
   }
 
-  boolean hasRebuild() { return hasRebuild; }
+  boolean hasRebuild() {
+    return hasRebuild;
+  }
 
   Timestamp newest() {
     return newest;

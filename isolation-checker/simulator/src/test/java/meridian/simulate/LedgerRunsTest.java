@@ -25,5 +25,7 @@ class LedgerRunsTest {
     }
     assertTrue(counts.getOrDefault("ledger blocks verified", 0L) > 100, counts::toString);
     assertTrue(counts.containsKey("ledger handovers"), counts::toString);
+    assertTrue(counts.containsKey("learner snapshots checked"), counts::toString);
+    assertTrue(counts.containsKey("learner named the liar"), counts::toString);
   }
 }

@@ -172,7 +172,10 @@ public final class Attempt {
   /// Refuses to go on if a coordinator of an earlier release, which drops lifetimes, has answered a
   /// read.
   void requireLifetimes() {
- if (hasReadFromLearner) { throw new InvalidRequest("a learner does not know the lifetimes of keys: connect to the cluster"); }
+    if (hasReadFromLearner) {
+      throw new InvalidRequest(
+          "a learner does not know the lifetimes of keys: connect to the cluster");
+    }
     if (mayLackLifetimes) {
       throw new InvalidRequest(Endpoints.NO_EXPIRY);
     }
@@ -411,7 +414,7 @@ public final class Attempt {
       reads++;
       isStrong &= done.strong();
       mayLackLifetimes |= !run.knowsExpiry(endpoint);
- hasReadFromLearner |= run.isLearner(endpoint);
+      hasReadFromLearner |= run.isLearner(endpoint);
       run.onRead(endpoint, done);
       try {
         pages(done, 0, missing).forEach(Attempt.this::learn);

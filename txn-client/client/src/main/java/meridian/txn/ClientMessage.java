@@ -305,7 +305,9 @@ public sealed interface ClientMessage extends Message {
       boolean knowsTuples,
       boolean knowsWatches,
       boolean knowsExpiry,
-      String user, boolean isLearner) implements Reply {
+      String user,
+      boolean isLearner)
+      implements Reply {
     /// A learner decodes every request, so that it can say why it refuses one.
     public static Welcome ofLearner(long id, Timestamp clock, RegionId region) {
       return new Welcome(id, clock, region, 0, true, true, true, true, true, true, true, "", true);
@@ -334,7 +336,9 @@ public sealed interface ClientMessage extends Message {
           knowsMetadata,
           knowsTuples,
           knowsWatches,
-          false, "", false);
+          false,
+          "",
+          false);
     }
 
     /// Of a coordinator without watches.

@@ -289,13 +289,17 @@ final class Endpoints {
     return endpoints.get(index).knowsTuples || !program.computesTuples();
   }
 
-  boolean isLearner(int index) { return endpoints.get(index).isLearner; }
+  boolean isLearner(int index) {
+    return endpoints.get(index).isLearner;
+  }
 
   /// Whether some endpoints have answered, and all of those are learners.
   boolean areLearners() {
     boolean hasLearner = false;
     for (Endpoint endpoint : endpoints) {
-      if (endpoint.region.isPresent() && !endpoint.isLearner) { return false; }
+      if (endpoint.region.isPresent() && !endpoint.isLearner) {
+        return false;
+      }
       hasLearner |= endpoint.isLearner;
     }
     return hasLearner;

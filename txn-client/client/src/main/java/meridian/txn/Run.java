@@ -135,7 +135,9 @@ final class Run implements Underway {
     return requests.endpoints().knowsExpiry(endpoint);
   }
 
-  boolean isLearner(int endpoint) { return requests.endpoints().isLearner(endpoint); }
+  boolean isLearner(int endpoint) {
+    return requests.endpoints().isLearner(endpoint);
+  }
 
   boolean lacksExpiry() {
     return requests.endpoints().lackExpiry(nowMicros());
@@ -204,7 +206,10 @@ final class Run implements Underway {
 
   /// Whether the caller has chosen a timestamp or an age. Otherwise a learner chooses.
   private boolean namesItsSnapshot() {
-    return options.reads() == TxnOptions.Reads.SNAPSHOT && !(options.moment() instanceof Moment.Recent recent && recent.isAfterSession() && recent.agoMicros() <= Moment.SETTLED_MICROS);
+    return options.reads() == TxnOptions.Reads.SNAPSHOT
+        && !(options.moment() instanceof Moment.Recent recent
+            && recent.isAfterSession()
+            && recent.agoMicros() <= Moment.SETTLED_MICROS);
   }
 
   private void claim() {
@@ -222,8 +227,7 @@ final class Run implements Underway {
   /// Whether a coordinator's clock proves that the snapshot was older than requested when this
   /// attempt began (rule C17).
   boolean isMisdated(Timestamp clock) {
-    if (reads != TxnOptions.Reads.SNAPSHOT
-        || !(options.moment() instanceof Moment.Recent recent)) {
+    if (reads != TxnOptions.Reads.SNAPSHOT || !(options.moment() instanceof Moment.Recent recent)) {
       return false;
     }
     // Only a maximum staleness is worth an error where no further attempt is allowed.

@@ -364,7 +364,9 @@ public final class Session {
   }
 
   /// Whether it is connected to learners instead of the cluster.
-  public boolean isOnLearners() { return requests.endpoints().areLearners(); }
+  public boolean isOnLearners() {
+    return requests.endpoints().areLearners();
+  }
 
   /// What the coordinators' clock says now, as far as can be told.
   public Timestamp now() {

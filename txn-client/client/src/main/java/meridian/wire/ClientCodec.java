@@ -235,7 +235,8 @@ public final class ClientCodec {
         in.flag(9),
         in.flag(12),
         in.flag(13),
-        in.text(14), in.flag(15));
+        in.text(14),
+        in.flag(15));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -8,11 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.Lock;
 import meridian.identity.Gatekeeper;
 import meridian.learner.LearnerReads;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
+import meridian.node.Input;
+import meridian.node.Node;
 import meridian.node.Now;
 import meridian.runtime.Features;
 import meridian.runtime.NodeClaims;
@@ -20,9 +23,6 @@ import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.txn.ClientMessage;
-import meridian.node.Node;
-import meridian.node.Input;
-import java.util.concurrent.locks.Lock;
 
 /// Serves a learner's clients through a node that has neither peers nor a log.
 final class ClientPort implements AutoCloseable {
@@ -30,21 +30,38 @@ final class ClientPort implements AutoCloseable {
   private final NodeServer server;
 
   /// @param lock guards the learner's state
-  ClientPort(LearnerConfig config, LearnerReads reads, Lock lock, NodeDriver.Fatal fatal) throws IOException {
+  ClientPort(LearnerConfig config, LearnerReads reads, Lock lock, NodeDriver.Fatal fatal)
+      throws IOException {
     // Peers must present the same cluster hash, so a random one admits none.
     var random = new SecureRandom();
     var self = new NodeId(random.nextLong(Integer.MAX_VALUE, Long.MAX_VALUE));
-    var setup = new NodeServer.Setup(self, LearnerReads.REGION, random.nextLong(), config.listen().host(), config.listen().port(), List.of(),
-        new Features(Gatekeeper.ofCoordinator(self, new TreeSet<>())), NodeDriver.Settings.DEFAULT, config.listenTls(), config.authenticator(), NodeClaims.UNCHECKED);
+    var setup =
+        new NodeServer.Setup(
+            self,
+            LearnerReads.REGION,
+            random.nextLong(),
+            config.listen().host(),
+            config.listen().port(),
+            List.of(),
+            new Features(Gatekeeper.ofCoordinator(self, new TreeSet<>())),
+            NodeDriver.Settings.DEFAULT,
+            config.listenTls(),
+            config.authenticator(),
+            NodeClaims.UNCHECKED);
     try {
-      server = join(NodeServer.start(vertx, setup, new Reader(reads, lock), Optional.empty(), new Wan(), fatal));
+      server =
+          join(
+              NodeServer.start(
+                  vertx, setup, new Reader(reads, lock), Optional.empty(), new Wan(), fatal));
     } catch (CompletionException failure) {
       vertx.close();
       throw failure.getCause() instanceof IOException io ? io : new IOException(failure);
     }
   }
 
-  int port() { return server.port(); }
+  int port() {
+    return server.port();
+  }
 
   @Override
   public void close() {
@@ -52,7 +69,9 @@ final class ClientPort implements AutoCloseable {
     join(vertx.close());
   }
 
-  private static <T> T join(Future<T> future) { return future.toCompletionStage().toCompletableFuture().join(); }
+  private static <T> T join(Future<T> future) {
+    return future.toCompletionStage().toCompletableFuture().join();
+  }
 
   private record Reader(LearnerReads reads, Lock lock) implements Node {
     @Override
@@ -64,13 +83,17 @@ final class ClientPort implements AutoCloseable {
         } else if (input instanceof Input.Tick) {
           reads.tick(now);
         }
-      } finally { lock.unlock(); }
+      } finally {
+        lock.unlock();
+      }
     }
 
     @Override
     public void finish(Now now, Effects out) {}
 
     @Override
-    public Timestamp clock(Now now) { return Timestamp.ofMicros(now.wallMicros()); }
+    public Timestamp clock(Now now) {
+      return Timestamp.ofMicros(now.wallMicros());
+    }
   }
 }

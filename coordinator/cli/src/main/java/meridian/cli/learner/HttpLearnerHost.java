@@ -2,6 +2,9 @@ package meridian.cli.learner;
 
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,9 +12,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import meridian.admin.Routes;
+import meridian.admin.ShareQuery;
 import meridian.dispersal.Offer;
 import meridian.dispersal.Share;
 import meridian.dispersal.ShareRequest;
@@ -19,11 +24,6 @@ import meridian.learner.LearnerHost;
 import meridian.net.HostPort;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
-import java.net.http.HttpClient;
-import meridian.admin.ShareQuery;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.concurrent.Executor;
 
 /// Asks servers through their admin API. The size and duration of each response are bounded.
 /// Confined to the thread of its executor.
@@ -33,6 +33,7 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
 
   /// Rejected logins must not flood the cluster's audit log.
   private static final Duration REJECTION_PAUSE = Duration.ofSeconds(5);
+
   private static final int LINE_CHARS_MAX = 400;
 
   private final LearnerConfig config;
@@ -73,27 +74,41 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
   }
 
   @Override
-  public void requestShare(String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
+  public void requestShare(
+      String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
     get(address, Routes.LEDGER_SHARE.uri(ShareQuery.of(request)), Share.BYTES_MAX, callback);
   }
 
   @Override
-  public void faulty(String server, String evidence) { logOccasionally("faulty replica: " + server, evidence); }
+  public void faulty(String server, String evidence) {
+    logOccasionally("faulty replica: " + server, evidence);
+  }
 
   @Override
-  public void warn(String subject, String problem) { logOccasionally("warning: " + subject, problem); }
+  public void warn(String subject, String problem) {
+    logOccasionally("warning: " + subject, problem);
+  }
 
   private void get(String address, String path, int bytesMax, Consumer<Optional<byte[]>> callback) {
     CompletableFuture<HttpResponse<byte[]>> sent = send(address, path, bytesMax);
-    var _ = sent.copy().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).whenComplete((response, failure) -> executor.execute(() -> {
-      if (failure == null) {
-        receive(address, response, callback);
-      } else {
-        sent.cancel(true);
-        warn(address, "does not answer; check the address and --tls: " + Objects.requireNonNullElse(failure.getCause(), failure));
-        callback.accept(Optional.empty());
-      }
-    }));
+    var _ =
+        sent.copy()
+            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+            .whenComplete(
+                (response, failure) ->
+                    executor.execute(
+                        () -> {
+                          if (failure == null) {
+                            receive(address, response, callback);
+                          } else {
+                            sent.cancel(true);
+                            warn(
+                                address,
+                                "does not answer; check the address and --tls: "
+                                    + Objects.requireNonNullElse(failure.getCause(), failure));
+                            callback.accept(Optional.empty());
+                          }
+                        }));
   }
 
   private CompletableFuture<HttpResponse<byte[]>> send(String address, String path, int bytesMax) {
@@ -101,21 +116,31 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
       String scheme = credentials.isPresent() ? "https://" : "http://";
       var request = HttpRequest.newBuilder(URI.create(scheme + HostPort.parse(address) + path));
       config.login().ifPresent(login -> request.header("authorization", login.authorization()));
-      return http.sendAsync(request.build(), HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofByteArray(), bytesMax));
+      return http.sendAsync(
+          request.build(),
+          HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofByteArray(), bytesMax));
     } catch (IllegalArgumentException malformedAddress) {
       return CompletableFuture.failedFuture(malformedAddress);
     }
   }
 
-  private void receive(String address, HttpResponse<byte[]> response, Consumer<Optional<byte[]>> callback) {
+  private void receive(
+      String address, HttpResponse<byte[]> response, Consumer<Optional<byte[]>> callback) {
     int status = response.statusCode();
     if (status == HttpURLConnection.HTTP_OK) {
       callback.accept(Optional.of(response.body()).filter(body -> body.length > 0));
       return;
     }
-    warn(address, "answers with status " + status + ": " + new String(response.body(), StandardCharsets.UTF_8).strip());
-    long pauseMillis = status < HttpURLConnection.HTTP_INTERNAL_ERROR ? REJECTION_PAUSE.toMillis() : 0;
-    CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, executor).execute(() -> callback.accept(Optional.empty()));
+    warn(
+        address,
+        "answers with status "
+            + status
+            + ": "
+            + new String(response.body(), StandardCharsets.UTF_8).strip());
+    long pauseMillis =
+        status < HttpURLConnection.HTTP_INTERNAL_ERROR ? REJECTION_PAUSE.toMillis() : 0;
+    CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, executor)
+        .execute(() -> callback.accept(Optional.empty()));
   }
 
   /// The text may come from a faulty server, which must neither flood nor forge the log.
@@ -123,10 +148,14 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
     long now = System.nanoTime();
     loggedNanos.values().removeIf(then -> now - then > REPEAT_INTERVAL.toNanos());
     if (loggedNanos.putIfAbsent(subject, now) == null) {
-      log.accept((subject + " " + text.substring(0, Math.min(text.length(), LINE_CHARS_MAX))).replaceAll("\\p{C}", " "));
+      log.accept(
+          (subject + " " + text.substring(0, Math.min(text.length(), LINE_CHARS_MAX)))
+              .replaceAll("\\p{C}", " "));
     }
   }
 
   @Override
-  public void close() { http.shutdownNow(); }
+  public void close() {
+    http.shutdownNow();
+  }
 }

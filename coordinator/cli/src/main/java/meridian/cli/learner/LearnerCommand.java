@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.chain.InvalidChain;
+import meridian.cli.ledger.TrustOptions;
 import meridian.client.Login;
 import meridian.exit.ExitCode;
 import meridian.net.HostPort;
@@ -19,46 +20,89 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.LogStore;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.Command;
-import meridian.cli.ledger.TrustOptions;
 
 /// `meridian learner`.
-@Command(name = "learner",
-    description = {"Keeps a verified, read-only copy of a cluster that has a ledger.", "",
-      "A learner trusts no single replica, and serves snapshot reads and SQL queries to ordinary clients. It logs in with MERIDIAN_USER and MERIDIAN_PASSWORD, and requires the right to read all keys. SIGTERM stops it."},
+@Command(
+    name = "learner",
+    description = {
+      "Keeps a verified, read-only copy of a cluster that has a ledger.",
+      "",
+      "A learner trusts no single replica, and serves snapshot reads and SQL queries to ordinary clients. It logs in with MERIDIAN_USER and MERIDIAN_PASSWORD, and requires the right to read all keys. SIGTERM stops it."
+    },
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nEnds with%n",
-    exitCodeList = {ExitCode.HELP_OK, ExitCode.HELP_USAGE, "65:the head file or the stored copy is damaged", "69:the port is in use", "73:the data directory cannot be created, is in use, or is not a learner's", "74:a file cannot be read, or the disk is full or has failed"},
+    exitCodeList = {
+      ExitCode.HELP_OK,
+      ExitCode.HELP_USAGE,
+      "65:the head file or the stored copy is damaged",
+      "69:the port is in use",
+      "73:the data directory cannot be created, is in use, or is not a learner's",
+      "74:a file cannot be read, or the disk is full or has failed"
+    },
     exitCodeOnInvalidInput = ExitCode.USAGE,
     footerHeading = "%nExamples:%n",
-    footer = {"  meridian learner --connect db1:7101,db2:7101,db3:7101 --head first.head --data copy", "  meridian sql --connect localhost:7201"})
+    footer = {
+      "  meridian learner --connect db1:7101,db2:7101,db3:7101 --head first.head --data copy",
+      "  meridian sql --connect localhost:7201"
+    })
 public final class LearnerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private TrustOptions trust;
 
-  @Option(names = "--connect", required = true, split = ",", paramLabel = "HOST:PORT", description = "Servers of the cluster. The learner finds the others through a majority of these.")
+  @Option(
+      names = "--connect",
+      required = true,
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Servers of the cluster. The learner finds the others through a majority of these.")
   private List<String> seeds = new ArrayList<>();
 
-  @Option(names = "--data", required = true, paramLabel = "DIR", description = "The data directory.")
+  @Option(
+      names = "--data",
+      required = true,
+      paramLabel = "DIR",
+      description = "The data directory.")
   private Path data = Path.of("");
 
-  @Option(names = "--head", paramLabel = "FILE", description = "The head file to trust, from `ledger verify --save-head`. Required on the first start.")
+  @Option(
+      names = "--head",
+      paramLabel = "FILE",
+      description =
+          "The head file to trust, from `ledger verify --save-head`. Required on the first start.")
   private Optional<Path> head = Optional.empty();
 
-  @Option(names = "--tls", paramLabel = "FILES", description = "Certificates for connecting to the cluster: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
+  @Option(
+      names = "--tls",
+      paramLabel = "FILES",
+      description =
+          "Certificates for connecting to the cluster: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
   private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
 
-  @Option(names = "--listen", paramLabel = "HOST:PORT", description = "The address for clients (default: 127.0.0.1:7201). Beyond loopback it requires --listen-tls.")
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      description =
+          "The address for clients (default: 127.0.0.1:7201). Beyond loopback it requires --listen-tls.")
   private String listen = "127.0.0.1:7201";
 
-  @Option(names = "--listen-tls", paramLabel = "FILES", description = "Certificates for serving clients, as written by `meridian cert gateway`.")
+  @Option(
+      names = "--listen-tls",
+      paramLabel = "FILES",
+      description = "Certificates for serving clients, as written by `meridian cert gateway`.")
   private String listenTls = "";
 
-  @Option(names = "--allow", split = ",", paramLabel = "IDENTITY", description = "With --listen-tls: the certificates that may read all keys, each as client/NAME or user/NAME.")
+  @Option(
+      names = "--allow",
+      split = ",",
+      paramLabel = "IDENTITY",
+      description =
+          "With --listen-tls: the certificates that may read all keys, each as client/NAME or user/NAME.")
   private List<String> allowed = new ArrayList<>();
 
   @Override
@@ -90,15 +134,29 @@ public final class LearnerCommand implements Callable<Integer> {
   }
 
   private LearnerConfig config() {
-    return new LearnerConfig(data, seeds.stream().map(HostPort::parse).toList(), head, trust.accepted(), Login.ofEnvironment(), certificates(tls), HostPort.parse(listen), certificates(listenTls), allowed);
+    return new LearnerConfig(
+        data,
+        seeds.stream().map(HostPort::parse).toList(),
+        head,
+        trust.accepted(),
+        Login.ofEnvironment(),
+        certificates(tls),
+        HostPort.parse(listen),
+        certificates(listenTls),
+        allowed);
   }
 
   private static Optional<Certificates> certificates(String files) {
-    return Optional.of(TlsFiles.parse(files, Path.of(""))).filter(parsed -> !parsed.isNone()).map(Certificates::open);
+    return Optional.of(TlsFiles.parse(files, Path.of("")))
+        .filter(parsed -> !parsed.isNone())
+        .map(Certificates::open);
   }
 
   private void log(String line) {
-    spec.commandLine().getOut().printf("%s %s%n", Instant.now().truncatedTo(ChronoUnit.SECONDS), line).flush();
+    spec.commandLine()
+        .getOut()
+        .printf("%s %s%n", Instant.now().truncatedTo(ChronoUnit.SECONDS), line)
+        .flush();
   }
 
   private int fail(int exitCode, Exception failure, String remedy) {

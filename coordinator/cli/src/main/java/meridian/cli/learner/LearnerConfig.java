@@ -18,23 +18,50 @@ import meridian.tls.Identity;
 /// @param tls for connections to the cluster
 /// @param listenTls for connections from clients
 /// @param allowed the certificates that may connect, such as `client/ana`
-record LearnerConfig(Path data, List<HostPort> seeds, Optional<Path> head, Set<Hash> acceptedSigners, Optional<Login> login, Optional<Certificates> tls, HostPort listen, Optional<Certificates> listenTls, List<String> allowed) {
+record LearnerConfig(
+    Path data,
+    List<HostPort> seeds,
+    Optional<Path> head,
+    Set<Hash> acceptedSigners,
+    Optional<Login> login,
+    Optional<Certificates> tls,
+    HostPort listen,
+    Optional<Certificates> listenTls,
+    List<String> allowed) {
   LearnerConfig {
-    require(listen.isLoopback() || listenTls.isPresent(), "--listen " + listen + " would let other machines read all keys: add --listen-tls and --allow");
-    require(listenTls.isPresent() != allowed.isEmpty(), "--listen-tls and --allow require each other: a learner's clients can read all keys");
+    require(
+        listen.isLoopback() || listenTls.isPresent(),
+        "--listen "
+            + listen
+            + " would let other machines read all keys: add --listen-tls and --allow");
+    require(
+        listenTls.isPresent() != allowed.isEmpty(),
+        "--listen-tls and --allow require each other: a learner's clients can read all keys");
     for (String name : allowed) {
-      require(name.matches("(client|user)/[^/]+"), "--allow expects client/NAME or user/NAME, but got '" + name + "'");
+      require(
+          name.matches("(client|user)/[^/]+"),
+          "--allow expects client/NAME or user/NAME, but got '" + name + "'");
     }
-    listenTls.map(Certificates::current).ifPresent(own -> require(own.identity().isPresent() && own.complaintAboutOwnAsServer().isEmpty(),
-        "--listen-tls requires a valid server certificate: create one with `meridian cert gateway`"));
+    listenTls
+        .map(Certificates::current)
+        .ifPresent(
+            own ->
+                require(
+                    own.identity().isPresent() && own.complaintAboutOwnAsServer().isEmpty(),
+                    "--listen-tls requires a valid server certificate: create one with `meridian cert gateway`"));
   }
 
   /// The ledger has no users or rights, so access is all or nothing.
   Authenticator authenticator() {
-    if (listenTls.isEmpty()) { return Authenticator.NONE; }
-    return (_, certificate, _) -> certificate.flatMap(Identity::of).filter(this::isAllowed).isPresent()
-        ? Future.succeededFuture(Authenticator.Login.OF_ANYBODY)
-        : Future.failedFuture(new Authenticator.NotLetIn("this learner accepts only the certificates that its --allow option names"));
+    if (listenTls.isEmpty()) {
+      return Authenticator.NONE;
+    }
+    return (_, certificate, _) ->
+        certificate.flatMap(Identity::of).filter(this::isAllowed).isPresent()
+            ? Future.succeededFuture(Authenticator.Login.OF_ANYBODY)
+            : Future.failedFuture(
+                new Authenticator.NotLetIn(
+                    "this learner accepts only the certificates that its --allow option names"));
   }
 
   private boolean isAllowed(Identity identity) {
@@ -47,6 +74,8 @@ record LearnerConfig(Path data, List<HostPort> seeds, Optional<Path> head, Set<H
   }
 
   private static void require(boolean condition, String problem) {
-    if (!condition) { throw new IllegalArgumentException(problem); }
+    if (!condition) {
+      throw new IllegalArgumentException(problem);
+    }
   }
 }

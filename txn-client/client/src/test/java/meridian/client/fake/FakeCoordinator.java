@@ -99,7 +99,8 @@ public final class FakeCoordinator {
               false,
               false,
               knowsExpiry,
-              "", false);
+              "",
+              false);
       case Read read -> read(read, clock);
       case ClientMessage.Poll poll -> throw new AssertionError("watches were not announced");
       case KeepSnapshot keep -> new Welcome(keep.id(), clock, region, store.map().epoch());
