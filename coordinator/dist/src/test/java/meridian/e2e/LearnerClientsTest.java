@@ -61,13 +61,13 @@ class LearnerClientsTest {
         new InProcessCommand(
             new DevCommand(),
             "--ledger",
-            "--headless",
+            "--headless", "--no-gateways",
             "--regions=oregon",
             "--shards=1",
             "--data",
             path("dev"))) {
-      cluster = dev.awaitMatch("meridian://(127\\.0\\.0\\.1:\\d+)");
-      sql(cluster, "CREATE TABLE t (id INT PRIMARY KEY)");
+      cluster = dev.awaitMatch("--connect (127\\.0\\.0\\.1:\\d+)");
+      sql(cluster, "CREATE TABLE t (old INT PRIMARY KEY)");
       sql(cluster, "INSERT INTO t SELECT * FROM generate_series(1, 2500)");
       InProcessCommand.run(
           0, new LedgerCommand(), "export", "--at", cluster, "--out", path("export"));
@@ -76,7 +76,11 @@ class LearnerClientsTest {
       try (InProcessCommand learner = start(cluster);
           Database primary = Meridian.connect(cluster);
           Database copy = Meridian.connect("meridian://" + address(learner, "ana"))) {
-        checkKeys(primary, copy);
+        try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address(learner, "ana")); Statement statement = connection.createStatement()) {
+ sql(cluster, "ALTER TABLE t RENAME COLUMN old TO id");
+ checkKeys(primary, copy);
+ assertEquals("id", statement.executeQuery("SELECT * FROM t").getMetaData().getColumnName(1));
+}
         String stranger = "meridian://" + address(learner, "bob");
         fails("--allow", () -> Meridian.connect(stranger).close());
       }
@@ -158,7 +162,7 @@ class LearnerClientsTest {
   }
 
   private String address(InProcessCommand learner, String client) throws InterruptedException {
-    return learner.awaitMatch("listens on (\\S+),") + "?tls=" + path("certs/" + client);
+    return learner.awaitMatch("listens on (\\S+),") + "?ca=%s&cert=%2$s.crt&key=%2$s.key".formatted(path("certs/ca.crt"), path("certs/" + client));
   }
 
   private void createCertificates() throws IOException {

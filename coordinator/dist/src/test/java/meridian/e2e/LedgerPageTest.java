@@ -1,5 +1,14 @@
 package meridian.e2e;
 
+import meridian.wire.proto.RunRequest;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.grpc.client.GrpcClient;
+import meridian.net.HostPort;
+import meridian.runtime.grpc.NodeServer;
+import meridian.wire.proto.ControlGrpcClient;
+import meridian.wire.proto.RunResponse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +40,7 @@ class LedgerPageTest {
   void theCommandsDoWhatThePageSays() throws Exception {
     var page = new Page("ledger.md");
     try (InProcessCommand dev =
-        start(page.take("meridian dev").replace("--port 7101", "--no-gateways"))) {
+        start(page.take("meridian dev").replace("--port 7101", "--headless --no-gateways"))) {
       address = dev.awaitMatch("--connect (127\\.0\\.0\\.1:\\d+)");
       page.takeSection("Keep a head").forEach(line -> run(0, line));
       detectChange(page);
@@ -69,7 +78,7 @@ class LedgerPageTest {
   }
 
   private void learn(Page page) throws Exception {
-    run(0, page.take("lie n2"));
+    enterInDevShell("\\lie n2 garbage");
     String command = page.take("meridian learner").replace(":7201", ":0");
     find("requires --head", run(64, command.replace("--head second.head", "")));
     String get = page.take("get invoice/7");
@@ -78,9 +87,20 @@ class LedgerPageTest {
       assertEquals("n2", learner.awaitMatch("faulty replica: (\\w+) at \\S+ sent a wrong share"));
       find("paid", run(0, get.replace("7201", port)));
       find("paid", run(0, get.replace("7201", port).replace("get invoice/7", "scan")));
-      find("read-only", run(77, get.replace("7201", port).replace("get invoice/7", "put a 1")));
+      find("read-only", run(1, get.replace("7201", port).replace("get invoice/7", "put a 1")));
     }
     find("another head", run(64, command.replace("second.head", "first.head")));
+  }
+
+  private void enterInDevShell(String command) {
+    Vertx vertx = NodeServer.vertx(1);
+    try {
+      var node = SocketAddress.inetSocketAddress(HostPort.parse(address).port(), "127.0.0.1");
+      var client = GrpcClient.client(vertx, new HttpClientOptions().setHttp2ClearTextUpgrade(false));
+      RunResponse response = ControlGrpcClient.create(client, node).run(RunRequest.newBuilder().setCommand(command).build()).await();
+      client.close().await();
+      assertTrue(response.getDone(), response::getSaid);
+    } finally { vertx.close().await(); }
   }
 
   private void prune(String line) {
