@@ -61,7 +61,8 @@ class LearnerClientsTest {
         new InProcessCommand(
             new DevCommand(),
             "--ledger",
-            "--headless", "--no-gateways",
+            "--headless",
+            "--no-gateways",
             "--regions=oregon",
             "--shards=1",
             "--data",
@@ -76,11 +77,14 @@ class LearnerClientsTest {
       try (InProcessCommand learner = start(cluster);
           Database primary = Meridian.connect(cluster);
           Database copy = Meridian.connect("meridian://" + address(learner, "ana"))) {
-        try (Connection connection = DriverManager.getConnection("jdbc:meridian://" + address(learner, "ana")); Statement statement = connection.createStatement()) {
- sql(cluster, "ALTER TABLE t RENAME COLUMN old TO id");
- checkKeys(primary, copy);
- assertEquals("id", statement.executeQuery("SELECT * FROM t").getMetaData().getColumnName(1));
-}
+        try (Connection connection =
+                DriverManager.getConnection("jdbc:meridian://" + address(learner, "ana"));
+            Statement statement = connection.createStatement()) {
+          sql(cluster, "ALTER TABLE t RENAME COLUMN old TO id");
+          checkKeys(primary, copy);
+          assertEquals(
+              "id", statement.executeQuery("SELECT * FROM t").getMetaData().getColumnName(1));
+        }
         String stranger = "meridian://" + address(learner, "bob");
         fails("--allow", () -> Meridian.connect(stranger).close());
       }
@@ -162,7 +166,9 @@ class LearnerClientsTest {
   }
 
   private String address(InProcessCommand learner, String client) throws InterruptedException {
-    return learner.awaitMatch("listens on (\\S+),") + "?ca=%s&cert=%2$s.crt&key=%2$s.key".formatted(path("certs/ca.crt"), path("certs/" + client));
+    return learner.awaitMatch("listens on (\\S+),")
+        + "?ca=%s&cert=%2$s.crt&key=%2$s.key"
+            .formatted(path("certs/ca.crt"), path("certs/" + client));
   }
 
   private void createCertificates() throws IOException {

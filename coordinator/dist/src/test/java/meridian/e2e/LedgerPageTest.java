@@ -1,17 +1,12 @@
 package meridian.e2e;
 
-import meridian.wire.proto.RunRequest;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
-import meridian.net.HostPort;
-import meridian.runtime.grpc.NodeServer;
-import meridian.wire.proto.ControlGrpcClient;
-import meridian.wire.proto.RunResponse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -21,7 +16,12 @@ import java.util.regex.Pattern;
 import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.dev.DevCommand;
+import meridian.net.HostPort;
+import meridian.runtime.grpc.NodeServer;
 import meridian.shell.ShellCommand;
+import meridian.wire.proto.ControlGrpcClient;
+import meridian.wire.proto.RunRequest;
+import meridian.wire.proto.RunResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,11 +96,17 @@ class LedgerPageTest {
     Vertx vertx = NodeServer.vertx(1);
     try {
       var node = SocketAddress.inetSocketAddress(HostPort.parse(address).port(), "127.0.0.1");
-      var client = GrpcClient.client(vertx, new HttpClientOptions().setHttp2ClearTextUpgrade(false));
-      RunResponse response = ControlGrpcClient.create(client, node).run(RunRequest.newBuilder().setCommand(command).build()).await();
+      var client =
+          GrpcClient.client(vertx, new HttpClientOptions().setHttp2ClearTextUpgrade(false));
+      RunResponse response =
+          ControlGrpcClient.create(client, node)
+              .run(RunRequest.newBuilder().setCommand(command).build())
+              .await();
       client.close().await();
       assertTrue(response.getDone(), response::getSaid);
-    } finally { vertx.close().await(); }
+    } finally {
+      vertx.close().await();
+    }
   }
 
   private void prune(String line) {

@@ -67,8 +67,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   }
 
   EntryWithLifetime withLifetime(Entry read) {
-    return new EntryWithLifetime(
-        read, driver.tell(session -> attempt.buffer().lifetime(read.key())));
+    return new EntryWithLifetime(read, driver.tell(session -> attempt.lifetime(read.key())));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are

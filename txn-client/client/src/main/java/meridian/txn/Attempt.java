@@ -164,6 +164,12 @@ public final class Attempt {
     buffer.put(key, value, lifetime);
   }
 
+  /// The lifetime of a key that was read or written.
+  public Lifetime lifetime(Key key) {
+    refuseLifetimesOfLearner();
+    return buffer.lifetime(key);
+  }
+
   /// Makes the commit fail with an error.
   public void veto(RuntimeException why) {
     veto = Optional.of(why);
@@ -172,10 +178,7 @@ public final class Attempt {
   /// Refuses to go on if a coordinator of an earlier release, which drops lifetimes, has answered a
   /// read.
   void requireLifetimes() {
-    if (hasReadFromLearner) {
-      throw new InvalidRequest(
-          "a learner does not know the lifetimes of keys: connect to the cluster");
-    }
+    refuseLifetimesOfLearner();
     if (mayLackLifetimes) {
       throw new InvalidRequest(Endpoints.NO_EXPIRY);
     }
@@ -264,6 +267,13 @@ public final class Attempt {
   /// Whether it has read something from the store.
   boolean hasRead() {
     return reads > 0;
+  }
+
+  private void refuseLifetimesOfLearner() {
+    if (hasReadFromLearner) {
+      throw new InvalidRequest(
+          "a learner does not know the lifetimes of keys: connect to the cluster");
+    }
   }
 
   private void end() {
