@@ -118,6 +118,7 @@ final class ClusterRows implements Rows {
       switch (take()) {
         case Next.Page(List<EntryWithLifetime> rows) -> {
           page = rows.iterator();
+          warnOfMissingLifetimes(rows);
           progress.add(rows.size(), bytes(rows));
         }
         case Next.End() -> isAtEnd = true;
@@ -132,6 +133,16 @@ final class ClusterRows implements Rows {
     Entry entry = row.entry();
     last = Optional.of(entry);
     return Optional.of(Row.of(entry.key(), Optional.of(entry.value()), row.lifetime()));
+  }
+
+  /// Not an error: the coordinator does not tell whether the servers are as old, and such a cluster
+  /// needs a backup before its upgrade.
+  private void warnOfMissingLifetimes(List<EntryWithLifetime> rows) {
+    if (rows.stream().anyMatch(EntryWithLifetime::mayLackLifetime)) {
+      progress.warnOnce(
+          "the coordinator runs a release without expiry, so all keys are read as permanent:"
+              + " if the cluster has keys with a deadline or lease, repeat this through an upgraded server");
+    }
   }
 
   private Next take() {

@@ -91,7 +91,7 @@ final class FollowRun implements FeedReader.Sink {
   @Override
   public void add(Revision revision) {
     for (Change change : revision.changes()) {
-      if (!change.key().startsWith(LeaseSpace.ROOT)) {
+      if (!LeaseSpace.contains(change.key())) {
         versions.add(
             new Segment.Version(
                 revision.timestamp(), Row.of(change.key(), change.value(), change.lifetime())));

@@ -2,7 +2,9 @@ package meridian.backup;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 
 /// Says now and then how far something has come, a line each time. For several threads.
 final class Progress {
@@ -13,6 +15,7 @@ final class Progress {
   private final PrintWriter out;
   private final String doing;
   private final long begun = System.nanoTime();
+  private final Set<String> warned = new HashSet<>();
   private long said = begun;
   private long rows;
   private long bytes;
@@ -35,6 +38,13 @@ final class Progress {
     if (now - said >= SAY_NANOS) {
       said = now;
       out.println(this);
+      out.flush();
+    }
+  }
+
+  synchronized void warnOnce(String warning) {
+    if (warned.add(warning)) {
+      out.println("warning: " + warning);
       out.flush();
     }
   }

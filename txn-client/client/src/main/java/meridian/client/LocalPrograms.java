@@ -21,7 +21,7 @@ public final class LocalPrograms {
   /// An addition keeps the key's lifetime (rule X5).
   private static Lifetime lifetime(Key key, ProgramBatch batch, Transaction tx) {
     return Optional.ofNullable(batch.lifetimes().get(key))
-        .or(() -> tx.lifetime(key))
+        .or(() -> tx.getEntry(key).map(entry -> tx.withLifetime(entry).lifetime()))
         .orElse(Lifetime.none());
   }
 

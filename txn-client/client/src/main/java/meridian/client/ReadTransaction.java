@@ -62,12 +62,18 @@ public abstract sealed class ReadTransaction permits Transaction {
 
   /// Returns the lifetime of a key, or empty if the key is absent. This sends no request if the
   /// transaction has read or scanned the key.
+  ///
+  /// @throws PermanentException if the coordinator runs a release without expiry
   public Optional<Lifetime> lifetime(Key key) {
-    return getEntry(key).map(entry -> withLifetime(entry).lifetime());
+    Optional<Entry> found = getEntry(key);
+    driver.enter(session -> attempt.requireLifetimes());
+    return found.map(entry -> withLifetime(entry).lifetime());
   }
 
   EntryWithLifetime withLifetime(Entry read) {
-    return new EntryWithLifetime(read, driver.tell(session -> attempt.lifetime(read.key())));
+    return driver.tell(
+        session ->
+            new EntryWithLifetime(read, attempt.lifetime(read.key()), attempt.mayLackLifetimes()));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are

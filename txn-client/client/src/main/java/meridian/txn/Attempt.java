@@ -175,9 +175,13 @@ public final class Attempt {
     veto = Optional.of(why);
   }
 
-  /// Refuses to go on if a coordinator of an earlier release, which drops lifetimes, has answered a
-  /// read.
-  void requireLifetimes() {
+  /// Whether a coordinator of an earlier release, which drops lifetimes, has answered a read.
+  public boolean mayLackLifetimes() {
+    return mayLackLifetimes;
+  }
+
+  /// Refuses to go on if the reads [may lack lifetimes][#mayLackLifetimes()].
+  public void requireLifetimes() {
     refuseLifetimesOfLearner();
     if (mayLackLifetimes) {
       throw new InvalidRequest(Endpoints.NO_EXPIRY);

@@ -13,6 +13,7 @@ import meridian.client.fake.InMemoryTransport;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.LeaseSpace;
+import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,5 +93,14 @@ class LockerTest {
     lease.close();
     assertTrue(Thread.interrupted());
     assertEquals(Optional.empty(), db.get(LeaseSpace.state(lease.id())));
+  }
+
+  @Test
+  void anEarlierCoordinatorDoesNotMakeALeaseLookEnded() {
+    try (Database earlier =
+        Meridian.connect(InMemoryTransport.ofTwoRegions(), Options.defaults())) {
+      earlier.put(LeaseSpace.keepAlive(lease.id()), Value.EMPTY);
+      assertThrows(PermanentException.class, () -> earlier.leases().deadline(lease.id()));
+    }
   }
 }
