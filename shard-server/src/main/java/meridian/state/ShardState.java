@@ -137,6 +137,7 @@ public final class ShardState {
     Invariant.check(
         entry.slot() == slot + 1, "%s: applying slot %s after %s", shard, entry.slot(), slot);
     slot = entry.slot();
+    Timestamp closedBefore = closedTimestamp;
     try {
       execute(entry.command(), ran);
     } catch (CorruptRecord damaged) {
@@ -145,7 +146,7 @@ public final class ShardState {
     }
     origin = entry.origin();
     if (chain.isPresent()) {
-      chain.get().applied(entry.command(), this);
+      chain.get().applied(entry.command(), this, closedBefore);
     }
   }
 
