@@ -40,7 +40,7 @@ class Reader {
     return new Map(entries);
   }
   byServer(/** @type {number} */ n) { return this.sorted(255, () => [this.i64(), this.hex(n)]); }
-  signers() { return this.hashed(sha256, () => ({ epoch: this.i32(), quorum: this.i32(), keys: this.byServer(32) })); }
+  signers() { return this.hashed(sha256, () => ({ epoch: this.i32(), quorum: this.i32(255), keys: this.byServer(32) })); }
   handover() { return this.hashed(sha256, () => ({ next: this.signers(), endorsements: this.byServer(64) })); }
   header() {
     check(this.data[this.at] === 1, "unknown version");
@@ -141,8 +141,8 @@ function verifyChain(directory, { header: last, handovers }) {
       while (records.size < header.count) {
         const { type, hash, ts = 0n, range, handover } = file.record();
         if (type === 10 && range) owned.push(range);
-        check(owned.length && (type !== 1 || ts > previous.closed), `${place}: misplaced record`);
-        check(!handover || handover.hash === handovers[set.epoch]?.hash, `${place}: the head lacks a handover`);
+        check(type === 2 || type > 7 || ts > previous.closed, `${place}: backdated record`);
+        check(!handover || handovers.some((known) => known.hash === handover.hash), `${place}: the head lacks a handover`);
         set = handover?.next ?? set;
         records.add(hash);
       }
@@ -166,7 +166,7 @@ function verifyExport(/** @type {string} */ directory) {
   const heads = readHeads(`${directory}/head`), height = (/** @type {number} */ shard) => heads.get(shard)?.header.height ?? -1;
   authenticate(heads.values());
   for (const { header } of trusted.values()) check(header.height <= height(header.shard), `shard s${header.shard} lacks the trusted head`);
-  for (const shard of existsSync(`${directory}/incomplete`) ? [] : readdirSync(directory).filter((name) => /^s\d+$/.test(name)))
+  for (const shard of existsSync(`${directory}/incomplete`) ? [] : readdirSync(directory).filter((name) => /^s[1-9]\d{0,8}$/.test(name)))
     check(segments(`${directory}/${shard}`).every((name) => Number.parseInt(name, 10) <= height(+shard.slice(1))), `shard ${shard} has unsigned blocks`);
   const owned = [...heads].map(([shard, head]) => verifyChain(`${directory}/s${shard}`, head));
   check(covers(owned.flatMap((own) => own.slice(-1)), { start: "", end: UNBOUNDED }), "a shard is missing");

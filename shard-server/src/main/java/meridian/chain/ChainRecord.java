@@ -12,11 +12,12 @@ import meridian.model.Value;
 public sealed interface ChainRecord {
   record Committed(TxnId txn, Timestamp ts) implements ChainRecord {}
 
+  /// Says nothing about other shards: one that took no part also aborts an id when queried for it.
   record Aborted(TxnId txn) implements ChainRecord {}
 
   /// A program of the committed batch.
   ///
-  /// @param isCompleted false if it gave up or had to be resent, and so changed nothing
+  /// @param isCompleted false if it gave up, failed a precondition or had to be resent
   record Ran(TxnId txn, Timestamp ts, boolean isCompleted) implements ChainRecord {}
 
   /// What a key held just before the batch that committed at `ts` (rule T2).

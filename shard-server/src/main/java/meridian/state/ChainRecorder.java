@@ -22,7 +22,6 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.program.ProgramEnd;
 import meridian.storage.ChainState;
 
 /// Cuts the effects of applied entries into blocks. It reads no stored version, so a replica with
@@ -120,16 +119,14 @@ public final class ChainRecorder {
     if (!part.isOfClient() && !part.hasPrograms() && part.writes().isEmpty()) {
       return; // A strict read has no effect, and no client knows its id.
     }
-    if (part.isOfClient()
-        && !effects.ends().stream().allMatch(ProgramEnd.Returned.class::isInstance)) {
+    if (part.isOfClient() && part.programs().size() == 1 && !effects.isCompleted(0)) {
       add(new ChainRecord.Aborted(part.txn())); // A lone program without effect (rule Q14).
       return;
     }
     Timestamp ts = commit.ts();
     add(new ChainRecord.Committed(part.txn(), ts));
     for (int i = 0; i < effects.ends().size(); i++) {
-      boolean isCompleted = effects.ends().get(i) instanceof ProgramEnd.Returned;
-      add(new ChainRecord.Ran(part.programs().get(i).txn(), ts, isCompleted));
+      add(new ChainRecord.Ran(part.programs().get(i).txn(), ts, effects.isCompleted(i)));
     }
     for (var input : commit.inputs().values().entrySet()) {
       if (owned.contains(input.getKey())) { // Rule T2.

@@ -12,6 +12,7 @@ import meridian.program.Inputs;
 import meridian.program.ProgramBatch;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
+import meridian.txn.NoEffect;
 import meridian.wire.BadMessage;
 import meridian.wire.ProgramCodec;
 
@@ -21,15 +22,23 @@ import meridian.wire.ProgramCodec;
 ///
 /// @param writes those of single keys, the computed ones as what they come to
 /// @param ends how its programs ended, in their order
-public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends) {
+/// @param hasWritten for each program, whether it has written in any shard
+public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends, List<Boolean> hasWritten) {
   public ProgramEffects {
     writes = List.copyOf(writes);
     ends = List.copyOf(ends);
+    hasWritten = List.copyOf(hasWritten);
+  }
+
+  /// Whether a program counts as committed (rule Q14). Any program can imitate the result of a
+  /// failed `Batch`, so its writes take precedence.
+  boolean isCompleted(int program) {
+    return hasWritten.get(program) || NoEffect.reason(ends.get(program)).isEmpty();
   }
 
   public static ProgramEffects of(TxnPart part, Inputs inputs) {
     if (!part.hasPrograms()) {
-      return new ProgramEffects(Write.ofSingleKeys(part.writes()), List.of());
+      return new ProgramEffects(Write.ofSingleKeys(part.writes()), List.of(), List.of());
     }
     ProgramBatch batch = run(part.programs(), inputs);
     List<Write> writes = new ArrayList<>();
@@ -44,7 +53,7 @@ public record ProgramEffects(List<Write> writes, List<ProgramEnd> ends) {
                 .orElseGet(() -> new Write.Delete(write.key())));
       }
     }
-    return new ProgramEffects(writes, batch.ends());
+    return new ProgramEffects(writes, batch.ends(), batch.hasWritten());
   }
 
   /// Runs programs that can be read, which was seen to before any of them was voted on.

@@ -16,6 +16,7 @@ import meridian.chain.Heads;
 import meridian.chain.InvalidChain;
 import meridian.chain.TrustedHeads;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 
 /// Checks every hash and signature of an export, with one segment in memory at a time.
 public final class ExportVerifier {
@@ -24,7 +25,7 @@ public final class ExportVerifier {
   private final boolean allowsPruned;
   private final BiConsumer<Header, List<ChainRecord>> visitor;
   private final Ownership ownership = new Ownership();
-  private boolean isPruned;
+  private Timestamp closed = Timestamp.ZERO;
 
   /// @param allowsPruned whether chains may start above block 0
   /// @param visitor receives the blocks by shard and height. They are authentic only once [#verify]
@@ -57,10 +58,14 @@ public final class ExportVerifier {
     for (Head head : heads.byShard().values()) {
       verifyChain(head);
     }
-    if (!isPruned) {
-      ownership.check();
-    }
+    ownership.check();
     return heads;
+  }
+
+  /// Whether [#verify] has ruled out that a whole shard was removed. Pruned chains do not show all
+  /// their keys; the trusted head then lists all shards, unless keys have migrated since.
+  public boolean hasAllShards() {
+    return !ownership.isPruned() || ownership.isUnchangedSince(trusted.kept());
   }
 
   /// Only a running or interrupted export explains segments above the heads.
@@ -77,6 +82,7 @@ public final class ExportVerifier {
   private void verifyChain(Head head) throws IOException {
     ShardId shard = head.header().shard();
     Checkpoint position = Checkpoint.start(shard);
+    closed = Timestamp.ZERO;
     for (long from : export.segmentHeights(shard)) {
       if (from > head.header().height()) {
         break;
@@ -106,8 +112,12 @@ public final class ExportVerifier {
               + start.height()
               + " are missing; if you pruned them, specify --pruned");
     }
-    isPruned = true;
+    ownership.markPruned(start.shard());
     Optional<Header> kept = trusted.kept().of(start.shard()).map(Head::header);
+    if (kept.isEmpty() && !trusted.kept().byShard().isEmpty()) {
+      throw new InvalidChain(
+          start.shard(), 0, "the block is missing, and is newer than the trusted head");
+    }
     if (kept.isPresent()
         && kept.get().height() < start.height()
         && !kept.get().hash().equals(start.parent())) {
@@ -117,6 +127,10 @@ public final class ExportVerifier {
               + start.height()
               + ", which does not follow the trusted head");
     }
+    closed =
+        kept.filter(header -> header.height() < start.height())
+            .map(Header::closed)
+            .orElse(Timestamp.ZERO);
   }
 
   private void checkBlock(Head head, Header header, List<ChainRecord> records) {
@@ -130,9 +144,32 @@ public final class ExportVerifier {
       } else if (record instanceof ChainRecord.SignersChanged(Handover handover)
           && !head.handovers().contains(handover)) {
         throw invalid(header, "the head lacks this block's handover");
+      } else if (!commitTimestamp(record).isAfter(closed)) {
+        throw invalid(
+            header, "a transaction is backdated to a time that an earlier block has closed");
       }
     }
+    closed = header.closed();
     visitor.accept(header, records);
+  }
+
+  /// The maximum for a record that is not part of a commit.
+  private static Timestamp commitTimestamp(ChainRecord record) {
+    return switch (record) {
+      case ChainRecord.Committed r -> r.ts();
+      case ChainRecord.Ran r -> r.ts();
+      case ChainRecord.Read r -> r.ts();
+      case ChainRecord.Written r -> r.ts();
+      case ChainRecord.Added r -> r.ts();
+      case ChainRecord.RangeDeleted r -> r.ts();
+
+      case ChainRecord.Aborted _,
+          ChainRecord.Row _,
+          ChainRecord.BaseComplete _,
+          ChainRecord.Owns _,
+          ChainRecord.SignersChanged _ ->
+          Timestamp.MAX;
+    };
   }
 
   private static InvalidChain invalid(Header header, String problem) {

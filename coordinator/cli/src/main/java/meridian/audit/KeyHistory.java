@@ -28,7 +28,7 @@ import meridian.model.Value;
 /// Collects the changes of a key while an export is verified. They wait in a temporary file, since
 /// none is authentic before the end, and a key may have millions.
 public final class KeyHistory implements AutoCloseable {
-  /// @param txn empty for the initial value, or if the transaction began in a pruned block
+  /// @param txn empty for a copied value, or if the transaction began in a pruned block
   /// @param value the new value, or the amount of an addition
   public record Change(
       Timestamp ts,
@@ -73,7 +73,6 @@ public final class KeyHistory implements AutoCloseable {
   private Optional<TxnId> txn = Optional.empty();
   private boolean startsRun;
   private boolean isOwned;
-  private boolean isInBase;
 
   public KeyHistory(Key key) throws IOException {
     this.key = key;
@@ -92,7 +91,7 @@ public final class KeyHistory implements AutoCloseable {
       shard = header.shard();
       txn = Optional.empty();
       startsRun = true;
-      isInBase = header.height() == 0;
+      isOwned = header.height() > 0; // A pruned chain may own the key without showing it.
     }
     records.forEach(record -> add(header.height(), record));
   }
@@ -100,12 +99,11 @@ public final class KeyHistory implements AutoCloseable {
   private void add(long height, ChainRecord record) {
     switch (record) {
       case ChainRecord.Committed committed -> txn = Optional.of(committed.txn());
-      case ChainRecord.BaseComplete _ -> isInBase = false;
       case ChainRecord.Owns owns -> {
         startsRun |= !owns.range().contains(key);
         isOwned = owns.range().contains(key);
       }
-      case ChainRecord.Row row when isInBase && isOwned && row.key().equals(key) ->
+      case ChainRecord.Row row when isOwned && row.key().equals(key) ->
           store(new Change(row.ts(), shard, height, Optional.empty(), "snapshot", row.value()));
       case ChainRecord.Written(var written, var ts, var value) when written.equals(key) ->
           store(new Change(ts, shard, height, txn, value.isPresent() ? "put" : "delete", value));
@@ -114,6 +112,7 @@ public final class KeyHistory implements AutoCloseable {
       case ChainRecord.RangeDeleted(var range, var ts) when range.contains(key) ->
           store(new Change(ts, shard, height, txn, "delete-range", Optional.empty()));
       case ChainRecord.Row _,
+          ChainRecord.BaseComplete _,
           ChainRecord.Written _,
           ChainRecord.Added _,
           ChainRecord.RangeDeleted _,

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.chain.Header;
+import meridian.chain.Heads;
 import meridian.chain.InvalidChain;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -19,13 +22,41 @@ final class Ownership {
   private record Claim(Header block, KeyRange range) {}
 
   private final SortedMap<ShardId, List<Claim>> claims = new TreeMap<>();
+  private final Set<ShardId> pruned = new TreeSet<>();
 
   void add(Header block, KeyRange range) {
     claims.computeIfAbsent(block.shard(), _ -> new ArrayList<>()).add(new Claim(block, range));
   }
 
-  /// Requires chains that start at block 0.
+  void markPruned(ShardId shard) {
+    pruned.add(shard);
+  }
+
+  boolean isPruned() {
+    return !pruned.isEmpty();
+  }
+
+  boolean isUnchangedSince(Heads kept) {
+    return !kept.byShard().isEmpty()
+        && claims.values().stream()
+            .map(ofShard -> ofShard.getLast().block())
+            .allMatch(
+                block ->
+                    kept.of(block.shard())
+                        .filter(head -> head.header().height() >= block.height())
+                        .isPresent());
+  }
+
   void check() {
+    if (claims.keySet().containsAll(pruned)) {
+      checkCoverage();
+    }
+    if (!isPruned()) {
+      checkSources();
+    }
+  }
+
+  private void checkCoverage() {
     List<Claim> last = sorted(claims.values().stream().map(List::getLast));
     if (last.isEmpty()) {
       throw new InvalidChain("no chain owns any keys");
@@ -39,6 +70,9 @@ final class Ownership {
               .orElse(last.getFirst());
       throw missing(neighbor, "owns", unowned.get());
     }
+  }
+
+  private void checkSources() {
     List<Claim> all = sorted(claims.values().stream().flatMap(List::stream));
     for (List<Claim> ofShard : claims.values()) {
       for (int i = 1; i < ofShard.size(); i++) {

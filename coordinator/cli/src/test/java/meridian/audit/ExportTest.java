@@ -242,9 +242,7 @@ class ExportTest {
     Heads first = copy(export, low, high);
     low.put("a", "9");
     Heads second = copy(export, low, high);
-    for (long from : List.of(0L, 3L, 6L)) {
-      Files.delete(export.segmentFile(S1, from));
-    }
+    prune(S1, 0, 3, 6);
     low.put("a", "10");
     Heads third = copy(export, low, high);
     rejects("shard s1, block 0", () -> verify(export, first, false));
@@ -252,6 +250,61 @@ class ExportTest {
     Files.delete(export.segmentFile(S1, 9));
     rejects("shard s1, block 8", () -> verify(export, first, true));
     assertEquals(third, verify(export, second, true));
+  }
+
+  @Test
+  void aLaterBlockCannotAddToClosedHistory() throws IOException {
+    Heads kept = copy(export, low, high);
+    low.append(
+        Timestamp.ofMillis(100),
+        new ChainRecord.Written(Key.utf8("a"), Timestamp.ofMillis(6), Optional.empty()));
+    copy(export, low, high);
+    rejects("shard s1, block 9: a transaction is backdated", () -> verify(export, kept, false));
+    prune(S1, 0, 3, 6);
+    rejects("shard s1, block 9: a transaction is backdated", () -> verify(export, kept, true));
+  }
+
+  @Test
+  void historyShowsAValueThatWasSetOutsideATransaction() throws IOException {
+    Timestamp ts = Timestamp.ofMillis(100);
+    low.append(ts, new ChainRecord.Row(Key.utf8("b"), ts, Optional.of(Value.EMPTY)));
+    var trusted = new TrustedHeads(copy(export, low, high), Set.of());
+    List<String> kinds = new ArrayList<>();
+    try (var history = new KeyHistory(Key.utf8("b"))) {
+      new ExportVerifier(export, trusted, false, history::add).verify();
+      history.forEach(change -> kinds.add(change.kind()));
+    }
+    assertEquals(List.of("snapshot"), kinds);
+  }
+
+  @Test
+  void pruningDoesNotHideAShardThatIsNewerThanTheKeptHead() throws IOException {
+    var source = new TestChain(S1, KeyRange.ALL);
+    Heads kept = copy(export, source);
+    source.append(Timestamp.ZERO, new ChainRecord.Owns(LOW, Timestamp.ZERO));
+    copy(export, source);
+    prune(S1, 0);
+    rejects("owns the keys from 'm' is missing", () -> verify(export, kept, true));
+
+    Heads split = copy(export, source, high);
+    assertFalse(hasAllShards(kept));
+    prune(S2, 0);
+    rejects("shard s2, block 0", () -> verify(export, kept, true));
+    assertTrue(hasAllShards(split));
+    assertFalse(hasAllShards(Heads.NONE));
+  }
+
+  private boolean hasAllShards(Heads since) throws IOException {
+    var verifier =
+        new ExportVerifier(export, new TrustedHeads(since, Set.of()), true, (_, _) -> {});
+    verifier.verify();
+    return verifier.hasAllShards();
+  }
+
+  private void prune(ShardId shard, long... segments) throws IOException {
+    for (long from : segments) {
+      Files.delete(export.segmentFile(shard, from));
+    }
   }
 
   @Test

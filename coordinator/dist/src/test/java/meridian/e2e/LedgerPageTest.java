@@ -2,23 +2,38 @@ package meridian.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
+import meridian.client.Batch;
+import meridian.client.Database;
+import meridian.client.Meridian;
 import meridian.dev.DevCommand;
+import meridian.model.Key;
+import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.program.Program;
+import meridian.program.Syntax;
 import meridian.runtime.grpc.NodeServer;
 import meridian.shell.ShellCommand;
+import meridian.txn.NoEffect;
 import meridian.wire.proto.ControlGrpcClient;
 import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;
@@ -45,10 +60,65 @@ class LedgerPageTest {
       page.takeSection("Keep a head").forEach(line -> run(0, line));
       detectChange(page);
       prove(page);
+      proveFailedPrecondition();
       learn(page);
       prune(page.take("ledger prune"));
     }
     page.assertCovered();
+    verifyIndependently();
+  }
+
+  private void proveFailedPrecondition() {
+    Key key = Key.utf8("invoice/9");
+    try (Database db = Meridian.connect(address)) {
+      var failed = db.execute(new Batch().require(key, Optional.of(Value.EMPTY)).delete(key));
+      var imitation =
+          db.execute(
+              Program.of(
+                  Syntax.put(key, Syntax.number(1)),
+                  Syntax.returning(NoEffect.BATCH_HOLDS, Syntax.number(0))));
+      String prove = "./meridian ledger prove --at localhost:7101 --out batch.proof --txn ";
+      find("outcome +no effect in s1; other shards not proven", run(0, prove + failed.txn()));
+      find("outcome +committed", run(0, prove + imitation.txn()));
+    }
+  }
+
+  /// Runs the JavaScript verifier, which is based on the format's page alone.
+  private void verifyIndependently() throws Exception {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(":", -1))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "node"))),
+        "node is not on the PATH");
+    node(0, "first.head", "audit");
+    find("Error: shard s1, block \\d+: wrong records", node(1, "first.head", "altered"));
+    find("Error: shard s1 lacks the trusted head", node(1, "audit/head", "altered"));
+    find("basis: 'head'", node(0, "second.head", "txn.proof"));
+    find("(?s)value: null.*basis: 'signatures'", node(0, "second.head", "value.proof"));
+
+    var random = new Random(1);
+    for (String name : List.of("audit/head", "audit/s1/000000000000000000.blocks", "txn.proof")) {
+      Path file = directory.resolve(name);
+      byte[] original = Files.readAllBytes(file);
+      byte[] flipped = original.clone();
+      flipped[random.nextInt(flipped.length)] ^= 1;
+      for (byte[] altered : List.of(flipped, Arrays.copyOf(original, original.length - 1))) {
+        Files.write(file, altered);
+        node(1, "second.head", Path.of(name).getName(0).toString());
+      }
+      Files.write(file, original);
+    }
+  }
+
+  private String node(int exitCode, String head, String input) throws Exception {
+    Path script = Page.DOCS.resolve("reference/verify-ledger.mjs").toAbsolutePath();
+    Process process =
+        new ProcessBuilder("node", script.toString(), head, input)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(exitCode, process.waitFor(), output);
+    return output;
   }
 
   private void detectChange(Page page) throws Exception {
@@ -62,7 +132,9 @@ class LedgerPageTest {
   }
 
   private void prove(Page page) {
-    String history = run(0, page.take("ledger history"));
+    String listChanges = page.take("ledger history");
+    find(" head .*EUR-250\n.* signatures .*paid", run(0, listChanges.replace("second", "first")));
+    String history = run(0, listChanges);
     String txn = find("(\\S+) +put +EUR-100\n.*EUR-250\n.*paid\n", history).group(1);
     String proveValue = page.take("prove --key");
     String checkValue = page.take("check value.proof");

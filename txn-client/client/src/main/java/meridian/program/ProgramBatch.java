@@ -18,18 +18,21 @@ import meridian.model.Value;
 /// @param ends one for each program, in their order
 /// @param written what the keys hold afterwards that were set or deleted
 /// @param lifetimes of those keys, except the ones that keep theirs
+/// @param hasWritten for each program, whether it has set or deleted a key
 public record ProgramBatch(
     List<ProgramEnd> ends,
     SortedMap<Key, Optional<Value>> written,
-    SortedMap<Key, Lifetime> lifetimes) {
+    SortedMap<Key, Lifetime> lifetimes,
+    List<Boolean> hasWritten) {
   public ProgramBatch {
     ends = List.copyOf(ends);
+    hasWritten = List.copyOf(hasWritten);
     written = Collections.unmodifiableSortedMap(new TreeMap<>(written));
     lifetimes = Collections.unmodifiableSortedMap(new TreeMap<>(lifetimes));
   }
 
   public ProgramBatch(List<ProgramEnd> ends, SortedMap<Key, Optional<Value>> written) {
-    this(ends, written, new TreeMap<>());
+    this(ends, written, new TreeMap<>(), Collections.nCopies(ends.size(), !written.isEmpty()));
   }
 
   /// Runs programs.
@@ -40,6 +43,7 @@ public record ProgramBatch(
     SortedMap<Key, Optional<Value>> written = new TreeMap<>();
     SortedMap<Key, Lifetime> lifetimes = new TreeMap<>();
     List<ProgramEnd> ends = new ArrayList<>();
+    List<Boolean> hasWritten = new ArrayList<>();
     long bytes = 0;
     for (ProgramCall call : calls) {
       ProgramRun run = new ProgramRun(call, now);
@@ -48,15 +52,17 @@ public record ProgramBatch(
       if (isBounded(call) && more > 0 && bytes + more > Limits.BATCH_BYTES_MAX) {
         // Whoever sent it sends it again, as if it had wanted another key.
         ends.add(new ProgramEnd.Strayed(run.written().firstKey(), true));
+        hasWritten.add(false);
         continue;
       }
       bytes += more;
       ends.add(end);
+      hasWritten.add(!run.written().isEmpty());
       now.putAll(run.written());
       written.putAll(run.written());
       lifetimes.putAll(run.lifetimes());
     }
-    return new ProgramBatch(ends, written, lifetimes);
+    return new ProgramBatch(ends, written, lifetimes, hasWritten);
   }
 
   private static boolean isBounded(ProgramCall call) {

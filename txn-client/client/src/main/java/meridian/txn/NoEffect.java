@@ -19,7 +19,7 @@ public final class NoEffect {
   private NoEffect() {}
 
   /// Why a program that was run has written nothing; empty if its writes have happened.
-  static Optional<AbortReason> reason(ProgramEnd end) {
+  public static Optional<AbortReason> reason(ProgramEnd end) {
     return switch (end) {
       case ProgramEnd.Returned(List<ProgramEnd.Returning> values)
           when values.contains(BATCH_FAILED) ->

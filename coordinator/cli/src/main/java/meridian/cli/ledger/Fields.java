@@ -60,7 +60,9 @@ final class Fields {
               outcome(txn, "committed").put("time", time(ts));
           case ChainRecord.Ran(var txn, var ts, boolean isCompleted) ->
               outcome(txn, isCompleted ? "committed" : "no effect").put("time", time(ts));
-          case ChainRecord.Aborted(var txn) -> outcome(txn, "aborted");
+          // Anybody can make a shard abort the id of a transaction that has committed elsewhere.
+          case ChainRecord.Aborted(var txn) ->
+              outcome(txn, "no effect in " + header.shard() + "; other shards not proven");
           case ChainRecord.Read(var key, var ts, var value) -> {
             var fields = JsonObject.of("key", text(key.unsafeBytes()), "exists", value.isPresent());
             value.ifPresent(present -> fields.put("value", text(present.unsafeBytes())));

@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import meridian.audit.Export;
 import meridian.audit.KeyHistory;
 import meridian.model.TxnId;
@@ -23,8 +24,8 @@ import picocli.CommandLine.Parameters;
     footer = "  meridian ledger history balance/alice --from audit --since may.head")
 final class LedgerHistory extends VerifyingCommand {
   private static final List<String> TITLES =
-      List.of("time", "shard", "block", "transaction", "change", "value");
-  private static final TableLayout LAYOUT = TableLayout.fixed(24, 5, 8, 40, 12, 0);
+      List.of("time", "shard", "block", "basis", "transaction", "change", "value");
+  private static final TableLayout LAYOUT = TableLayout.fixed(24, 5, 8, 10, 40, 12, 0);
 
   @Parameters(paramLabel = "KEY", description = "Text, a tuple, or 0x and hexadecimal digits.")
   private String key = "";
@@ -49,6 +50,7 @@ final class LedgerHistory extends VerifyingCommand {
             .put("time", Fields.time(change.ts()))
             .put("shard", change.shard().toString())
             .put("block", change.height())
+            .put("basis", basis(change.shard(), change.height()).name().toLowerCase(Locale.ROOT))
             .put("transaction", change.txn().map(TxnId::toString).orElse(null))
             .put("change", change.kind())
             .put(

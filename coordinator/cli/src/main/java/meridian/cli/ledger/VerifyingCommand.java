@@ -10,6 +10,9 @@ import meridian.audit.ExportVerifier;
 import meridian.chain.ChainRecord;
 import meridian.chain.Header;
 import meridian.chain.Heads;
+import meridian.chain.Proof;
+import meridian.chain.TrustedHeads;
+import meridian.model.ShardId;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -26,14 +29,26 @@ abstract class VerifyingCommand extends LedgerSubcommand {
   @Option(names = "--pruned", description = "Accept chains whose oldest segments were removed.")
   private boolean allowsPruned;
 
+  private Heads kept = Heads.NONE;
+
+  /// What a block of the verified export rests on.
+  Proof.Basis basis(ShardId shard, long height) {
+    return kept.of(shard).filter(head -> height <= head.header().height()).isPresent()
+        ? Proof.Basis.HEAD
+        : Proof.Basis.SIGNATURES;
+  }
+
   Heads verify(Export export, BiConsumer<Header, List<ChainRecord>> visitor) throws IOException {
-    Heads heads =
+    TrustedHeads trusted = trust.with(since);
+    kept = trusted.kept();
+    var verifier =
         new ExportVerifier(
-                export,
-                trust.with(since),
-                allowsPruned,
-                visitor.andThen((header, _) -> reportProgress(header)))
-            .verify();
+            export, trusted, allowsPruned, visitor.andThen((header, _) -> reportProgress(header)));
+    Heads heads = verifier.verify();
+    if (!verifier.hasAllShards()) {
+      warn(
+          "a whole shard may be missing from this pruned export: compare its shards with `meridian admin status`, or restore the archived segments");
+    }
     if (export.isIncomplete()) {
       warn("an export is running or was interrupted; blocks above the heads were ignored");
     }
