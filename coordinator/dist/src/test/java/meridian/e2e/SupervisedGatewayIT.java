@@ -1,9 +1,12 @@
 package meridian.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.json.JsonObject;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,6 +15,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import meridian.harness.cluster.Processes;
 import org.junit.jupiter.api.Test;
@@ -27,7 +34,7 @@ class SupervisedGatewayIT {
 
   @Test
   void theGatewayIsRestartedAndEndsWithItsServer(@TempDir Path folder) throws Exception {
-    List<Integer> ports = Processes.freePorts(3);
+    List<Integer> ports = Processes.freePorts(4);
     health = ports.get(1);
     http = ports.get(2);
     Path config =
@@ -42,13 +49,21 @@ class SupervisedGatewayIT {
     """
                 .formatted(ports.getFirst(), health));
     try (var processes = new Processes(folder)) {
-      processes.start("n1", "server", "--config", config.toString(), "--http", "127.0.0.1:" + http);
+      processes.start(
+          "n1",
+          "server",
+          "--config",
+          config.toString(),
+          "--http",
+          "127.0.0.1:" + http,
+          "--postgres",
+          "127.0.0.1:" + ports.getLast());
       processes.awaitSaid("n1", "gateway listens on", 120);
       String add = "{\"key\": \"a\", \"delta\": 1, \"requestId\": \"1\"}";
       assertEquals("1", post("add", add).getString("value"));
-      String wide = "{\"put\": [" + "{},".repeat(2_000_000) + "{}]}";
-      assertEquals(
-          "LIMIT_EXCEEDED", post("commit", wide).getJsonObject("error").getString("reason"));
+      sendOversizedRequests();
+      readMoreThanTheHeap();
+      sortMoreThanTheHeap(ports.getLast());
 
       awaitGateway(0).destroyForcibly();
       ProcessHandle second = awaitGateway(1);
@@ -66,6 +81,50 @@ class SupervisedGatewayIT {
       } finally {
         second.destroyForcibly();
       }
+    }
+  }
+
+  private void sendOversizedRequests() throws Exception {
+    for (String body :
+        List.of(
+            "{\"put\": [" + "{},".repeat(2_000_000) + "{}]}",
+            "{\"session\": \"€" + "x".repeat(7_000_000) + "\"}")) {
+      assertEquals(
+          "LIMIT_EXCEEDED", post("commit", body).getJsonObject("error").getString("reason"));
+    }
+  }
+
+  /// Each response has 4 MB of rows, and 24 MB of JSON.
+  private void readMoreThanTheHeap() throws Exception {
+    post("put", JsonObject.of("key", "zeros", "value", "\0".repeat(100_000)).encode());
+    String body = JsonObject.of("keys", Collections.nCopies(40, "zeros")).encode();
+    var get =
+        request(http, "/v1/get")
+            .version(HttpClient.Version.HTTP_1_1)
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    List<HttpResponse<InputStream>> unread = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      unread.add(client.send(get, HttpResponse.BodyHandlers.ofInputStream()));
+    }
+    assertEquals(503, unread.getLast().statusCode());
+    assertTrue(unread.getFirst().body().transferTo(OutputStream.nullOutputStream()) > 24_000_000);
+    for (var response : unread) {
+      response.body().close();
+    }
+  }
+
+  private static void sortMoreThanTheHeap(int port) throws SQLException {
+    try (var connection =
+            DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + port + "/any?sslmode=disable", "any", "");
+        var statement = connection.createStatement()) {
+      var failure =
+          assertThrows(
+              SQLException.class,
+              () -> statement.execute("select x from system_range(1, 30000000) order by -x"));
+      assertEquals("53200", failure.getSQLState(), failure::toString);
+      assertTrue(statement.execute("select 1"));
     }
   }
 

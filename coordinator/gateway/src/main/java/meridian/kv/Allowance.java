@@ -1,9 +1,13 @@
 package meridian.kv;
 
 import meridian.gateway.access.MessageBudget;
+import meridian.model.ErrorReason;
+import meridian.model.Limits;
+import meridian.txn.InvalidRequest;
+import meridian.txn.ReadBudget;
 
-/// The memory of one call: its body, the objects parsed from that, and the rows of its response.
-final class Allowance implements AutoCloseable {
+/// The memory of one call: its body, the objects parsed from that, and the rows that it has read.
+final class Allowance implements ReadBudget, AutoCloseable {
   /// Enough for a transaction of the maximum size.
   static final int FIELDS_MAX = 500_000;
 
@@ -13,6 +17,7 @@ final class Allowance implements AutoCloseable {
   private final MessageBudget.Reservation reservation;
   private final long limitBytes;
   private long chargedBytes;
+  private long rowBytes;
   private int fields;
 
   Allowance(MessageBudget budget) {
@@ -20,18 +25,39 @@ final class Allowance implements AutoCloseable {
     limitBytes = budget.limitBytes();
   }
 
-  void charge(long bytes) {
-    chargedBytes += bytes;
-    if (reservation.grow(bytes)) {
-      return;
+  synchronized void charge(long bytes) {
+    if (!reservation.grow(bytes)) {
+      throw CallFailure.of(refusal(bytes), false);
     }
-    throw chargedBytes > limitBytes
-        ? new CallFailure(
-            Reason.LIMIT_EXCEEDED,
+    chargedBytes += bytes;
+  }
+
+  @Override
+  public synchronized void hold(long bytes) {
+    long more = bytes - rowBytes;
+    long headroom = headroom(bytes);
+    if (!reservation.grow(more + headroom)) {
+      throw refusal(more);
+    }
+    reservation.grow(-headroom);
+    rowBytes = bytes;
+  }
+
+  /// A large read starts only if its next answer would fit too. Otherwise concurrent reads could
+  /// fill the budget with their first halves, and all fail.
+  private long headroom(long bytes) {
+    boolean startsLargeRead = rowBytes == 0 && bytes > Limits.VALUE_BYTES_MAX;
+    return startsLargeRead ? Math.clamp(limitBytes - chargedBytes - bytes, 0, bytes) : 0;
+  }
+
+  private InvalidRequest refusal(long more) {
+    return chargedBytes + rowBytes + more > limitBytes
+        ? new InvalidRequest(
+            ErrorReason.LIMIT_EXCEEDED,
             "the call needs more than the gateway's %d bytes for messages: split it, or enlarge the heap"
                 .formatted(limitBytes))
-        : new CallFailure(
-            Reason.UNAVAILABLE,
+        : new InvalidRequest(
+            ErrorReason.RESOURCE_EXHAUSTED,
             "other calls occupy the gateway's %d bytes for messages: try again"
                 .formatted(limitBytes));
   }

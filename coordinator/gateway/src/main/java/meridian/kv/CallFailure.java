@@ -8,6 +8,7 @@ import meridian.client.GaveUpException;
 import meridian.client.MeridianException;
 import meridian.client.UnknownOutcomeException;
 import meridian.gateway.access.LoginFailure;
+import meridian.txn.InvalidRequest;
 
 /// A failure as the caller will see it.
 final class CallFailure extends RuntimeException {
@@ -61,6 +62,7 @@ final class CallFailure extends RuntimeException {
     return switch (failure) {
       case CallFailure known -> known;
       case LoginFailure login -> new CallFailure(Reason.of(login.reason()), message);
+      case InvalidRequest refused -> new CallFailure(Reason.of(refused.reason()), message);
       case GaveUpException _ -> new CallFailure(Reason.PROGRAM_ABORTED, message);
       case UnknownOutcomeException unknown -> unknownOutcome(unknown.outcomeToken());
       case MeridianException known -> new CallFailure(Reason.of(known.errorReason()), message);

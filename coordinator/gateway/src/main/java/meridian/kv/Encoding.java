@@ -5,6 +5,8 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Objects;
 
 /// How the messages and the status of a call appear in HTTP.
@@ -25,13 +27,26 @@ sealed interface Encoding permits JsonEncoding, GrpcEncoding {
 
   Message decode(byte[] body, Message type, Allowance allowance);
 
-  Buffer encode(Message message);
+  String contentType(boolean isStream);
 
-  /// Writes one message of a stream.
-  Future<Void> send(HttpServerResponse response, Buffer message);
+  /// Writes a message, and closes `out`.
+  void encode(Message message, OutputStream out) throws IOException;
 
-  /// Writes the only message, and ends the call.
-  Future<Void> finish(HttpServerResponse response, Buffer message);
+  default Buffer encode(Message message) {
+    Buffer whole = Buffer.buffer();
+    return whole.appendBuffer(Chunks.encode(this, message, whole::appendBuffer));
+  }
+
+  /// Writes a part of the response.
+  default Future<Void> send(HttpServerResponse response, Buffer part, boolean isStream) {
+    if (!response.headWritten()) {
+      response.setChunked(true).putHeader("content-type", contentType(isStream));
+    }
+    return response.write(part);
+  }
+
+  /// Writes the rest of the only message, and ends the call.
+  Future<Void> finish(HttpServerResponse response, Buffer rest);
 
   Future<Void> fail(HttpServerResponse response, CallFailure failure);
 }

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -84,30 +85,30 @@ enum GrpcEncoding implements Encoding {
   }
 
   @Override
-  public Buffer encode(Message message) {
-    return frame(MESSAGE, message.toByteArray());
+  public String contentType(boolean isStream) {
+    return contentType;
   }
 
-  private Buffer frame(byte kind, byte[] payload) {
-    Buffer frame =
-        Buffer.buffer(PREFIX_BYTES + payload.length)
-            .appendByte(kind)
-            .appendInt(payload.length)
-            .appendBytes(payload);
+  @Override
+  public void encode(Message message, OutputStream out) throws IOException {
+    try (OutputStream frame = this == WEB_TEXT ? Base64.getEncoder().wrap(out) : out) {
+      frame.write(prefix(MESSAGE, message.getSerializedSize()).getBytes());
+      message.writeTo(frame);
+    }
+  }
+
+  private static Buffer prefix(byte kind, int length) {
+    return Buffer.buffer(PREFIX_BYTES).appendByte(kind).appendInt(length);
+  }
+
+  private Buffer trailers(byte[] lines) {
+    Buffer frame = prefix(TRAILERS, lines.length).appendBytes(lines);
     return this == WEB_TEXT ? Buffer.buffer(Base64.getEncoder().encode(frame.getBytes())) : frame;
   }
 
   @Override
-  public Future<Void> send(HttpServerResponse response, Buffer message) {
-    if (!response.headWritten()) {
-      response.setChunked(true).putHeader("content-type", contentType);
-    }
-    return response.write(message);
-  }
-
-  @Override
-  public Future<Void> finish(HttpServerResponse response, Buffer message) {
-    send(response, message);
+  public Future<Void> finish(HttpServerResponse response, Buffer rest) {
+    send(response, rest, false);
     return end(response, Map.of("grpc-status", "0"));
   }
 
@@ -137,6 +138,6 @@ enum GrpcEncoding implements Encoding {
     }
     var lines = new StringBuilder();
     status.forEach((name, value) -> lines.append(name).append(':').append(value).append("\r\n"));
-    return response.end(frame(TRAILERS, lines.toString().getBytes(StandardCharsets.US_ASCII)));
+    return response.end(trailers(lines.toString().getBytes(StandardCharsets.US_ASCII)));
   }
 }

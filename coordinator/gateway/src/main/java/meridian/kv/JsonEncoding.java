@@ -1,5 +1,7 @@
 package meridian.kv;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
@@ -7,9 +9,11 @@ import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Base64;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Protobuf's JSON mapping, one message per line. Fields without presence are printed even if
@@ -18,32 +22,38 @@ record JsonEncoding() implements Encoding {
   static final String SINGLE = "application/json";
   static final String STREAM = "application/x-ndjson";
 
+  private static final JsonFactory JSON = new JsonFactory();
+
   @Override
   public Message decode(byte[] body, Message type, Allowance allowance) {
     return JsonReader.read(body, type, allowance);
   }
 
   @Override
-  public Buffer encode(Message message) {
-    return line(object(message));
+  public String contentType(boolean isStream) {
+    return isStream ? STREAM : SINGLE;
   }
 
   @Override
-  public Future<Void> send(HttpServerResponse response, Buffer message) {
-    if (!response.headWritten()) {
-      response.setChunked(true).putHeader("content-type", STREAM);
+  public void encode(Message message, OutputStream out) throws IOException {
+    try (JsonGenerator json =
+        JSON.createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
+      writeMessage(json, message);
+      json.writeRaw('\n');
     }
-    return response.write(message);
   }
 
   @Override
-  public Future<Void> finish(HttpServerResponse response, Buffer message) {
-    return response.putHeader("content-type", SINGLE).end(message);
+  public Future<Void> finish(HttpServerResponse response, Buffer rest) {
+    if (!response.headWritten()) {
+      response.putHeader("content-type", SINGLE);
+    }
+    return response.end(rest);
   }
 
   @Override
   public Future<Void> fail(HttpServerResponse response, CallFailure failure) {
-    Buffer body = line(JsonObject.of("error", object(failure.toMessage())));
+    Buffer body = line(JsonObject.of("error", encode(failure.toMessage()).toJsonObject()));
     if (response.headWritten()) {
       return response.end(body);
     }
@@ -57,16 +67,19 @@ record JsonEncoding() implements Encoding {
     return Buffer.buffer(object.encode() + "\n");
   }
 
-  private static JsonObject object(Message message) {
-    var object = new JsonObject();
+  private static void writeMessage(JsonGenerator json, Message message) throws IOException {
+    json.writeStartObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (isPrinted(message, field)) {
-        Object content = message.getField(field);
-        object.put(
-            field.getJsonName(), field.isMapField() ? map((List<?>) content) : value(content));
+        json.writeFieldName(field.getJsonName());
+        if (field.isMapField()) {
+          writeMap(json, (List<?>) message.getField(field));
+        } else {
+          writeValue(json, message.getField(field));
+        }
       }
     }
-    return object;
+    json.writeEndObject();
   }
 
   private static boolean isPrinted(Message message, FieldDescriptor field) {
@@ -76,22 +89,29 @@ record JsonEncoding() implements Encoding {
     return !field.hasPresence() || message.hasField(field);
   }
 
-  private static JsonObject map(List<?> entries) {
-    var object = new JsonObject();
+  private static void writeMap(JsonGenerator json, List<?> entries) throws IOException {
+    json.writeStartObject();
     for (Object each : entries) {
       var entry = (MapEntry<?, ?>) each;
-      object.put((String) entry.getKey(), value(entry.getValue()));
+      json.writeFieldName((String) entry.getKey());
+      writeValue(json, entry.getValue());
     }
-    return object;
+    json.writeEndObject();
   }
 
-  private static Object value(Object content) {
-    return switch (content) {
-      case Message message -> object(message);
-      case List<?> list -> new JsonArray(list.stream().map(JsonEncoding::value).toList());
-      case ByteString bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray());
-      case Long number -> number.toString(); // JavaScript would round a number
-      default -> content;
-    };
+  private static void writeValue(JsonGenerator json, Object content) throws IOException {
+    switch (content) {
+      case Message message -> writeMessage(json, message);
+      case List<?> list -> {
+        json.writeStartArray();
+        for (Object element : list) {
+          writeValue(json, element);
+        }
+        json.writeEndArray();
+      }
+      case ByteString bytes -> json.writeBinary(bytes.newInput(), bytes.size());
+      case Long number -> json.writeString(number.toString()); // JavaScript would round a number
+      default -> json.writeObject(content);
+    }
   }
 }

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -22,15 +24,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import meridian.model.Limits;
 
 /// Parses protobuf's JSON mapping strictly. `JsonFormat` builds an unbounded tree first, and
 /// accepts input that would change a write silently: a repeated name replaces the earlier one, and
 /// an unpaired surrogate is stored as a question mark.
 final class JsonReader {
+  /// Room for the largest value in base64. Parsing a string takes several times its size.
+  private static final int STRING_CHARS_MAX = 2 * Limits.VALUE_BYTES_MAX;
+
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(STRING_CHARS_MAX).build())
           .build();
   private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,19}");
 
@@ -53,6 +61,11 @@ final class JsonReader {
             "the body continues after its JSON object: send one request at a time");
       }
       return message;
+    } catch (StreamConstraintsException tooLong) {
+      throw new CallFailure(
+          Reason.LIMIT_EXCEEDED,
+          "a JSON string, name or number is too long: the limit is %d bytes for a key, and %d for a value"
+              .formatted(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX));
     } catch (JsonProcessingException malformed) {
       throw CallFailure.invalid("the body is not valid JSON: " + malformed.getOriginalMessage());
     } catch (IOException undecodable) {

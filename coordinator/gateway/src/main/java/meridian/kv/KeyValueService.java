@@ -34,7 +34,7 @@ record KeyValueService(Database connection, String user, Allowance allowance) {
   }
 
   private Database session(Message request) {
-    Database db = connection.newSession();
+    Database db = connection.newSession(allowance);
     Fields.text(request, "session").ifPresent(db::resume);
     return Fields.text(request, "timeout")
         .map(KeyValueService::timeout)

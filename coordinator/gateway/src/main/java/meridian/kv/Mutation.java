@@ -8,6 +8,7 @@ import meridian.client.Batch;
 import meridian.client.LocalPrograms;
 import meridian.client.Transaction;
 import meridian.model.Key;
+import meridian.model.LeaseSpace;
 import meridian.model.SqlSpace;
 import meridian.model.UserSpace;
 import meridian.model.Value;
@@ -62,6 +63,9 @@ sealed interface Mutation {
       throw new CallFailure(
           Reason.PERMISSION_DENIED,
           "the key " + key + " is reserved for the results of idempotent requests");
+    }
+    if (key.startsWith(LeaseSpace.ROOT)) {
+      throw new CallFailure(Reason.PERMISSION_DENIED, "the key " + key + " is reserved for leases");
     }
   }
 

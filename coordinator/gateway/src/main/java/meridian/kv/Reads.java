@@ -49,7 +49,7 @@ record Reads(Database db, Allowance allowance) {
           "the rows have %d bytes, the limit is %d: get fewer keys"
               .formatted(bytes, MessageBudget.MESSAGE_BYTES_MAX));
     }
-    allowance.charge(bytes);
+    allowance.hold(bytes); // a repeated key is fetched once, but returned each time
     var response = GetResponse.newBuilder().setSession(db.sessionToken());
     for (int i = 0; i < keys.size(); i++) {
       entries.get(i).ifPresent(entry -> response.addRows(row(entry, request.getBinary())));
@@ -83,7 +83,7 @@ record Reads(Database db, Allowance allowance) {
     ReadOptions how = from.snapshot().map(ReadOptions::at).orElse(options(request.getReads()));
     int limit = limit(request);
     Page page = db.reading(how, tx -> page(tx, from.rest(), limit, request));
-    allowance.charge(page.rows.stream().mapToLong(Row::getSerializedSize).sum());
+    allowance.hold(page.rows.stream().mapToLong(Row::getSerializedSize).sum());
 
     var response = ScanResponse.newBuilder().addAllRows(page.rows).setSession(db.sessionToken());
     KeyRange covered = from.rest();

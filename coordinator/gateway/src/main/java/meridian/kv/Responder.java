@@ -6,12 +6,14 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Writes the response of a call from the call's own thread. Each method blocks until the bytes
@@ -34,6 +36,16 @@ final class Responder {
     this.timeout = timeout;
     this.isServing = isServing;
     request.response().closeHandler(_ -> isClosed = true).exceptionHandler(_ -> isClosed = true);
+    if (request.version() == HttpVersion.HTTP_1_0) {
+      request.response().bodyEndHandler(_ -> closeUnlessDelimited());
+    }
+  }
+
+  /// HTTP/1.0 has no chunks: a body without a length ends with its connection.
+  private void closeUnlessDelimited() {
+    if (!request.response().headers().contains("content-length")) {
+      loop.runOnContext(_ -> request.connection().close());
+    }
   }
 
   /// Whether a stream should continue.
@@ -42,20 +54,29 @@ final class Responder {
   }
 
   void send(Message message) {
-    Buffer bytes = encoding.encode(message);
-    write(() -> encoding.send(request.response(), bytes));
+    Consumer<Buffer> sender = sender(deadlineNanos(), true);
+    sender.accept(Chunks.encode(encoding, message, sender));
   }
 
   void finish(Message message) {
-    Buffer bytes = encoding.encode(message);
-    write(() -> encoding.finish(request.response(), bytes));
+    long deadlineNanos = deadlineNanos();
+    Buffer rest = Chunks.encode(encoding, message, sender(deadlineNanos, false));
+    write(deadlineNanos, () -> encoding.finish(request.response(), rest));
   }
 
   void fail(CallFailure failure) {
-    write(() -> encoding.fail(request.response(), failure));
+    write(deadlineNanos(), () -> encoding.fail(request.response(), failure));
   }
 
-  private void write(Supplier<Future<Void>> output) {
+  private long deadlineNanos() {
+    return System.nanoTime() + timeout.toNanos();
+  }
+
+  private Consumer<Buffer> sender(long deadlineNanos, boolean isStream) {
+    return chunk -> write(deadlineNanos, () -> encoding.send(request.response(), chunk, isStream));
+  }
+
+  private void write(long deadlineNanos, Supplier<Future<Void>> output) {
     if (isClosed) {
       return;
     }
@@ -66,7 +87,7 @@ final class Responder {
                 .compose(_ -> output.get())
                 .onComplete(result -> written.complete(result.succeeded())));
     try {
-      if (!written.get(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!written.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         isClosed = true;
       }
     } catch (InterruptedException | ExecutionException | TimeoutException stalled) {

@@ -38,6 +38,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.runtime.grpc.NodeServer;
 import meridian.txn.ClientMessage;
+import meridian.txn.InvalidRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -173,6 +174,20 @@ class HttpPortTest {
       eventually(() -> hasRoom(budget, 100_000));
       port.client.ok("scan", large);
     }
+  }
+
+  @Test
+  void aLargeReadLeavesRoomForAnEarlierOneToFinish() {
+    var budget = new MessageBudget(16 << 20);
+    try (var first = new Allowance(budget);
+        var second = new Allowance(budget)) {
+      first.hold(8 << 20);
+      assertThrows(InvalidRequest.class, () -> second.hold(8 << 20));
+      first.hold(16 << 20);
+      first.hold(0);
+      second.hold(16 << 20);
+    }
+    assertTrue(hasRoom(budget, 16 << 20));
   }
 
   private static boolean hasRoom(MessageBudget budget, int bytes) {

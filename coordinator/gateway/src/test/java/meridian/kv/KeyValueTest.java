@@ -124,6 +124,38 @@ class KeyValueTest {
   }
 
   @Test
+  void rowsCountAgainstTheBudgetUntilTheyAreSent() throws Exception {
+    String value = "é😀".repeat(12_000); // more than one chunk
+    try (var small =
+            new TestPort(server.callers(), new MessageBudget(100_000), PortLimits.DEFAULT);
+        var watch = small.client.watch("{'prefix': 'held/'}")) {
+      var changes = watch.filter(line -> !line.getJsonArray("changes").isEmpty()).iterator();
+      for (int i = 0; i < 3; i++) {
+        api.ok("put", "{'key': 'held/" + i + "', 'value': '" + value + "'}");
+        assertEquals(
+            value, changes.next().getJsonArray("changes").getJsonObject(0).getString("value"));
+      }
+      small.client.fails(413, "enlarge the heap", "scan", "{'prefix': 'held/'}");
+      small.client.fails(
+          413,
+          "enlarge the heap",
+          "commit",
+          unchanged(api.ok("scan", "{'prefix': 'held/'}")) + "}");
+      String commit =
+          "{'requestId': 'held', 'unchanged': "
+              + api.ok("scan", "{'prefix': 'held/'}").getJsonArray("seen")
+              + "}";
+      small.client.fails(413, "enlarge the heap", "commit", commit);
+      api.ok("commit", commit); // the refusal has left no receipt
+      try (var snapshot = small.client.watch("{'prefix': 'held/', 'snapshot': true}")) {
+        assertEquals(
+            "LIMIT_EXCEEDED",
+            snapshot.skip(1).findFirst().orElseThrow().getJsonObject("error").getString("reason"));
+      }
+    }
+  }
+
+  @Test
   void aCommitChecksPhantomsAndConditions() {
     JsonObject empty = api.ok("scan", "{'prefix': 'c/'}");
     JsonObject absent = api.ok("get", "{'keys': ['c/1']}");
@@ -230,8 +262,9 @@ class KeyValueTest {
   }
 
   @Test
-  void noCallWritesTheKeysOfTables() {
+  void noCallWritesReservedKeys() {
     api.ok("put", "{'key': 'pointer', 'value': 'sql/x'}");
+    api.fails(403, "leases", "delete", "{'binaryKey': '/2xlYXNlL3N0YXRlL3g='}");
     api.fails(403, "reserved", "delete", "{'key': 'sql/x'}");
     api.fails(403, "reserved", "add", "{'key': 'sql/x', 'delta': 1}");
     api.fails(

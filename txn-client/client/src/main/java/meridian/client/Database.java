@@ -25,6 +25,7 @@ import meridian.program.Syntax;
 import meridian.txn.ClientMessage;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Memory;
+import meridian.txn.ReadBudget;
 import meridian.txn.Session;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnOptions.Reads;
@@ -76,7 +77,13 @@ public final class Database implements AutoCloseable {
   /// Sessions are lightweight: an application can create one per request or per user. Use [#resume]
   /// to continue from another session. A session need not be closed; see [#with].
   public Database newSession() {
-    return new Database(driver, new Memory(), options, recording.map(Recording::another), true);
+    return newSession(ReadBudget.UNLIMITED);
+  }
+
+  /// Internal: returns a new session whose reads and watches count against a gateway's memory.
+  public Database newSession(ReadBudget budget) {
+    return new Database(
+        driver, new Memory(budget), options, recording.map(Recording::another), true);
   }
 
   /// Returns a view of this connection with the given timeout for each call; see [#with].

@@ -59,6 +59,10 @@ public final class Attempt {
   private Optional<RuntimeException> veto = Optional.empty();
 
   private boolean mayLackLifetimes;
+
+  /// What its rows count against the [ReadBudget].
+  private long heldBytes;
+
   private boolean hasReadFromLearner;
 
   Attempt(Run run, TxnId txn, Reading.Mode mode, Timestamp at, Expected expected) {
@@ -424,6 +428,9 @@ public final class Attempt {
         exchange = Optional.of(run.askLater(this));
         return;
       }
+      if (!admit(pages)) {
+        return;
+      }
       at = how == Reading.Mode.NOW ? done.at() : at;
       reads++;
       isStrong &= done.strong();
@@ -477,6 +484,22 @@ public final class Attempt {
     @Override
     public void onExpired(boolean inDoubt) {
       doom(AbortReason.of(AbortReason.Kind.DEADLINE, "no coordinator answered a read in time"));
+    }
+
+    /// Fails the read if the budget has no room. The attempt is then as if no answer had come.
+    private boolean admit(List<Reading.Page> pages) {
+      long total = heldBytes;
+      for (Reading.Page page : pages) {
+        total += page.heapBytes();
+      }
+      try {
+        run.budget().hold(total);
+        heldBytes = total;
+        return true;
+      } catch (InvalidRequest exhausted) {
+        fail(exhausted);
+        return false;
+      }
     }
 
     private void doom(AbortReason reason) {

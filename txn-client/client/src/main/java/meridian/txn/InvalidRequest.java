@@ -15,7 +15,7 @@ public final class InvalidRequest extends RuntimeException {
     this(ErrorReason.INVALID_ARGUMENT, message);
   }
 
-  InvalidRequest(ErrorReason reason, String message) {
+  public InvalidRequest(ErrorReason reason, String message) {
     this(reason, message, false);
   }
 

@@ -9,6 +9,20 @@ public final class Memory {
   /// The largest timestamp of anything read or committed. What commits later gets a larger one.
   private Timestamp seen = Timestamp.ZERO;
 
+  private final ReadBudget budget;
+
+  public Memory() {
+    this(ReadBudget.UNLIMITED);
+  }
+
+  public Memory(ReadBudget budget) {
+    this.budget = budget;
+  }
+
+  ReadBudget budget() {
+    return budget;
+  }
+
   public Timestamp seen() {
     return seen;
   }

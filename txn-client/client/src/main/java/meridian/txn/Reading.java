@@ -11,6 +11,8 @@ import meridian.model.Value;
 
 /// Reads as they travel: what is asked for, and what came back.
 public final class Reading {
+  private static final int ROW_OVERHEAD_BYTES = 64;
+
   private Reading() {}
 
   /// Where a read is served.
@@ -61,6 +63,15 @@ public final class Reading {
       Optional<KeyRange> rest) {
     public Page {
       rows = List.copyOf(rows);
+    }
+
+    /// An estimate of the memory that the rows occupy.
+    long heapBytes() {
+      long bytes = 0;
+      for (Row row : rows) {
+        bytes += ROW_OVERHEAD_BYTES + row.key().size() + row.value().size();
+      }
+      return bytes;
     }
   }
 }

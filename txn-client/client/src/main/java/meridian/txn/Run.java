@@ -166,6 +166,10 @@ final class Run implements Underway {
     settle(attempt, List.of(), Optional.of(error));
   }
 
+  ReadBudget budget() {
+    return memory.budget();
+  }
+
   void onRollback(Attempt attempt) {
     if (isOver) {
       return; // A second end would release another reader's claim on the snapshot (rule G5).

@@ -33,6 +33,11 @@ final class WatchEvents {
             .map(key -> start.cursor().timestamp());
   }
 
+  /// The size of the changes that wait for the rest of their transaction or snapshot.
+  long heldBytes() {
+    return heldBytes;
+  }
+
   void add(ChangePage page) {
     for (Change change : page.changes()) {
       completeBefore(change.cursor());
@@ -69,6 +74,7 @@ final class WatchEvents {
                 Optional.of(row.value()),
                 Optional.empty(),
                 row.lifetime()));
+        heldBytes += held.getLast().sizeBytes();
       }
     }
     if (result.rest().isPresent() && !held.isEmpty()) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
+import meridian.model.Change;
 import meridian.model.ChangeCursor;
 import meridian.model.ChangePage;
 import meridian.model.Complaint;
@@ -139,8 +140,20 @@ public final class Watcher implements Underway {
   }
 
   private void fetchIfIdle() {
-    if (!isFetching && ready.isEmpty()) {
+    if (!isFetching && ready.isEmpty() && admit(0)) {
       fetch();
+    }
+  }
+
+  /// Charges the budget for arriving rows, in place of the events that the reader has taken. Ends
+  /// the watch if there is no room.
+  private boolean admit(long arrivingBytes) {
+    try {
+      memory.budget().hold(events.map(WatchEvents::heldBytes).orElse(0L) + arrivingBytes);
+      return true;
+    } catch (InvalidRequest exhausted) {
+      fail(exhausted);
+      return false;
     }
   }
 
@@ -158,6 +171,9 @@ public final class Watcher implements Underway {
 
   private void onChanges(Changes reply) {
     ChangePage page = reply.page();
+    if (!admit(page.changes().stream().mapToLong(Change::sizeBytes).sum())) {
+      return;
+    }
     cluster = reply.cluster();
     if (starting.isPresent()) {
       onOpened(page);
@@ -212,6 +228,9 @@ public final class Watcher implements Underway {
   }
 
   private void onRows(ClientMessage.RangeResult result) {
+    if (!admit(result.pages().stream().mapToLong(Reading.Page::heapBytes).sum())) {
+      return;
+    }
     unread = Optional.of(result.rest().orElse(KeyRange.NONE));
     events.orElseThrow().addSnapshot(result);
     proceed();

@@ -38,6 +38,7 @@ public final class MessageBudget {
 
     /// Accounts for bytes that have arrived. Never pass the value of a length field.
     ///
+    /// @param more negative to release bytes
     /// @return false, without any change, if the budget is exhausted
     public boolean grow(long more) {
       synchronized (MessageBudget.this) {
