@@ -11,7 +11,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.NodeId;
-import meridian.model.RegionId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.txn.ClientMessage;
@@ -19,8 +18,6 @@ import meridian.txn.Reading;
 
 /// Answers a learner's clients: it serves snapshot reads, and refuses everything else.
 public final class LearnerReads {
-  public static final RegionId REGION = new RegionId("learner");
-
   /// No shard has this generation, so no coordinator commits on the basis of a learner's page.
   private static final int GENERATION = Integer.MAX_VALUE;
 
@@ -42,8 +39,7 @@ public final class LearnerReads {
       NodeId client, ClientMessage.Request request, Now now) {
     Timestamp clock = Timestamp.ofMicros(now.wallMicros());
     return switch (request) {
-      case ClientMessage.Hello m ->
-          Optional.of(ClientMessage.Welcome.ofLearner(m.id(), clock, REGION));
+      case ClientMessage.Hello m -> Optional.of(ClientMessage.Welcome.ofLearner(m.id(), clock));
       case ClientMessage.Read m ->
           Optional.of(
               complaintAbout(m, clock)

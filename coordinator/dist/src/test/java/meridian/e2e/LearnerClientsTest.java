@@ -25,6 +25,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.shell.ShellCommand;
 import meridian.shell.sql.SqlCommand;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,15 @@ class LearnerClientsTest {
     }
     try (InProcessCommand learner = start(cluster)) {
       checkSql(address(learner, "ana"));
+      String said =
+          InProcessCommand.run(
+              0,
+              new ShellCommand(),
+              "--connect",
+              "meridian://" + address(learner, "ana"),
+              "-e",
+              "get k");
+      assertTrue(said.contains("may be stale"), said);
     }
   }
 

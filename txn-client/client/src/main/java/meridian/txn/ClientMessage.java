@@ -308,9 +308,13 @@ public sealed interface ClientMessage extends Message {
       String user,
       boolean isLearner)
       implements Reply {
+    /// What a learner reports instead of a region.
+    public static final RegionId LEARNER_REGION = new RegionId("(learner)");
+
     /// A learner decodes every request, so that it can say why it refuses one.
-    public static Welcome ofLearner(long id, Timestamp clock, RegionId region) {
-      return new Welcome(id, clock, region, 0, true, true, true, true, true, true, true, "", true);
+    public static Welcome ofLearner(long id, Timestamp clock) {
+      return new Welcome(
+          id, clock, LEARNER_REGION, 0, true, true, true, true, true, true, true, "", true);
     }
 
     /// Of a coordinator that cannot read lifetimes.

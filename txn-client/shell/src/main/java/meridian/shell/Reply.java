@@ -2,6 +2,7 @@ package meridian.shell;
 
 import java.util.Optional;
 import meridian.client.Result;
+import meridian.txn.ClientMessage;
 
 /// What came of a command.
 ///
@@ -10,6 +11,12 @@ import meridian.client.Result;
 /// @param howRead what is promised of what it shows, if it only read
 record Reply(String command, Table table, Optional<Result<?>> cost, String howRead) {
   private static final String STRICT = "read, strictly serializable";
+
+  Reply {
+    if (cost.isPresent() && cost.get().regions().contains(ClientMessage.Welcome.LEARNER_REGION)) {
+      howRead = "read from a snapshot that may be stale";
+    }
+  }
 
   static Reply of(String command, Table table) {
     return new Reply(command, table, Optional.empty(), STRICT);

@@ -38,7 +38,7 @@ final class ClientPort implements AutoCloseable {
     var setup =
         new NodeServer.Setup(
             self,
-            LearnerReads.REGION,
+            ClientMessage.Welcome.LEARNER_REGION,
             random.nextLong(),
             config.listen().host(),
             config.listen().port(),
