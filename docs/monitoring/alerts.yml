@@ -18,7 +18,8 @@ groups:
           summary: The node cannot serve clients
           runbook_url: docs/operate/alerts.md#meridiannodeunhealthy
       - alert: MeridianShardWithoutLeader
-        expr: max by (job, shard) (meridian_shard_leader) == 0
+        # A leader that is not scraped, or runs an earlier release, still advances the closed timestamp.
+        expr: max by (job, shard) (meridian_shard_leader) == 0 unless min by (job, shard) (meridian_closed_timestamp_lag_seconds) < 15
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -122,3 +123,24 @@ groups:
         annotations:
           summary: A certificate expires within 14 days
           runbook_url: docs/operate/alerts.md#meridiancertificateexpiring
+      - alert: MeridianFeedLagging
+        expr: max by (job, feed) (meridian_feed_lag_seconds / meridian_feed_keep_seconds) > 0.5
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A change feed has used over half of its retention
+          runbook_url: docs/operate/alerts.md#meridianfeedlagging
+      - alert: MeridianHistoryRetained
+        expr: max by (job) (meridian_protected_history_seconds) > 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Feeds hold back garbage collection by over an hour
+          runbook_url: docs/operate/alerts.md#meridianhistoryretained
+      - alert: MeridianGatewayDown
+        expr: meridian_gateway_running == 0 or increase(meridian_gateway_restarts_total[10m]) > 3
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The node's gateway is down or keeps restarting
+          runbook_url: docs/operate/alerts.md#meridiangatewaydown

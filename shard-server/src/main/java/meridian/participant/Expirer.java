@@ -48,6 +48,7 @@ final class Expirer {
   private final Map<Key, TxnId> reserved = new TreeMap<>();
 
   private long nextStepMicros;
+  private long deletions;
 
   Expirer(
       Settings settings, Group group, ShardState shardState, Voter voter, RandomGenerator random) {
@@ -57,6 +58,10 @@ final class Expirer {
     this.voter = voter;
     this.random = random;
     this.deadlines = new Deadlines(shardState, Deadlines.BYTES_MAX);
+  }
+
+  long deletions() {
+    return deletions;
   }
 
   /// Notes the deadlines of an applied entry. The tail must still have the effects of its programs.
@@ -96,6 +101,7 @@ final class Expirer {
     if (!expired.isEmpty()) {
       voter.commitOwn(deletion(newId(clock), expired, clock), out);
       expired.forEach(key -> note(key, Lifetime.none(), clock));
+      deletions += expired.size();
     }
     deadlines.scan(
         shardState.ownership().keys().orElse(KeyRange.ALL), budget(SCANNED_PER_STEP), clock);

@@ -118,6 +118,11 @@ public final class Participant {
     return leadership.voter().map(leading -> leading.tail().bytes()).orElse(0L);
   }
 
+  /// The expired keys whose deletion this replica has proposed since it became the leader.
+  public long expiredKeys() {
+    return expirer.map(Expirer::deletions).orElse(0L);
+  }
+
   /// Whether the shard may be dissolved.
   public boolean isSpent() {
     return forgetting.isSpent();

@@ -23,6 +23,7 @@ public final class FeedSync {
   private final Host host;
   private final LocalMap local;
   private volatile ProtectedTimestamps last = ProtectedTimestamps.UNKNOWN;
+  private volatile List<ChangeFeed> all = List.of();
 
   FeedSync(Host host, LocalMap local) {
     this.host = host;
@@ -38,6 +39,11 @@ public final class FeedSync {
     return host.isInUse(Feature.FEEDS) ? last : ProtectedTimestamps.NONE;
   }
 
+  /// Includes expired feeds, and is at least as recent as [#current]. Never blocks.
+  public List<ChangeFeed> all() {
+    return all;
+  }
+
   private void sync() throws Refused {
     if (host.self().isEmpty() || !host.isInUse(Feature.FEEDS)) {
       return;
@@ -48,6 +54,7 @@ public final class FeedSync {
     if (local.isInDirectory()) {
       local.refresh();
     }
+    all = feeds;
     last = new ProtectedTimestamps(at, feeds, local.map().cuts().merging().isPresent());
   }
 

@@ -183,6 +183,11 @@ public final class Coordinator implements Node {
     }
   }
 
+  /// The watches that wait for changes.
+  public int watchCount() {
+    return watches.waitingCount();
+  }
+
   /// Transactions and reads under way.
   public int inFlight() {
     return commits.inFlight() + programs.inFlight() + fetches.inFlight();

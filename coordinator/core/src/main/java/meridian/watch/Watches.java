@@ -40,6 +40,10 @@ public final class Watches {
     this.streams = new Streams(reads);
   }
 
+  public int waitingCount() {
+    return waiting.size();
+  }
+
   public void on(Poll request, NodeId client, Now now, Effects out) {
     ChangeCursor after =
         request.stage() == Poll.Stage.START

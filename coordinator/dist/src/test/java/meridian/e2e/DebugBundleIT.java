@@ -19,16 +19,19 @@ import meridian.admin.AdminException;
 import meridian.admin.DebugRequest;
 import meridian.admin.HexKeys;
 import meridian.admin.Routes;
+import meridian.admin.VerifyRequest;
 import meridian.admin.client.AdminClient;
 import meridian.cert.Authority;
 import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
 import meridian.client.Options;
+import meridian.config.HealthToken;
 import meridian.config.NodeConfig;
 import meridian.config.Overlay;
 import meridian.harness.cluster.Processes;
 import meridian.host.HostedNode;
+import meridian.http.HttpApi;
 import meridian.http.StatsRoutes;
 import meridian.login.Secrets;
 import meridian.model.ErrorReason;
@@ -92,8 +95,6 @@ class DebugBundleIT {
     NodeConfig config = NodeConfig.server(new Overlay(Optional.of(file), Map.of(), Map.of()));
     node = Nodes.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
     node.join(config.cluster().cluster());
-    node.addUser("root", PASSWORD, true, List.of());
-    node.addUser("ada", PASSWORD, false, List.of());
   }
 
   @AfterEach
@@ -105,6 +106,8 @@ class DebugBundleIT {
   @Test
   @Timeout(120)
   void itHasNoSecretsAndIsForAdministrators() throws Exception {
+    node.addUser("root", PASSWORD, true, List.of());
+    node.addUser("ada", PASSWORD, false, List.of());
     TlsFiles tls = TlsFiles.parse("certs/ana", folder);
     try (Database db =
         Meridian.connect(
@@ -144,6 +147,24 @@ class DebugBundleIT {
               AdminException.class,
               () -> ada.send(Routes.DEBUG, new DebugRequest(Optional.empty())));
       assertEquals(ErrorReason.PERMISSION_DENIED, refused.reason());
+    }
+  }
+
+  @Test
+  void theHealthTokenDoesNotReplaceAClientCertificate() throws Exception {
+    int port = HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
+    Map<String, String> token = Map.of(HealthToken.HEADER, TOKEN);
+    try (var plain =
+        new AdminClient(
+            new HostPort("127.0.0.1", port),
+            Optional.empty(),
+            Optional.empty(),
+            Duration.ofSeconds(30))) {
+      var hashes = new VerifyRequest.Hashes("n1", 1, "", Optional.empty(), 0, 0, true);
+      var refused =
+          assertThrows(
+              AdminException.class, () -> plain.send(Routes.REPLICA_HASHES, hashes, token));
+      assertTrue(refused.getMessage().contains("client certificate"), refused.getMessage());
     }
   }
 

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,9 +27,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.admin.ClusterStatus;
+import meridian.admin.GatewayStatus;
 import meridian.admin.NodeStats;
+import meridian.admin.Routes;
 import meridian.client.ClientListener;
 import meridian.client.Database;
+import meridian.client.From;
 import meridian.client.Meridian;
 import meridian.client.RetriableException;
 import meridian.client.telemetry.MicrometerListener;
@@ -38,8 +43,11 @@ import meridian.config.Overlay;
 import meridian.host.HostedNode;
 import meridian.http.HttpApi;
 import meridian.http.StatsRoutes;
+import meridian.model.ChangeFeed;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Span;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.rights.User;
@@ -154,7 +162,7 @@ class TelemetryTest {
   }
 
   private String get(String path) throws Exception {
-    try (HttpClient http = HttpClient.newHttpClient()) {
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(
               HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + health + path)).build(),
               HttpResponse.BodyHandlers.ofString())
@@ -227,6 +235,108 @@ class TelemetryTest {
         .filter(name -> name.startsWith("meridian_peer_"))
         .forEach(name -> assertTrue(metrics.contains(name + "{"), name));
     assertEquals(new Promtool(0, ""), Promtool.run(metrics, "check", "metrics"));
+  }
+
+  @Test
+  void reportsRangeTombstonesAndTheHistoryThatAFeedRetains() throws Exception {
+    KeyRange keys = KeyRange.prefix(Key.utf8("order/"));
+    await(() -> node.featuresInUse().contains("watches"));
+    long now = System.currentTimeMillis();
+    var feeds = node.map().feedAdmin();
+    feeds.create(new ChangeFeed("late", keys, Timestamp.ofMillis(now - 7_200_000), 86_400_000));
+    feeds.create(new ChangeFeed("lost", keys, Timestamp.ofMillis(now - 9_000_000), 60_000));
+    db.deleteRange(keys);
+    await(() -> metric("meridian_feed_lag_seconds{feed=\"lost\"}") > 0);
+    assertEquals(7_200, metric("meridian_feed_lag_seconds{feed=\"late\"}"), 100);
+    assertEquals(7_200, metric("meridian_protected_history_seconds{shard=\"2\"}"), 100);
+    assertEquals(0, metric("meridian_protected_history_seconds{shard=\"1\"}"), 100);
+    await(() -> metric("meridian_range_tombstones{shard=\"2\"}") == 1);
+    String status = get("/status");
+    assertTrue(
+        status.contains("Feed late is 7") && status.contains("Feed lost has expired"), status);
+  }
+
+  @Test
+  void countsExpiredKeysLeasesAndWatches() throws Exception {
+    await(() -> node.featuresInUse().contains("watches"));
+    db.put(Key.utf8("brief"), ONE, Duration.ofMillis(100));
+    await(
+        () ->
+            nodes.stream()
+                .anyMatch(
+                    each -> {
+                      try (var scrape = new Scrape()) {
+                        each.telemetry().addTo(scrape);
+                        return scrape
+                            .finish()
+                            .contains("meridian_expired_keys_total{shard=\"1\"} 1\n");
+                      }
+                    }));
+    try (var _ = db.leases().grant(Duration.ofMinutes(1));
+        var watch = db.watch(KeyRange.point(KEY), From.now())) {
+      var _ = watch.subscribe(_ -> {});
+      await(() -> nodes.stream().mapToInt(HostedNode::leaseCount).sum() == 1);
+      await(() -> metric("meridian_watches") == 1);
+    }
+  }
+
+  @Test
+  void reportsAGatewayThatIsDown() throws Exception {
+    node.reportGateway(new GatewayStatus(false, Optional.empty(), 4, Optional.empty()));
+    assertEquals(0, metric("meridian_gateway_running"));
+    assertEquals(4, metric("meridian_gateway_restarts_total"));
+    assertTrue(get("/status").contains("The gateway of n2 is not running"));
+  }
+
+  @Test
+  void aServerThatAnswersWithAnErrorIsUp() throws Exception {
+    HostedNode third = nodes.getLast();
+    try {
+      for (int code : List.of(415, 500)) {
+        answerReports(third, code, "");
+        await(() -> statusOf(third).up());
+        assertEquals(code == 500, statusOf(third).failed());
+      }
+      answerReports(third, 200, get("/report"));
+      await(
+          () ->
+              statusOf(third)
+                  .error()
+                  .equals(Optional.of("n2 of cluster shop answers at its address")));
+    } finally {
+      HttpApi.serveOnClientPort(vertx, third);
+    }
+  }
+
+  private static void answerReports(HostedNode server, int code, String body) {
+    server
+        .server()
+        .operators(
+            request -> {
+              boolean isReport = request.path().equals("/report");
+              if (isReport) {
+                request.response().setStatusCode(code).end(body);
+              }
+              return isReport;
+            });
+  }
+
+  private ClusterStatus.Server statusOf(HostedNode server) throws Exception {
+    return Routes.STATUS
+        .answer()
+        .reader()
+        .apply(get("/status"))
+        .servers()
+        .get(nodes.indexOf(server));
+  }
+
+  private double metric(String series) throws Exception {
+    return get("/metrics")
+        .lines()
+        .filter(line -> line.startsWith(series + " "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+        .findFirst()
+        .orElse(Double.NaN);
   }
 
   @Test

@@ -35,6 +35,7 @@ public record ClusterStatus(
   /// @param state as in the cluster map
   /// @param up whether it answered, if only with an error
   /// @param error why there is no report
+  /// @param failed whether that error is a fault, rather than a refusal or an unknown route
   public record Server(
       String node,
       String region,
@@ -42,7 +43,8 @@ public record ClusterStatus(
       String state,
       boolean up,
       Optional<NodeReport> report,
-      Optional<String> error) {}
+      Optional<String> error,
+      boolean failed) {}
 
   /// A shard, in key order after the directory.
   ///

@@ -4,7 +4,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Optional;
 import meridian.host.HostedNode;
-import meridian.net.HostPort;
+import meridian.http.DataGuard;
 
 /// Keeps other web pages from using the console through an operator's browser.
 final class BrowserGuard {
@@ -34,23 +34,10 @@ final class BrowserGuard {
     if (!request.headers().contains(HEADER)) {
       return Optional.of("only the console's own page may send this request");
     }
-    // A page that rebinds its DNS name to this server has neither its certificate nor a secret.
-    boolean isProtected =
-        request.isSSL()
-            || node.directory().store().areThereUsers()
-            || node.config().rights().healthToken().isPresent();
-    return isProtected || namesThisHost(request, node)
-        ? Optional.empty()
-        : Optional.of(
+    return DataGuard.mayBeRebound(request, node)
+        ? Optional.of(
             "open the console by IP address, as localhost, or by the host name in --health:"
-                + " other names require users, TLS or a health token");
-  }
-
-  private static boolean namesThisHost(HttpServerRequest request, HostedNode node) {
-    String host =
-        Optional.ofNullable(request.authority()).map(authority -> authority.host()).orElse("");
-    return HostPort.isAddress(host.replaceAll("^\\[|]$", ""))
-        || host.equalsIgnoreCase("localhost")
-        || node.config().health().filter(own -> own.host().equalsIgnoreCase(host)).isPresent();
+                + " other names require users, TLS or a health token")
+        : Optional.empty();
   }
 }

@@ -78,6 +78,7 @@ public final class HostedNode {
   private final DirectoryServices directory;
   private final MapKeeper map;
   private final Telemetry telemetry;
+  private final LeaseReaping leaseReaping;
   private final Optional<ChoreThreads> choreThreads;
   private final List<AutoCloseable> stores;
   private final List<String> logDamages;
@@ -113,7 +114,8 @@ public final class HostedNode {
     this.logDamages = logDamages;
     this.stored = stored;
     this.telemetry = new Telemetry(config, server, sources, this::shardBytes);
-    Chore reaping = new LeaseReaping(this::led, server::reaper).chore();
+    this.leaseReaping = new LeaseReaping(this::led, server::reaper);
+    Chore reaping = leaseReaping.chore();
     this.choreThreads =
         stored.map(
             disk ->
@@ -484,6 +486,11 @@ public final class HostedNode {
 
   private long shardBytes(ShardId shard, BooleanSupplier hasTime) {
     return amount(shard, hasTime).map(StoredBytes.Amount::bytes).orElse(0L);
+  }
+
+  /// The leases in the shards that this server leads, as last counted.
+  public int leaseCount() {
+    return leaseReaping.leases();
   }
 
   public Telemetry telemetry() {

@@ -17,10 +17,15 @@ final class LeaseReaping {
   private final Supplier<List<NodeView.Replica>> led;
   private final Supplier<Database> database;
   private int pausesLeft;
+  private volatile int leases;
 
   LeaseReaping(Supplier<List<NodeView.Replica>> led, Supplier<Database> database) {
     this.led = led;
     this.database = database;
+  }
+
+  int leases() {
+    return leases;
   }
 
   Chore chore() {
@@ -32,7 +37,7 @@ final class LeaseReaping {
       pausesLeft--;
       return;
     }
-    int leases =
+    leases =
         led.get().stream()
             .filter(replica -> replica.changes().hasLifetimes())
             .mapToInt(replica -> database.get().leases().reap(replica.range()))

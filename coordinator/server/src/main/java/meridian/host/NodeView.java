@@ -25,6 +25,7 @@ import meridian.shard.ShardReplica;
 /// @param committed what its coordinator has committed
 /// @param programs what its coordinator has run
 /// @param wanted the keys that most had to wait for there lately
+/// @param watches that wait for changes at its coordinator
 public record NodeView(
     NodeId node,
     RegionId region,
@@ -32,7 +33,8 @@ public record NodeView(
     int inFlight,
     Committed committed,
     Contention.Programs programs,
-    List<Contention.Wanted> wanted) {
+    List<Contention.Wanted> wanted,
+    int watches) {
   public NodeView {
     replicas = List.copyOf(replicas);
     wanted = List.copyOf(wanted);
@@ -47,7 +49,8 @@ public record NodeView(
         coordinator.inFlight(),
         coordinator.committed(),
         coordinator.contention().programs(),
-        coordinator.contention().wanted());
+        coordinator.contention().wanted(),
+        coordinator.watchCount());
   }
 
   /// One of its replicas.

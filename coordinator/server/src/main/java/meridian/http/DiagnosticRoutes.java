@@ -21,6 +21,7 @@ import meridian.config.MapFile;
 import meridian.directory.ClusterMap;
 import meridian.host.HostedNode;
 import meridian.identity.UpgradeState;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -45,8 +46,15 @@ final class DiagnosticRoutes {
     handlers.async(
         Routes.REPLICA_POSITION,
         (_, request) -> VirtualThreads.call(() -> local.position(request)));
-    handlers.async(
-        Routes.REPLICA_HASHES, (_, request) -> VirtualThreads.call(() -> local.hashes(request)));
+    handlers.raw(
+        Routes.REPLICA_HASHES,
+        (_, request, http) -> {
+          Optional<String> refusal = DataGuard.refusal(http, node);
+          return refusal.isPresent()
+              ? Future.failedFuture(
+                  new AdminException(ErrorReason.PERMISSION_DENIED, refusal.get()))
+              : VirtualThreads.call(() -> local.hashes(request));
+        });
     handlers.raw(
         Routes.VERIFY, (caller, request, http) -> compare(request, peers.headersFor(caller, http)));
     handlers.raw(
@@ -106,9 +114,7 @@ final class DiagnosticRoutes {
     Future<String> reported =
         id.equals(node.server().self())
             ? Future.succeededFuture(Version.CURRENT)
-            : peers
-                .send(node.addressOf(server), Routes.REPORT, HistoryRequest.NONE, headers)
-                .map(NodeReport::version);
+            : peers.report(server, HistoryRequest.NONE, headers).map(NodeReport::version);
     return reported
         .otherwise(
             Optional.ofNullable(state.known().get(id)).map(Releases::knowing).orElse("unknown"))

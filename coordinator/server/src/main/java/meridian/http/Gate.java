@@ -63,6 +63,11 @@ final class Gate {
       case STATUS -> lacksToken ? login(request) : viewer(request);
       case USER, PEER, PEER_READER, PEER_ADMIN, OWNER, PREFIX_ADMIN, ADMIN ->
           certificateError(request)
+              .or(
+                  () ->
+                      access == Access.PEER_READER
+                          ? DataGuard.refusal(request, node)
+                          : Optional.empty())
               .map(error -> refuse(ErrorReason.PERMISSION_DENIED, error))
               .orElseGet(() -> login(request));
     };

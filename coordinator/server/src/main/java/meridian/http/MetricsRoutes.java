@@ -2,9 +2,14 @@ package meridian.http;
 
 import io.vertx.core.WorkerExecutor;
 import java.util.List;
+import meridian.admin.GatewayStatus;
 import meridian.admin.Routes;
+import meridian.control.FeedSync;
 import meridian.host.HostedNode;
 import meridian.host.NodeView;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.monitor.FeedLag;
 import meridian.node.Room;
 import meridian.runtime.DiskStatus;
 import meridian.telemetry.Metric;
@@ -28,12 +33,39 @@ final class MetricsRoutes {
           .forEach((meter, count) -> scrape.add(MetricCatalog.of(meter), count));
       scrape.add(MetricCatalog.HEALTHY, HealthRoutes.report(node).healthy() ? 1 : 0);
       scrape.add(MetricCatalog.QUEUE, node.view().inFlight(), "requests");
+      scrape.add(MetricCatalog.WATCHES, node.view().watches());
+      scrape.add(MetricCatalog.LEASES, node.leaseCount());
       damage(scrape, node);
+      feeds(scrape, node);
+      node.gateway().ifPresent(gateway -> gateway(scrape, gateway));
       node.disk().ifPresent(disk -> disk(scrape, disk));
       node.config().tls().certificates().ifPresent(certificates -> expiry(scrape, certificates));
       node.telemetry().addTo(scrape);
       return scrape.finish();
     }
+  }
+
+  private static void feeds(Scrape scrape, HostedNode node) {
+    FeedSync feeds = node.map().feeds();
+    for (FeedLag lag : FeedLag.of(feeds)) {
+      scrape.add(MetricCatalog.FEED_LAG, lag.millis() / 1e3, lag.feed());
+      scrape.add(MetricCatalog.FEED_KEEP, lag.keepMillis() / 1e3, lag.feed());
+    }
+    Timestamp now = Timestamp.ofMillis(System.currentTimeMillis());
+    for (NodeView.Replica replica : node.view().replicas()) {
+      if (!replica.shard().equals(ShardId.DIRECTORY)) {
+        Timestamp oldest = Timestamp.min(now, feeds.current().oldest(replica.range(), now));
+        scrape.add(
+            MetricCatalog.PROTECTED_HISTORY,
+            (now.millis() - oldest.millis()) / 1e3,
+            Integer.toString(replica.shard().number()));
+      }
+    }
+  }
+
+  private static void gateway(Scrape scrape, GatewayStatus gateway) {
+    scrape.add(MetricCatalog.GATEWAY_RUNNING, gateway.running() ? 1 : 0);
+    scrape.add(MetricCatalog.GATEWAY_RESTARTS, gateway.restarts());
   }
 
   private static void damage(Scrape scrape, HostedNode node) {

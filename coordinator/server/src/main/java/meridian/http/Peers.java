@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.admin.AdminException;
-import meridian.admin.Request;
-import meridian.admin.Route;
+import meridian.admin.HistoryRequest;
+import meridian.admin.NodeReport;
+import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.config.HealthToken;
 import meridian.directory.ClusterMap;
@@ -53,9 +54,22 @@ final class Peers {
         .collect(Collectors.toMap(name -> name, request::getHeader));
   }
 
-  <Q extends Request, A> Future<A> send(
-      HostPort address, Route<Q, A> route, Q request, Map<String, String> headers) {
-    return VirtualThreads.call(() -> client(address).send(route, request, headers));
+  /// Fails if another node has taken the server's address.
+  Future<NodeReport> report(
+      ClusterMap.Node server, HistoryRequest request, Map<String, String> headers) {
+    return VirtualThreads.call(
+        () -> {
+          NodeReport report = client(node.addressOf(server)).send(Routes.REPORT, request, headers);
+          String cluster = report.health().cluster().orElse("");
+          if (!report.stats().node().equals(server.id().toString())
+              || !cluster.equals(node.config().cluster().name())) {
+            throw new AdminException(
+                ErrorReason.UNAVAILABLE,
+                "%s of cluster %s answers at its address"
+                    .formatted(report.stats().node(), cluster));
+          }
+          return report;
+        });
   }
 
   AdminClient client(NodeId id) throws AdminException {

@@ -16,8 +16,12 @@ public final class StatsRoutes {
   private StatsRoutes() {}
 
   static void register(Handlers handlers, WorkerExecutor worker, HostedNode node) {
-    handlers.async(
-        Routes.STATS, (caller, _) -> worker.executeBlocking(() -> stats(node, caller.user())));
+    handlers.raw(
+        Routes.STATS,
+        (caller, _, http) -> {
+          User viewer = DataGuard.hidesKeys(http, node) ? User.NOBODY : caller.user();
+          return worker.executeBlocking(() -> stats(node, viewer));
+        });
   }
 
   /// Includes only keys that the user may read. It may block briefly.

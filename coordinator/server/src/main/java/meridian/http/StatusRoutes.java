@@ -3,6 +3,7 @@ package meridian.http;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
@@ -29,6 +31,7 @@ import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.monitor.Diagnosis;
+import meridian.monitor.FeedLag;
 import meridian.monitor.SampleHistory;
 import meridian.monitor.ShardSummaries;
 import meridian.net.HostPort;
@@ -47,7 +50,7 @@ final class StatusRoutes {
   }
 
   void register(Handlers handlers) {
-    handlers.async(Routes.REPORT, (caller, request) -> report(caller.user(), request));
+    handlers.raw(Routes.REPORT, this::report);
     handlers.raw(Routes.STATUS, this::status);
   }
 
@@ -66,7 +69,8 @@ final class StatusRoutes {
         });
   }
 
-  private Future<NodeReport> report(User user, HistoryRequest request) {
+  private Future<NodeReport> report(Caller caller, HistoryRequest request, HttpServerRequest http) {
+    User user = DataGuard.hidesKeys(http, node) ? User.NOBODY : caller.user();
     return vertx.executeBlocking(
         () ->
             new NodeReport(
@@ -82,8 +86,11 @@ final class StatusRoutes {
       Caller caller, HistoryRequest request, HttpServerRequest http) {
     ClusterMap map = node.map().map();
     NodeId self = node.server().self();
-    Map<String, String> headers = peers.headersFor(caller, http);
-    Future<NodeReport> own = report(caller.user(), request);
+    Map<String, String> headers = new TreeMap<>(peers.headersFor(caller, http));
+    if (DataGuard.hidesKeys(http, node)) {
+      headers.put(DataGuard.HIDE_KEYS_HEADER, "true");
+    }
+    Future<NodeReport> own = report(caller, request, http);
     List<Future<ClusterStatus.Server>> servers = new ArrayList<>();
     for (ClusterMap.Node each : map.nodes().values()) {
       if (each.state() != ClusterMap.State.RETIRED) {
@@ -94,9 +101,7 @@ final class StatusRoutes {
                 each.region(),
                 address,
                 each.state().name().toLowerCase(Locale.ROOT),
-                each.id().equals(self)
-                    ? own
-                    : peers.send(address, Routes.REPORT, request, headers)));
+                each.id().equals(self) ? own : peers.report(each, request, headers)));
       }
     }
     if (!self.isServer()) {
@@ -111,10 +116,10 @@ final class StatusRoutes {
       NodeId id, RegionId region, HostPort address, String state, Future<NodeReport> report) {
     return report.transform(
         result -> {
-          boolean isUp =
-              result.succeeded()
-                  || (result.cause() instanceof AdminException refused
-                      && refused.reason() != ErrorReason.UNAVAILABLE);
+          boolean isUp = result.succeeded() || isAnswerOf(id, result.cause());
+          boolean isRefused =
+              result.cause() instanceof AdminException refused
+                  && refused.reason() != ErrorReason.UNAVAILABLE;
           return Future.succeededFuture(
               new ClusterStatus.Server(
                   id.toString(),
@@ -123,8 +128,19 @@ final class StatusRoutes {
                   state,
                   isUp,
                   Optional.ofNullable(result.result()),
-                  Optional.ofNullable(result.cause()).map(Throwable::getMessage)));
+                  Optional.ofNullable(result.cause()).map(Throwable::getMessage),
+                  result.failed() && !isRefused));
         });
+  }
+
+  /// Any process at the address can send an HTTP error. Only an open stream identifies the server.
+  private boolean isAnswerOf(NodeId id, Throwable error) {
+    boolean isConnected =
+        Optional.ofNullable(node.server().peers().get(id))
+            .filter(peer -> peer.connected())
+            .isPresent();
+    return id.equals(node.server().self())
+        || (isConnected && !(error.getCause() instanceof IOException));
   }
 
   private ClusterStatus diagnose(ClusterMap map, List<ClusterStatus.Server> servers, User user) {
@@ -149,7 +165,11 @@ final class StatusRoutes {
                         user.isAdmin()))
             .toList();
     return Diagnosis.of(
-        node.config().cluster().name(), System.currentTimeMillis(), servers, shards);
+        node.config().cluster().name(),
+        System.currentTimeMillis(),
+        servers,
+        shards,
+        FeedLag.of(node.map().feeds()));
   }
 
   private static boolean isDirectory(ShardMap.Shard shard) {

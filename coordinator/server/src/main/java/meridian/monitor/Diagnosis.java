@@ -32,6 +32,7 @@ public final class Diagnosis {
   private static final long CLOCK_OFFSET_MICROS = 250_000;
   private static final long HOT_CONFLICTS = 20;
   private static final int HOT_KEYS_MAX = 3;
+  private static final long FEED_LAG_MILLIS = 3_600_000;
 
   private final List<Problem> problems = new ArrayList<>();
   private final Map<String, Long> conflicts = new TreeMap<>();
@@ -42,11 +43,16 @@ public final class Diagnosis {
   }
 
   public static ClusterStatus of(
-      String cluster, long atMillis, List<Server> servers, List<Shard> shards) {
+      String cluster,
+      long atMillis,
+      List<Server> servers,
+      List<Shard> shards,
+      List<FeedLag> feeds) {
     var diagnosis = new Diagnosis(servers);
     diagnosis.checkLeaders(shards);
     servers.forEach(diagnosis::checkServer);
     diagnosis.checkContention();
+    feeds.forEach(diagnosis::checkFeed);
     List<Problem> problems =
         diagnosis.problems.stream()
             .sorted(Comparator.comparingInt(problem -> WORST_FIRST.indexOf(problem.severity())))
@@ -83,7 +89,7 @@ public final class Diagnosis {
               + ".");
     } else if (server.report().isEmpty()) {
       add(
-          NOTICE,
+          server.failed() ? DEGRADED : NOTICE,
           server.node() + " sends no statistics: " + server.error().orElse(""),
           "Upgrade it if it runs an earlier release. Otherwise, see its log.");
     } else {
@@ -109,6 +115,12 @@ public final class Diagnosis {
           DEGRADED,
           node + " has replicas that are far behind or cannot reach a leader",
           "This is expected after a restart or an election. If it lasts, check its network.");
+    }
+    if (health.gateway().filter(gateway -> !gateway.running()).isPresent()) {
+      add(
+          DEGRADED,
+          "The gateway of " + node + " is not running",
+          "The node restarts it. If this lasts, see the node's log.");
     }
     health
         .warning()
@@ -160,6 +172,21 @@ public final class Diagnosis {
           "Recent transactions at %s with an unknown outcome: %d"
               .formatted(node, recent.unknownOutcomes()),
           "They may have committed. Applications must ask for the outcome before they retry.");
+    }
+  }
+
+  private void checkFeed(FeedLag lag) {
+    if (lag.millis() > lag.keepMillis()) {
+      add(
+          NOTICE,
+          "Feed " + lag.feed() + " has expired",
+          "Restart its reader from a snapshot, or remove it with meridian admin feed drop.");
+    } else if (lag.millis() > Math.min(FEED_LAG_MILLIS, lag.keepMillis() / 2)) {
+      add(
+          NOTICE,
+          "Feed %s is %d s behind, and holds back garbage collection"
+              .formatted(lag.feed(), lag.millis() / 1_000),
+          "Restart its reader before the feed expires, or remove it with meridian admin feed drop.");
     }
   }
 

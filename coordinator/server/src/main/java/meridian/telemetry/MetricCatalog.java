@@ -82,6 +82,56 @@ public final class MetricCatalog {
           Metric.Type.COUNTER,
           "shard,kind",
           "Reads at this replica, and votes as leader");
+  public static final Metric FEED_LAG =
+      add(
+          "meridian_feed_lag_seconds",
+          Metric.Type.GAUGE,
+          "feed",
+          "Age of the feed's confirmed position (servers only)");
+  public static final Metric FEED_KEEP =
+      add(
+          "meridian_feed_keep_seconds",
+          Metric.Type.GAUGE,
+          "feed",
+          "The lag at which the feed expires");
+  public static final Metric PROTECTED_HISTORY =
+      add(
+          "meridian_protected_history_seconds",
+          Metric.Type.GAUGE,
+          "shard",
+          "How far feeds hold back MVCC garbage collection");
+  public static final Metric RANGE_TOMBSTONES =
+      add(
+          "meridian_range_tombstones",
+          Metric.Type.GAUGE,
+          "shard",
+          "Range deletions that are not yet swept and collected");
+  public static final Metric EXPIRED_KEYS =
+      add(
+          "meridian_expired_keys_total",
+          Metric.Type.COUNTER,
+          "shard",
+          "Deletions of expired keys since this replica became the leader");
+  public static final Metric LEASES =
+      add("meridian_leases", Metric.Type.GAUGE, "", "Leases in the shards that this server leads");
+  public static final Metric WATCHES =
+      add(
+          "meridian_watches",
+          Metric.Type.GAUGE,
+          "",
+          "Watches waiting for changes at this coordinator");
+  public static final Metric GATEWAY_RUNNING =
+      add(
+          "meridian_gateway_running",
+          Metric.Type.GAUGE,
+          "",
+          "1 if the node's gateway is listening (if it has one)");
+  public static final Metric GATEWAY_RESTARTS =
+      add(
+          "meridian_gateway_restarts_total",
+          Metric.Type.COUNTER,
+          "",
+          "Restarts of the node's gateway");
   public static final Metric PEER_CONNECTED =
       add(
           "meridian_peer_connected",

@@ -22,7 +22,14 @@ final class ReplicaStats {
   }
 
   private record Sample(
-      ShardId shard, boolean leads, long lag, Timestamp closed, long reads, long writes) {}
+      ShardId shard,
+      boolean leads,
+      long lag,
+      Timestamp closed,
+      long reads,
+      long writes,
+      long tombstones,
+      long expiredKeys) {}
 
   private final Supplier<Collection<ShardReplica>> replicas;
   private final AtomicLong elections = new AtomicLong();
@@ -64,10 +71,21 @@ final class ReplicaStats {
               replica.lag(),
               replica.shardState().closedTimestamp(),
               of.reads,
-              of.writes));
+              of.writes,
+              replica.shardState().versions().tombstones().stream().count(),
+              replica.participant().expiredKeys()));
     }
     counts = remaining;
     samples = taken;
+  }
+
+  /// Adds the metrics that [#shards] does not cover. Any thread.
+  void addTo(Scrape scrape) {
+    for (Sample sample : samples) {
+      String shard = Integer.toString(sample.shard.number());
+      scrape.add(MetricCatalog.RANGE_TOMBSTONES, sample.tombstones, shard);
+      scrape.add(MetricCatalog.EXPIRED_KEYS, sample.expiredKeys, shard);
+    }
   }
 
   /// Any thread.

@@ -149,6 +149,7 @@ public final class Telemetry implements AutoCloseable {
     cache.ifPresent(store -> add(scrape, store.usage()));
     peers().forEach(peer -> add(scrape, peer));
     shards().forEach(shard -> add(scrape, shard));
+    replicas.addTo(scrape);
     ProcessMetrics.addTo(scrape);
   }
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console's guards and data access, over HTTP.
@@ -107,8 +108,19 @@ class ConsoleTest {
     send(403, "/console/api/status", "Host: localhost", "");
     for (String host : List.of("rebound.example", "127.0.0.1.example", "localhost.example")) {
       send(403, "/console/api/keys", OWN_PAGE.replace("localhost", host), "{}");
+      send(403, "/ledger", "Host: " + host, "");
     }
+    send(200, "/ledger", "Host: localhost", "");
     send(403, "/upgrade/finish", "Host: localhost\r\nOrigin: http://other.example", "");
+  }
+
+  @Test
+  @Timeout(60)
+  void aReboundPageSeesNoHotKeys() throws IOException {
+    while (!send(200, "/status", OWN_PAGE, "").contains("hot secret")) {
+      database.getAll(List.of(Key.utf8("hot secret")));
+    }
+    assertFalse(send(200, "/status", "Host: rebound.example", "").contains("hot secret"));
   }
 
   @Test

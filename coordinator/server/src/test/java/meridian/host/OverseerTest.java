@@ -43,7 +43,8 @@ class OverseerTest {
   @Test
   void theNodeHearsThatItsClocksBoundIsDurable() {
     var view =
-        new NodeView(SELF, new RegionId("a"), List.of(), 0, Committed.NOTHING, NOTHING, List.of());
+        new NodeView(
+            SELF, new RegionId("a"), List.of(), 0, Committed.NOTHING, NOTHING, List.of(), 0);
     new Overseer(node, () -> view).clockBounded(new Timestamp(7));
     assertEquals(new Timestamp(7), bound);
   }

@@ -38,7 +38,7 @@ class ShardNewsTest {
               .toList();
       news.look(
           new NodeView(
-              SELF, new RegionId("a"), replicas, 0, Committed.NOTHING, NOTHING, List.of()));
+              SELF, new RegionId("a"), replicas, 0, Committed.NOTHING, NOTHING, List.of(), 0));
     }
     return List.copyOf(lines);
   }

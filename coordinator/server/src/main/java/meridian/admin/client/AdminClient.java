@@ -165,7 +165,9 @@ public final class AdminClient implements AutoCloseable {
     } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException unsent) {
       throw new AdminException(ErrorReason.UNAVAILABLE, explain(unsent), unsent);
     } catch (IOException lost) {
-      throw AdminException.unconfirmed(isChange, explain(lost));
+      AdminException unconfirmed = AdminException.unconfirmed(isChange, explain(lost));
+      unconfirmed.initCause(lost);
+      throw unconfirmed;
     }
   }
 
