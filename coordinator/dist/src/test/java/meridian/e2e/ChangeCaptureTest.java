@@ -356,6 +356,21 @@ class ChangeCaptureTest {
   }
 
   @Test
+  void anOnlineConversionDeliversTheNewValues() throws Exception {
+    Path file = folder.resolve("converted.jsonl");
+    sql(
+        "CREATE TABLE wide (id INT PRIMARY KEY, v NUMERIC(5, 2), n NUMERIC, padding VARCHAR)",
+        "INSERT INTO wide SELECT x, 1.55, 1000, REPEAT('x', 600000) FROM SYSTEM_RANGE(1, 5)");
+    run(0, new AdminCommand(), "feed", "create", "wide", "--prefix=sql", "--at", at);
+    sql("ALTER TABLE wide ALTER COLUMN v TYPE INT", "DROP TABLE wide");
+    run(0, new ChangesCommand(), "-c", at, "--table=wide", "--feed=wide", "--to", file);
+    String truncation = "{op:t,after:null}\n";
+    assertEquals(
+        truncation + "{op:c,after:{v:2,n:1000}}\n".repeat(5) + truncation,
+        lines(file, "op", "after").replaceAll("id:\\d,|,padding:x+", ""));
+  }
+
+  @Test
   void aTableIsFollowedThroughSchemaChanges() throws Exception {
     Path file = folder.resolve("rows.jsonl");
     sql("CREATE TABLE t (id INT PRIMARY KEY, n INT)", "INSERT INTO t VALUES (1, 10)");

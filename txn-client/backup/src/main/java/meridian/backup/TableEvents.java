@@ -20,6 +20,7 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Guards;
 import meridian.sql.catalog.Keys;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
@@ -28,7 +29,8 @@ import meridian.sql.h2.RowDecoder;
 /// One line in Debezium's envelope for each changed row of some SQL tables.
 ///
 /// Tables are followed by name. TRUNCATE, DROP, RENAME and some forms of ALTER TABLE make a name
-/// stand for other keys. That appears as a truncation, followed by the rows under the new keys.
+/// stand for other keys. That appears as a truncation, followed by the rows under the new keys. So
+/// does the online conversion of a column, whose new values appear without a write to the rows.
 final class TableEvents implements EventFormat {
   /// Includes the definitions, and any keys that a table may move to.
   static final KeyRange KEYS = KeyRange.prefix(Keys.root());
@@ -123,7 +125,8 @@ final class TableEvents implements EventFormat {
     for (String name : names) {
       Optional<TableDefinition> was = find(previous.catalog(), name);
       Optional<TableDefinition> is = find(current.catalog(), name);
-      if (!was.map(TableDefinition::number).equals(is.map(TableDefinition::number))) {
+      if (!was.map(TableDefinition::number).equals(is.map(TableDefinition::number))
+          || (was.isPresent() && is.isPresent() && replacesColumn(was.get(), is.get()))) {
         if (was.isPresent()) {
           event("t", was.get().name(), at);
         }
@@ -133,6 +136,16 @@ final class TableEvents implements EventFormat {
         }
       }
     }
+  }
+
+  private static boolean replacesColumn(TableDefinition was, TableDefinition is) {
+    return is.columns().stream()
+        .filter(column -> !Guards.isGuard(column.name()))
+        .anyMatch(
+            column ->
+                was.columnNamed(column.name())
+                    .filter(old -> old.place() != column.place())
+                    .isPresent());
   }
 
   private void readDefinitions(Timestamp at) {

@@ -17,9 +17,12 @@ import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
+import org.h2.value.ValueDecfloat;
 
 /// Decodes stored rows outside of any statement, for change data capture.
 public final class RowDecoder implements AutoCloseable {
+  private static final int PLAIN_ZEROS_MAX = 1_000;
+
   private final Engine engine = new Engine();
 
   public RowDecoder() throws SQLException {}
@@ -66,6 +69,7 @@ public final class RowDecoder implements AutoCloseable {
     return switch (value.getValueType()) {
       case Value.BOOLEAN -> value.getBoolean();
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> value.getLong();
+      case Value.DECFLOAT -> decimal((ValueDecfloat) value);
       case Value.REAL -> value.getFloat();
       case Value.DOUBLE -> value.getDouble();
       case Value.BINARY, Value.VARBINARY ->
@@ -76,6 +80,13 @@ public final class RowDecoder implements AutoCloseable {
       case Value.TIMESTAMP_TZ -> JSR310Utils.valueToInstant(value, engine.session()).toString();
       default -> value.getString();
     };
+  }
+
+  /// H2 keeps a NUMERIC without a precision as 1E+2.
+  private static String decimal(ValueDecfloat number) {
+    return number.isFinite() && Math.abs(number.getBigDecimal().scale()) < PLAIN_ZEROS_MAX
+        ? number.getBigDecimal().toPlainString()
+        : number.getString();
   }
 
   @Override
