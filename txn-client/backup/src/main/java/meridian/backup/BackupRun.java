@@ -120,6 +120,9 @@ final class BackupRun {
     try {
       Backup.verify(folder, begun, new Progress(err, "verified"));
     } catch (BackupException damaged) {
+      if (damaged.exitCode() != ExitCode.DATA) {
+        throw damaged; // such as expired S3 credentials
+      }
       throw new BackupException(
           ExitCode.DATA, damaged.getMessage() + ", or remove the directory and begin again");
     }

@@ -13,6 +13,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /// Configures the AWS SDK. The region, the defaults mode and the sources of credentials are
 /// explicit, because the SDK would otherwise ask the instance metadata service for each.
@@ -30,7 +31,12 @@ final class S3Clients {
             .region(Region.of(region))
             .credentialsProvider(credentials())
             .overrideConfiguration(
-                all -> all.retryStrategy(retry -> retry.maxAttempts(ATTEMPTS_MAX)));
+                all ->
+                    all.retryStrategy(
+                        retry ->
+                            retry
+                                .maxAttempts(ATTEMPTS_MAX)
+                                .retryOnException(S3Clients::isConflict)));
     // Some compatible services reject a checksum that follows a chunked body.
     endpoint.ifPresent(
         url ->
@@ -39,6 +45,12 @@ final class S3Clients {
                 .serviceConfiguration(
                     s3 -> s3.pathStyleAccessEnabled(true).chunkedEncodingEnabled(false)));
     return builder.build();
+  }
+
+  /// A repeated conditional write can overlap with its own earlier attempt.
+  private static boolean isConflict(Throwable failure) {
+    return failure instanceof S3Exception refused
+        && "ConditionalRequestConflict".equals(refused.awsErrorDetails().errorCode());
   }
 
   private static AwsCredentialsProvider credentials() {

@@ -13,8 +13,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import meridian.exit.ExitCode;
 import software.amazon.awssdk.core.exception.RetryableException;
@@ -32,7 +38,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /// leaves no connection idle.
 ///
 /// @param prefix an absolute path, whose root stands for the bucket
-record S3Storage(S3Client client, String bucket, Path prefix) implements Storage {
+/// @param timeout for a request with all its attempts
+record S3Storage(S3Client client, String bucket, Path prefix, Duration timeout) implements Storage {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int FORBIDDEN = 403;
   private static final int PRECONDITION_FAILED = 412;
@@ -66,7 +73,8 @@ record S3Storage(S3Client client, String bucket, Path prefix) implements Storage
           () ->
               client.getObject(
                   get -> get.bucket(bucket).key(key(name)),
-                  (response, body) -> download(body, response.contentLength(), copy)));
+                  (response, body) ->
+                      download(body, Optional.ofNullable(response.contentLength()), copy)));
       return Channels.newInputStream(copy.position(0));
     } catch (IOException | RuntimeException failure) {
       copy.close();
@@ -74,9 +82,11 @@ record S3Storage(S3Client client, String bucket, Path prefix) implements Storage
     }
   }
 
-  private static long download(InputStream body, long length, FileChannel to) {
+  /// @param expected empty for a chunked response
+  private static long download(InputStream body, Optional<Long> expected, FileChannel to) {
     try {
-      if (body.transferTo(Channels.newOutputStream(to.truncate(0))) != length) {
+      long length = body.transferTo(Channels.newOutputStream(to.truncate(0)));
+      if (length != expected.orElse(length)) {
         throw new EOFException("the download ended early");
       }
       return length;
@@ -193,7 +203,7 @@ record S3Storage(S3Client client, String bucket, Path prefix) implements Storage
 
   private <T> T call(String name, Supplier<T> request) throws IOException {
     try {
-      return request.get();
+      return await(request);
     } catch (NoSuchKeyException missing) {
       throw new NoSuchFileException(this + "/" + name);
     } catch (SdkException | UncheckedIOException failure) {
@@ -206,6 +216,26 @@ record S3Storage(S3Client client, String bucket, Path prefix) implements Storage
     }
   }
 
+  /// Sockets time out only while reading, so a service that stops receiving blocks an upload
+  /// forever. The request is abandoned, because interrupting a blocked TLS write can overflow the
+  /// JDK's stack. It may still succeed, like one of a command that has crashed.
+  private <T> T await(Supplier<T> request) throws IOException {
+    var task = new FutureTask<>(request::get);
+    Thread.startVirtualThread(task);
+    try {
+      return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException stalled) {
+      throw new IOException(
+          "%s: a request has not finished within %s seconds".formatted(this, timeout.toSeconds()),
+          stalled);
+    } catch (ExecutionException failed) {
+      throw Together.thrown(failed);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
+    }
+  }
+
   @Override
   public String exclusiveName(String name) {
     return Long.toUnsignedString(RANDOM.nextLong()) + name;
@@ -213,7 +243,7 @@ record S3Storage(S3Client client, String bucket, Path prefix) implements Storage
 
   @Override
   public Storage resolve(String relativePath) {
-    return new S3Storage(client, bucket, prefix.resolve(relativePath).normalize());
+    return new S3Storage(client, bucket, prefix.resolve(relativePath).normalize(), timeout);
   }
 
   @Override

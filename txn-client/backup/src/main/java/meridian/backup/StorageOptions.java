@@ -2,6 +2,7 @@ package meridian.backup;
 
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,6 +14,9 @@ import picocli.CommandLine.Option;
 final class StorageOptions {
   private static final Pattern S3 = Pattern.compile("s3://([a-z0-9][a-z0-9._-]{2,62})(/.*)?");
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d+){3}|\\[::1]");
+
+  /// Enough for a data file at 100 kB/s.
+  private static final Duration S3_TIMEOUT = Duration.ofMinutes(15);
 
   @Option(
       names = "--key-file",
@@ -55,7 +59,7 @@ final class StorageOptions {
     }
     endpoint.ifPresent(this::check);
     Path prefix = Path.of(Objects.requireNonNullElse(url.group(2), "/")).normalize();
-    return new S3Storage(S3Clients.create(endpoint, region), url.group(1), prefix);
+    return new S3Storage(S3Clients.create(endpoint, region), url.group(1), prefix, S3_TIMEOUT);
   }
 
   private void check(URI url) {

@@ -43,7 +43,8 @@ final class Together {
     }
   }
 
-  private static IOException thrown(ExecutionException failed) {
+  /// Throws an unchecked cause, and returns a checked one.
+  static IOException thrown(ExecutionException failed) {
     return switch (failed.getCause()) {
       case IOException io -> io;
       case RuntimeException other -> throw other;
