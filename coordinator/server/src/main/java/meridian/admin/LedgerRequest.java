@@ -4,6 +4,9 @@ import java.util.Optional;
 
 /// The requests for a server's copy of the ledger.
 public sealed interface LedgerRequest extends Request {
+  /// Enough for the largest head file in Base64.
+  int RESPONSE_BYTES_MAX = 24 * 1024 * 1024;
+
   /// The server to forward the request to, if not the one that receives it.
   Optional<String> node();
 

@@ -14,8 +14,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import meridian.admin.AdminException;
+import meridian.admin.LedgerRequest;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
@@ -125,7 +129,7 @@ public final class AdminClient implements AutoCloseable {
             .method(route.method(), HttpRequest.BodyPublishers.ofString(route.body(parameters)));
     credentials.forEach(request::header);
     boolean isChange = route.isChange(parameters);
-    HttpResponse<String> response = exchange(request.build(), isChange);
+    HttpResponse<String> response = exchange(request.build(), parameters, isChange);
     if (isUnknownRoute(response)) {
       throw new AdminException(
           ErrorReason.NOT_FOUND,
@@ -158,10 +162,12 @@ public final class AdminClient implements AutoCloseable {
     return HttpRequest.newBuilder(URI.create(scheme + address + uri)).timeout(timeout);
   }
 
-  private HttpResponse<String> exchange(HttpRequest request, boolean isChange)
+  private HttpResponse<String> exchange(HttpRequest request, Request parameters, boolean isChange)
       throws AdminException, InterruptedException {
     try {
-      return http.send(request, HttpResponse.BodyHandlers.ofString());
+      return parameters instanceof LedgerRequest
+          ? sendBounded(request)
+          : http.send(request, HttpResponse.BodyHandlers.ofString());
     } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException unsent) {
       throw new AdminException(ErrorReason.UNAVAILABLE, explain(unsent), unsent);
     } catch (IOException lost) {
@@ -171,9 +177,34 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
+  /// An auditor does not trust the server. A request's own timeout ends with the response headers.
+  private HttpResponse<String> sendBounded(HttpRequest request)
+      throws IOException, InterruptedException {
+    var response =
+        http.sendAsync(
+            request,
+            HttpResponse.BodyHandlers.limiting(
+                HttpResponse.BodyHandlers.ofString(), LedgerRequest.RESPONSE_BYTES_MAX));
+    try {
+      return response.get(timeout.multipliedBy(2).toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+    } catch (TimeoutException _) {
+      throw new HttpTimeoutException("the response is incomplete");
+    } finally {
+      response.cancel(true);
+    }
+  }
+
   private String explain(IOException failure) {
     if (failure instanceof ConnectException || failure instanceof HttpTimeoutException) {
       return "no response from " + address + ": check that it is the health address of a node";
+    }
+    if (String.valueOf(failure.getMessage()).contains("exceeds capacity")) {
+      return address
+          + ": the response exceeds the limit of "
+          + LedgerRequest.RESPONSE_BYTES_MAX
+          + " bytes; try another server";
     }
     String closed = "it closed the connection without an answer";
     return address
