@@ -139,7 +139,16 @@ final class Backup {
     return last;
   }
 
-  /// Reads every file through.
+  /// Reads the log of each backup of the chain. A restore reads only one, and only up to its time.
+  ///
+  /// @throws BackupException if a segment is missing or damaged
+  void verifyLogs(Progress progress) throws IOException {
+    for (Layer layer : newestFirst) {
+      layer.log().verify(progress);
+    }
+  }
+
+  /// Reads every file that the manifests list.
   ///
   /// @throws BackupException if one of them is not as it was written
   void verify(Progress progress) throws IOException {

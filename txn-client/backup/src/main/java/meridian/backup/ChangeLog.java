@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -75,6 +76,14 @@ final class ChangeLog {
           ExitCode.DATA, folder + " lacks some of its files: put them back, or begin a new backup");
     }
     return length == 0 ? Optional.empty() : Optional.of(read(length));
+  }
+
+  /// @throws BackupException if any segment is missing or damaged
+  void verify(Progress progress) throws IOException {
+    for (long number = 1; number <= length; number++) {
+      List<Segment.Version> versions = read(number).versions();
+      progress.add(versions.size(), versions.stream().mapToLong(one -> one.row().size()).sum());
+    }
   }
 
   /// @throws BackupException if it is missing or damaged

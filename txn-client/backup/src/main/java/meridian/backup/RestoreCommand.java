@@ -82,7 +82,10 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--no-keys", description = "Restore only what --with names.")
   private boolean skipsKeys;
 
-  @Option(names = "--check", description = "Only verify the backup; needs no cluster.")
+  @Option(
+      names = "--check",
+      description =
+          "Only verify the whole chain or, with --at, the files for that time; needs no cluster.")
   private boolean isCheck;
 
   @Spec private CommandSpec spec;
@@ -114,7 +117,11 @@ public final class RestoreCommand implements Callable<Integer> {
     Backup whole = Backup.open(storage.folder(location));
     Optional<Timestamp> at = time.map(Moments::parse);
     Backup base = at.isPresent() ? whole.baseFor(at.get()) : whole;
-    base.verify(new Progress(err, "verified"));
+    var verified = new Progress(err, "verified");
+    base.verify(verified);
+    if (isCheck && at.isEmpty()) {
+      whole.verifyLogs(verified);
+    }
     try (var replay = new LogReplay(base, LogReplay.SORT_BYTES)) {
       Backup backup = replay.until(at, new Progress(err, "replayed"));
       if (at.isEmpty() && !isCheck && backup.moment().isAfter(base.moment())) {

@@ -8,13 +8,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import meridian.exit.ExitCode;
 import meridian.fuzz.Fuzzer;
 import meridian.model.Key;
@@ -25,6 +29,7 @@ import meridian.txn.MetadataRow;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// A log yields the state of any timestamp that it covers, and no other.
 class ChangeLogTest {
@@ -124,16 +129,44 @@ class ChangeLogTest {
     assertExit(ExitCode.DATA, () -> log().last());
   }
 
-  @Test
-  void anIncrementalBackupDoesNotHideTheLogOfItsBase() throws IOException {
+  private Folder incremental() throws IOException {
     Folder later = Folder.of(directory.resolve("later"));
+    var base =
+        new Manifest.Base("..", ManifestFile.read(Folder.of(directory)).seal().orElseThrow());
     try (var manifest = ManifestFile.open(later)) {
       manifest.begin(
           new Manifest.Head(
-              START.plusMillis(3), KeyRange.ALL, Optional.empty(), Optional.empty(), Codec.gzip));
+              START.plusMillis(3), KeyRange.ALL, Optional.of(base), Optional.empty(), Codec.gzip));
       manifest.finish();
     }
-    Backup chain = Backup.open(Folder.of(directory)).plus(later, ManifestFile.read(later));
+    return later;
+  }
+
+  private static int check(String... options) {
+    var discarded = new PrintWriter(Writer.nullWriter());
+    return new CommandLine(new RestoreCommand())
+        .setOut(discarded)
+        .setErr(discarded)
+        .execute(Stream.concat(Stream.of("--check"), Stream.of(options)).toArray(String[]::new));
+  }
+
+  @Test
+  void aCheckReadsEveryLogOfAChain() throws IOException {
+    String from = "--from=" + incremental();
+    assertEquals(ExitCode.OK, check(from));
+    Path third = directory.resolve("log/000000000003");
+    Files.write(third, new byte[1], StandardOpenOption.APPEND);
+    assertEquals(ExitCode.DATA, check(from));
+    Files.delete(third);
+    assertEquals(ExitCode.DATA, check(from));
+    assertEquals(ExitCode.OK, check(from, "--at=1970-01-01T00:00:01.005Z"));
+    Files.move(directory.resolve("log"), directory.resolve("elsewhere"));
+    assertEquals(ExitCode.DATA, check(from));
+  }
+
+  @Test
+  void anIncrementalBackupDoesNotHideTheLogOfItsBase() throws IOException {
+    Backup chain = Backup.open(incremental());
     assertEquals(START, chain.baseFor(START.plusMillis(16)).moment());
     assertEquals(chain.moment(), chain.baseFor(START.plusMillis(17)).moment());
   }
