@@ -57,6 +57,16 @@ class ReplayTest {
   }
 
   @Test
+  void bytesAreNotReadAsTextImplicitly() throws Exception {
+    client.ask("create table files(id int primary key, body bytea)");
+    client.ask("insert into files values (1, 'ab')");
+    assertEquals("E 0A000, Z I", client.ask("alter table files alter body type text"));
+    assertEquals("E 0A000, Z I", client.ask("select string_agg(body, '') from files"));
+    Local.each(other, "insert into log(note) select body from files");
+    assertEquals("ab", Local.rows(other, "select note from log"), "JDBC keeps its result");
+  }
+
+  @Test
   void aChangedRowOrCountAborts() throws Exception {
     for (String read :
         List.of(

@@ -428,8 +428,10 @@ final class Calls {
   private List<Node> concat() throws SQLException {
     var texts = new ArrayList<Term>();
     for (Term one : arguments) {
-      boolean isFloat =
-          (mayPrintFloat(one, columns) || ConstantFloats.matches(one.nodes()))
+      boolean needsText =
+          (mayPrintFloat(one, columns)
+                  || columns.hasPostgresText(one)
+                  || ConstantFloats.matches(one.nodes()))
               && !columns.definesTable()
               && !Node.at(one.nodes(), 0).is("MERIDIAN_TEXT");
       boolean isBoolean = one.type() == SqlType.BOOLEAN;
@@ -437,7 +439,7 @@ final class Calls {
         texts.add(
             Term.of(Node.sql("LEFT(#, 1)", Casts.text(one.nodes()).nodes()), SqlType.UNKNOWN));
       } else {
-        texts.add(isFloat ? Casts.text(one.nodes()) : one);
+        texts.add(needsText ? Casts.text(one.nodes()) : one);
       }
     }
     return Node.sql(

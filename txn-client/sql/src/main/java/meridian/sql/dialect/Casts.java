@@ -102,11 +102,6 @@ final class Casts {
         && (value.type() == SqlType.UNKNOWN || value.type() == SqlType.PADDED)) {
       return text(Node.sql("#, #", value.nodes(), length));
     }
-    boolean hasOtherText =
-        columns.hasPostgresDefaults
-            && (value.type().isEncoded()
-                || value.type() == SqlType.TIMESTAMPTZ
-                || value.type() == SqlType.INTERVAL);
     boolean isExact =
         !isToText
             || value.is(Node.Kind.STRING)
@@ -114,7 +109,7 @@ final class Casts {
             || value.first().is("MERIDIAN_TEXT")
             || columns.definesTable()
             || ExpressionTypes.isText(value.nodes(), columns)
-            || (!hasOtherText
+            || (!columns.hasPostgresText(value)
                 && value.type() != SqlType.UNKNOWN
                 && value.type() != SqlType.BOOLEAN
                 && value.type() != SqlType.NUMERIC);

@@ -73,6 +73,14 @@ final class ColumnTypes {
     return mentionsRecursion;
   }
 
+  /// Whether a gateway has another text for a value than H2.
+  boolean hasPostgresText(Term value) {
+    return hasPostgresDefaults
+        && (value.type().isEncoded()
+            || value.type() == Term.SqlType.TIMESTAMPTZ
+            || value.type() == Term.SqlType.INTERVAL);
+  }
+
   boolean hasPostgresNumbers() {
     return hasPostgresDefaults && !definesTable;
   }

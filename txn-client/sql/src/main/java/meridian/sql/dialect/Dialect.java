@@ -167,6 +167,10 @@ public final class Dialect {
                     ColumnLiterals.typed(
                         Operators.translated(Clauses.ofQueries(joins.rewritten(level)), types),
                         types)));
+    if (hasPostgresDefaults) {
+      statement =
+          Node.everywhere(statement, work.bounded(level -> SortKeys.rewritten(level, types)));
+    }
     statement = Node.everywhere(statement, work.bounded(level -> JsonKeys.compared(level, types)));
     statement = Node.everywhere(statement, level -> Patterns.withoutComparisons(level, types));
     statement = Node.everywhere(statement, ConstantRows::comparedByField);

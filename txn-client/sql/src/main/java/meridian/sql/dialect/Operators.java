@@ -201,7 +201,9 @@ final class Operators extends Arithmetic {
     return !columns.definesTable()
         && !operand.first().is("MERIDIAN_TEXT")
         && !Node.any(operand.nodes(), node -> node.is("ARRAY") || node.is("ARRAY_AGG"))
-        && (operand.type() == SqlType.BOOLEAN || Calls.mayPrintFloat(operand, columns));
+        && (operand.type() == SqlType.BOOLEAN
+            || Calls.mayPrintFloat(operand, columns)
+            || (columns.hasPostgresText(operand) && !operand.type().isEncoded()));
   }
 
   private static boolean isBytes(Term operand, Term other) {
@@ -319,6 +321,20 @@ final class Operators extends Arithmetic {
           SqlType.BOOLEAN,
           operator.is("=") ? call : "(NOT " + call + ")",
           left,
+          in.get(at++).nodes());
+      return;
+    }
+    if (columns.hasPostgresDefaults
+        && operator.isAny(Set.of("<", "<=", ">", ">="))
+        && last(1).type() == SqlType.JSON
+        && comparesJson()) {
+      // H2 compares constants before the plan can be corrected.
+      List<Node> left = out.removeLast().nodes();
+      emit(
+          SqlType.BOOLEAN,
+          "(MERIDIAN_JSON_ORDER(#) # MERIDIAN_JSON_ORDER(#))",
+          left,
+          operator.nodes(),
           in.get(at++).nodes());
       return;
     }

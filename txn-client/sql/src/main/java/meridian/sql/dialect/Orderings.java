@@ -7,7 +7,7 @@ import java.util.Set;
 
 /// ORDER BY and DISTINCT ON that H2 would apply to the wrong values.
 final class Orderings {
-  private static final Set<String> AFTER_KEY =
+  static final Set<String> AFTER_KEY =
       Set.of("", ",", "ASC", "DESC", "NULLS", "LIMIT", "OFFSET", "FETCH", "FOR");
 
   private static final Set<String> PREDICATES = Set.of("IN", "ANY", "SOME", "ALL");

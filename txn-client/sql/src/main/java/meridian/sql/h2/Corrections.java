@@ -26,7 +26,9 @@ import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
 import org.h2.expression.OperationN;
 import org.h2.expression.Parameter;
+import org.h2.expression.aggregate.Aggregate;
 import org.h2.expression.analysis.DataAnalysisOperation;
+import org.h2.expression.condition.BetweenPredicate;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionInQuery;
@@ -65,6 +67,11 @@ final class Corrections implements DatabaseEventListener {
   private static final List<Field> OPERANDS =
       List.of(
           H2Release.field(Comparison.class, "left"), H2Release.field(Comparison.class, "right"));
+  private static final List<Field> RANGE_OPERANDS =
+      List.of(
+          H2Release.field(BetweenPredicate.class, "left"),
+          H2Release.field(BetweenPredicate.class, "a"),
+          H2Release.field(BetweenPredicate.class, "b"));
 
   private final Engine engine;
 
@@ -135,6 +142,9 @@ final class Corrections implements DatabaseEventListener {
       if (part instanceof Expression expression) {
         ArrayElements.widen(expression, hasParameters);
       }
+      if (part instanceof Aggregate aggregate && engine.hasPostgresDefaults()) {
+        PostgresValues.check(aggregate);
+      }
       switch (part) {
         case TableFilter table when underlying(table) instanceof QueryExpressionIndex index -> {
           // A streamed query has one position, which two references would share.
@@ -151,8 +161,10 @@ final class Corrections implements DatabaseEventListener {
         }
         case IntervalOperation sum when DateSums.dropsFraction(sum) -> dateSums.add(sum);
         case OperationN join when JoinedTexts.isJoin(join) && corrected.add(join) ->
-            JoinedTexts.correct(join, engine.session());
-        case Comparison comparison -> compareJsonValues(comparison);
+            JoinedTexts.correct(join, engine);
+        case Comparison comparison -> compareJsonValues(comparison, OPERANDS);
+        case BetweenPredicate range when engine.hasPostgresDefaults() ->
+            compareJsonValues(range, RANGE_OPERANDS);
         case ConditionInQuery search when corrected.add(search) -> searches.add(search);
         case DataAnalysisOperation function when corrected.add(function) ->
             Peers.makeCancellable(function, engine.session());
@@ -298,14 +310,15 @@ final class Corrections implements DatabaseEventListener {
     }
   }
 
-  private void compareJsonValues(Comparison comparison) {
+  private void compareJsonValues(Expression comparison, List<Field> operands) {
     if (isJson(comparison.getSubexpression(0))
         && isJson(comparison.getSubexpression(1))
         && corrected.add(comparison)) {
-      for (int i = 0; i < OPERANDS.size(); i++) {
-        var key =
-            new MappedValue(comparison.getSubexpression(i), TypeInfo.TYPE_JSON, Corrections::key);
-        H2Release.write(OPERANDS.get(i), comparison, key);
+      UnaryOperator<Value> toKey =
+          engine.hasPostgresDefaults() ? JsonOrder::comparable : Corrections::key;
+      for (int i = 0; i < operands.size(); i++) {
+        var key = new MappedValue(comparison.getSubexpression(i), TypeInfo.TYPE_JSON, toKey);
+        H2Release.write(operands.get(i), comparison, key);
       }
     }
   }

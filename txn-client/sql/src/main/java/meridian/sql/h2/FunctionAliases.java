@@ -41,6 +41,7 @@ final class FunctionAliases {
               of(
                   DateFunctions.class,
                   "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT MERIDIAN_SHIFT_CORRECTION"),
+              of(JsonOrder.class, "MERIDIAN_JSON_ORDER=sortKey"),
               of(FrameOffset.class, FrameOffset.FUNCTION),
               of(RegexFunctions.class, "MERIDIAN_SUBSTRING"),
               of(

@@ -2,7 +2,6 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.util.Arrays;
-import org.h2.engine.SessionLocal;
 import org.h2.expression.ConcatenationOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.Operation1_2;
@@ -36,7 +35,7 @@ final class JoinedTexts {
         && DataType.isCharacterStringType(operation.getType().getValueType());
   }
 
-  static void correct(OperationN join, SessionLocal session) {
+  static void correct(OperationN join, Engine engine) {
     Expression[] operands = H2Release.<Expression[]>read(OPERANDS, join).orElseThrow();
     for (int i = 0; i < operands.length; i++) {
       Expression operand = operands[i];
@@ -47,8 +46,8 @@ final class JoinedTexts {
                 operand,
                 type,
                 join instanceof ConcatenationOperation
-                    ? TextFunctions::asText
-                    : value -> output(value, session));
+                    ? value -> text(value, engine)
+                    : value -> output(value, engine));
       }
     }
   }
@@ -65,14 +64,20 @@ final class JoinedTexts {
   }
 
   /// The operator casts a value, but the functions print it, which abbreviates a truth value.
-  private static Value output(Value value, SessionLocal session) {
+  private static Value output(Value value, Engine engine) {
     if (value instanceof ValueArray array) {
       return ValueArray.get(
-          Arrays.stream(array.getList()).map(one -> output(one, session)).toArray(Value[]::new),
-          session);
+          Arrays.stream(array.getList()).map(one -> output(one, engine)).toArray(Value[]::new),
+          engine.session());
     }
     return value.getValueType() == Value.BOOLEAN
         ? ValueVarchar.get(value.getBoolean() ? "t" : "f")
+        : text(value, engine);
+  }
+
+  private static Value text(Value value, Engine engine) {
+    return engine.hasPostgresDefaults()
+        ? PostgresValues.text(value, engine.session())
         : TextFunctions.asText(value);
   }
 }

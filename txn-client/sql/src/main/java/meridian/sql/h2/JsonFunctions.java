@@ -208,7 +208,7 @@ public final class JsonFunctions {
     throw DbException.fromUser("22023", "a JSON " + typeOf(json) + " has no array length");
   }
 
-  private static JSONValue parsed(Value json) {
+  static JSONValue parsed(Value json) {
     if (json instanceof ValueArray) {
       throw DbException.fromUser("0A000", "this operator is supported for JSON, not for arrays");
     }
@@ -217,7 +217,7 @@ public final class JsonFunctions {
   }
 
   /// Of two members with one name, the later one counts.
-  private static Map<String, JSONValue> members(JSONValue value) {
+  static Map<String, JSONValue> members(JSONValue value) {
     var members = new LinkedHashMap<String, JSONValue>();
     if (value instanceof JSONObject object) {
       Arrays.stream(object.getMembers()).forEach(one -> members.put(one.getKey(), one.getValue()));

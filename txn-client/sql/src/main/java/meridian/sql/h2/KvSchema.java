@@ -94,6 +94,9 @@ final class KvSchema extends Schema {
       return asDefined(known.get(), data.columns);
     }
     Optional<KvTable> source = source(data);
+    if (engine.hasPostgresDefaults() && !engine.isConverting()) {
+      source.ifPresent(table -> PostgresValues.checkTypeChanges(table, data.columns));
+    }
     if (source.isPresent() && canTakeOver(source.get(), data.columns)) {
       source.get().indexes().dropUnfilledBeyond(data.columns);
       source.get().hide();

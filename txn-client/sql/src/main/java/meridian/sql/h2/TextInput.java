@@ -37,18 +37,16 @@ final class TextInput {
 
   private TextInput() {}
 
-  /// @param requiresJson whether a JSON column refuses every text that is not JSON
-  static void convert(Column[] columns, Row row, SessionLocal session, boolean requiresJson) {
+  static void convert(
+      Column[] columns, Row row, SessionLocal session, boolean hasPostgresDefaults) {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
       if (value == null && hasConvertedDefault(columns[i])) {
         value = columns[i].getDefaultExpression().getValue(session);
       }
       if (value != null) {
-        if (requiresJson
-            && value instanceof ValueVarchar
-            && columns[i].getType().getValueType() == Value.JSON) {
-          value = ValueJson.fromJson(value.getString());
+        if (hasPostgresDefaults) {
+          value = PostgresValues.assigned(value, columns[i], session);
         }
         ComputedScales.check(value, columns[i]);
         row.setValue(

@@ -1,0 +1,82 @@
+package meridian.sql.h2;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.h2.engine.SessionLocal;
+import org.h2.expression.Expression;
+import org.h2.expression.ValueExpression;
+import org.h2.expression.aggregate.Aggregate;
+import org.h2.expression.aggregate.AggregateType;
+import org.h2.expression.function.JavaFunction;
+import org.h2.message.DbException;
+import org.h2.table.Column;
+import org.h2.table.Table;
+import org.h2.value.DataType;
+import org.h2.value.Value;
+import org.h2.value.ValueDouble;
+import org.h2.value.ValueJson;
+import org.h2.value.ValueReal;
+import org.h2.value.ValueVarchar;
+
+/// The implicit conversions of an engine with [Engine#usePostgresDefaults].
+final class PostgresValues {
+  private static final Pattern TIME_WITH_OFFSET =
+      Pattern.compile("^\\s*+(\\d++:[\\d:.]++)\\s*+(?:Z|UTC|[+-][\\d:]++)\\s*+$");
+
+  private PostgresValues() {}
+
+  static Value assigned(Value value, Column column, SessionLocal session) {
+    return switch (column.getType().getValueType()) {
+      case Value.CHAR, Value.VARCHAR -> text(value, session);
+      case Value.JSON ->
+          value instanceof ValueVarchar ? ValueJson.fromJson(value.getString()) : value;
+      case Value.TIME ->
+          value instanceof ValueVarchar
+              ? ValueVarchar.get(TIME_WITH_OFFSET.matcher(value.getString()).replaceFirst("$1"))
+              : value;
+      case Value.SMALLINT, Value.INTEGER, Value.BIGINT ->
+          value instanceof ValueDouble || value instanceof ValueReal
+              ? ValueDouble.get(Math.rint(value.getDouble()))
+              : value;
+      default -> value;
+    };
+  }
+
+  /// The result of an explicit cast to TEXT.
+  static Value text(Value value, SessionLocal session) {
+    if (value.getValueType() == Value.NULL
+        || DataType.isCharacterStringType(value.getValueType())) {
+      return value;
+    }
+    return new JavaFunction(
+            session.getDatabase().getMainSchema().findFunction("MERIDIAN_TEXT"),
+            new Expression[] {ValueExpression.get(value)})
+        .getValue(session);
+  }
+
+  /// During an online type change, JDBC connections convert values too, and they use H2's texts.
+  static void checkTypeChanges(Table table, List<Column> columns) {
+    for (Column column : columns) {
+      String name = column.getName();
+      if (table.doesColumnExist(name)
+          && DataType.isCharacterStringType(column.getType().getValueType())) {
+        int old = table.getColumn(name).getType().getValueType();
+        if (old == Value.VARBINARY || old == Value.TIMESTAMP_TZ) {
+          throw DbException.fromUser(
+              "0A000",
+              "column %s cannot be converted to text implicitly: add USING %s::text"
+                  .formatted(name, name));
+        }
+      }
+    }
+  }
+
+  /// H2 would read the bytes as UTF-8.
+  static void check(Aggregate aggregate) {
+    if (aggregate.getAggregateType() == AggregateType.LISTAGG
+        && aggregate.getSubexpression(0).getType().getValueType() == Value.VARBINARY) {
+      throw DbException.fromUser(
+          "0A000", "string_agg of BYTEA is not supported: aggregate encode(value, 'hex')");
+    }
+  }
+}
