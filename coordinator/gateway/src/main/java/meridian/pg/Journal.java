@@ -5,10 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.client.MeridianException;
+import meridian.model.AbortReason;
+import meridian.model.Key;
 import meridian.sql.Replay;
 import meridian.sql.SqlSession;
 import org.h2.value.Value;
@@ -21,6 +26,7 @@ import org.h2.value.Value;
 final class Journal {
   private static final int BYTES_MAX = 1 << 20;
   private static final int ENTRY_BYTES = 128;
+  private static final ReplayQueue QUEUE = new ReplayQueue(Duration.ofSeconds(2));
 
   private record Entry(SqlSession.Work<Result> statement, String answer) {}
 
@@ -71,6 +77,18 @@ final class Journal {
     if (!isComplete || !"40001".equals(failure.getSQLState())) {
       throw failure;
     }
+    Optional<Key> key =
+        failure.getCause() instanceof MeridianException cause
+            ? cause.reason().flatMap(AbortReason::key)
+            : Optional.empty();
+    if (key.isPresent()) {
+      QUEUE.run(key.get(), () -> replay(failure));
+    } else {
+      replay(failure);
+    }
+  }
+
+  private void replay(SQLException failure) throws SQLException {
     replay.commit(
         () -> {
           for (Entry entry : entries) {

@@ -72,7 +72,11 @@ final class Result implements AutoCloseable {
   }
 
   static long bytes(List<Value> row) {
-    return 32 + row.stream().mapToLong(value -> 4 + value.getMemory()).sum();
+    long bytes = 32;
+    for (Value value : row) {
+      bytes += 4 + value.getMemory();
+    }
+    return bytes;
   }
 
   private Optional<List<Value>> read() throws SQLException {
