@@ -78,7 +78,9 @@ final class ColumnTypes {
     return hasPostgresDefaults
         && (value.type().isEncoded()
             || value.type() == Term.SqlType.TIMESTAMPTZ
-            || value.type() == Term.SqlType.INTERVAL);
+            // One of both months and days is two literals, which a later step refuses.
+            || (value.type() == Term.SqlType.INTERVAL
+                && value.nodes().stream().noneMatch(node -> node.is(","))));
   }
 
   boolean hasPostgresNumbers() {

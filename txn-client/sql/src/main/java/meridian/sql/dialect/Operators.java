@@ -189,7 +189,11 @@ final class Operators extends Arithmetic {
 
   /// @param isAhead whether the operand has yet to be translated
   private void convertConstant(List<Term> operand, boolean isAhead) throws SQLException {
-    if (ConstantFloats.matches(Term.nodes(operand))) {
+    boolean hasOtherText =
+        operand.size() > 1
+            && operand.stream()
+                .anyMatch(term -> columns.hasPostgresText(term) && !term.type().isEncoded());
+    if (ConstantFloats.matches(Term.nodes(operand)) || hasOtherText) {
       Term text =
           Casts.text(Term.nodes(isAhead ? run(new ArrayList<>(operand), columns) : operand));
       operand.clear();

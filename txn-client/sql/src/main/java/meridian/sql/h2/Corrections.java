@@ -26,7 +26,6 @@ import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
 import org.h2.expression.OperationN;
 import org.h2.expression.Parameter;
-import org.h2.expression.aggregate.Aggregate;
 import org.h2.expression.analysis.DataAnalysisOperation;
 import org.h2.expression.condition.BetweenPredicate;
 import org.h2.expression.condition.CompareLike;
@@ -46,6 +45,7 @@ import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueJson;
 import org.h2.value.ValueNull;
+import org.jspecify.annotations.Nullable;
 
 /// Corrects H2's plan of a statement before its first execution. H2 may prepare a statement again
 /// for any execution, and reports its start only after that.
@@ -56,7 +56,7 @@ final class Corrections implements DatabaseEventListener {
   private static final Field QUERY = H2Release.field(QueryExpressionIndex.class, "query");
   private static final Field PARAMETERS = H2Release.field(CTE.class, "originalParameters");
   private static final Field DISTINCT = H2Release.field(Query.class, "distinct");
-  private static final Field SORT = H2Release.field(Query.class, "sort");
+  static final Field SORT = H2Release.field(Query.class, "sort");
   private static final Field OUTPUTS = H2Release.field(Query.class, "expressionArray");
   private static final Field ROWS = H2Release.field(TableValueConstructor.class, "rows");
   private static final Field KEYS = H2Release.field(Select.class, "groupIndex");
@@ -142,8 +142,8 @@ final class Corrections implements DatabaseEventListener {
       if (part instanceof Expression expression) {
         ArrayElements.widen(expression, hasParameters);
       }
-      if (part instanceof Aggregate aggregate && engine.hasPostgresDefaults()) {
-        PostgresValues.check(aggregate);
+      if (engine.hasPostgresDefaults()) {
+        PostgresValues.check(part);
       }
       switch (part) {
         case TableFilter table when underlying(table) instanceof QueryExpressionIndex index -> {
@@ -171,7 +171,7 @@ final class Corrections implements DatabaseEventListener {
         default -> {}
       }
     }
-    searches.forEach(Corrections::searchJsonValues);
+    searches.forEach(this::searchJsonValues);
     if (!dateSums.isEmpty()) {
       // A view of an earlier release must stay readable, and keeps H2's rule.
       for (Object part :
@@ -314,10 +314,9 @@ final class Corrections implements DatabaseEventListener {
     if (isJson(comparison.getSubexpression(0))
         && isJson(comparison.getSubexpression(1))
         && corrected.add(comparison)) {
-      UnaryOperator<Value> toKey =
-          engine.hasPostgresDefaults() ? JsonOrder::comparable : Corrections::key;
       for (int i = 0; i < operands.size(); i++) {
-        var key = new MappedValue(comparison.getSubexpression(i), TypeInfo.TYPE_JSON, toKey);
+        var key =
+            new MappedValue(comparison.getSubexpression(i), TypeInfo.TYPE_JSON, this::comparable);
         H2Release.write(operands.get(i), comparison, key);
       }
     }
@@ -325,13 +324,13 @@ final class Corrections implements DatabaseEventListener {
 
   /// The same for IN, ANY and ALL. The subquery has been corrected, so that nothing replaces a key
   /// by another text.
-  private static void searchJsonValues(ConditionInQuery search) {
+  private void searchJsonValues(ConditionInQuery search) {
     Expression sought = H2Release.<Expression>read(SOUGHT, search).orElseThrow();
     Query query = H2Release.<Query>read(SEARCHED, search).orElseThrow();
     if (isJson(sought) && isJson(query.getExpressions().getFirst())) {
       H2Release.write(
-          SOUGHT, search, new MappedValue(sought, TypeInfo.TYPE_JSON, Corrections::key));
-      map(query, 0, TypeInfo.TYPE_JSON, Corrections::key);
+          SOUGHT, search, new MappedValue(sought, TypeInfo.TYPE_JSON, this::comparable));
+      map(query, 0, TypeInfo.TYPE_JSON, this::comparable);
     }
   }
 
@@ -339,8 +338,15 @@ final class Corrections implements DatabaseEventListener {
     return expression.getType().getValueType() == Value.JSON;
   }
 
+  private Value comparable(Value json) {
+    return engine.hasPostgresDefaults() ? asValue(JsonOrder.sortKey(json)) : key(json);
+  }
+
   private static Value key(Value json) {
-    byte[] key = JsonFunctions.key(json);
+    return asValue(JsonFunctions.key(json));
+  }
+
+  private static Value asValue(byte @Nullable [] key) {
     return key == null ? ValueNull.INSTANCE : ValueJson.getInternal(key);
   }
 

@@ -14,8 +14,6 @@ import org.h2.util.json.JSONString;
 import org.h2.util.json.JSONValue;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
-import org.h2.value.ValueNull;
-import org.h2.value.ValueVarbinary;
 import org.jspecify.annotations.Nullable;
 
 /// The order of PostgreSQL's `jsonb`. H2 compares texts, so that 10 precedes 9.
@@ -38,11 +36,6 @@ public final class JsonOrder {
       write(value, key);
     }
     return key.toBytes();
-  }
-
-  static Value comparable(Value json) {
-    byte[] key = sortKey(json);
-    return key == null ? ValueNull.INSTANCE : ValueVarbinary.getNoCopy(key);
   }
 
   /// Writes the rank of the value's type, and then the value.

@@ -1,14 +1,18 @@
 package meridian.sql.h2;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ValueExpression;
 import org.h2.expression.aggregate.Aggregate;
 import org.h2.expression.aggregate.AggregateType;
+import org.h2.expression.function.CoalesceFunction;
 import org.h2.expression.function.JavaFunction;
 import org.h2.message.DbException;
+import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.Table;
 import org.h2.value.DataType;
@@ -71,12 +75,34 @@ final class PostgresValues {
     }
   }
 
-  /// H2 would read the bytes as UTF-8.
-  static void check(Aggregate aggregate) {
-    if (aggregate.getAggregateType() == AggregateType.LISTAGG
+  /// Refuses a part of a plan that would order JSON by its text, or read bytes as UTF-8.
+  static void check(Object part) {
+    if (ordersJson(part)) {
+      throw DbException.fromUser(
+          "0A000",
+          "JSON cannot be ordered here: name its column in ORDER BY, or compare value ->> 'key'");
+    }
+    if (part instanceof Aggregate aggregate
+        && aggregate.getAggregateType() == AggregateType.LISTAGG
         && aggregate.getSubexpression(0).getType().getValueType() == Value.VARBINARY) {
       throw DbException.fromUser(
           "0A000", "string_agg of BYTEA is not supported: aggregate encode(value, 'hex')");
     }
+  }
+
+  private static boolean ordersJson(Object part) {
+    return switch (part) {
+      case Query query when !query.isInPredicateResult() ->
+          H2Release.<SortOrder>read(Corrections.SORT, query).stream()
+              .flatMapToInt(order -> Arrays.stream(order.getQueryColumnIndexes()))
+              .mapToObj(query.getExpressions()::get)
+              .anyMatch(PostgresValues::isJson);
+      case CoalesceFunction choice -> !choice.getName().equals("COALESCE") && isJson(choice);
+      default -> false;
+    };
+  }
+
+  private static boolean isJson(Expression value) {
+    return value.getType() != null && value.getType().getValueType() == Value.JSON;
   }
 }
