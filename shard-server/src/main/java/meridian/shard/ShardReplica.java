@@ -564,10 +564,11 @@ public final class ShardReplica implements StateMachine {
         Math.min(
             sender.cutThroughMax(now),
             replica.leader().map(leader -> leader.cutThroughMax(now)).orElse(Long.MAX_VALUE));
-    long through =
-        Math.min(
-            log.cutThroughToKeep(tuning.retainedEntries() / sharers, bytes / sharers),
-            Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, wantedBytes)));
+    long through = log.cutThroughToKeep(tuning.retainedEntries() / sharers, bytes / sharers);
+    if (wanted < through) { // only then is it worth measuring the log again
+      through =
+          Math.min(through, Math.max(wanted, log.cutThroughToKeep(Long.MAX_VALUE, wantedBytes)));
+    }
     replica.cut(Math.min(flushedTables.slot(), through), now, out);
   }
 
