@@ -236,6 +236,7 @@ class ExpiryAndLeasesTest {
     try (Database dead = Meridian.connect(address)) {
       leases = Stream.generate(() -> dead.leases().grant(LONG)).limit(20).toList();
     }
+    Timestamp granted = db.put(Key.utf8("granted"), ONE, LONG);
     db.transact(
         tx -> {
           IntStream.range(0, 1_100)
@@ -245,6 +246,12 @@ class ExpiryAndLeasesTest {
     // The pass reads what has been applied.
     assertEquals(Optional.empty(), db.leases().deadline(leases.getFirst().id()));
     db.leases().reap(KeyRange.ALL);
+    try (Watch watch = db.watch(KeyRange.tuple("reaped"), From.after(granted))) {
+      long deleted = 0;
+      while (deleted < 1_100) {
+        deleted += watch.next().changes().stream().filter(one -> one.value().isEmpty()).count();
+      }
+    }
     assertEquals(List.of(), db.scan(KeyRange.tuple("reaped")).list());
   }
 

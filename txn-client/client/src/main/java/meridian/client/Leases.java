@@ -69,7 +69,7 @@ public final class Leases {
     }
   }
 
-  /// Internal: ends the expired leases whose rows lie in a range. Servers call this.
+  /// Internal: begins to end the expired leases whose rows lie in a range. Servers call this.
   ///
   /// @return the number of leases that it has examined
   public int reap(KeyRange keys) {

@@ -155,6 +155,14 @@ public final class LeaseSteps {
     }
   }
 
+  /// The valid keys that attachments name. A user can write any value into these rows.
+  static List<Key> keysOf(List<Entry> attachments) {
+    return attachments.stream()
+        .map(row -> Key.wrap(row.value().unsafeBytes()))
+        .filter(key -> Complaint.about(new Write.Delete(key)).isEmpty())
+        .toList();
+  }
+
   /// Deletes attachments, and their keys unless those were written again. Answers whether it has
   /// come to all of them.
   private static void detach(
@@ -168,12 +176,7 @@ public final class LeaseSteps {
       return;
     }
     List<Entry> next = rows.subList(0, Math.min(KEYS_PER_READ, rows.size()));
-    // A user can write any value into these rows.
-    List<Key> keys =
-        next.stream()
-            .map(row -> Key.wrap(row.value().unsafeBytes()))
-            .filter(key -> Complaint.about(new Write.Delete(key)).isEmpty())
-            .toList();
+    List<Key> keys = keysOf(next);
     attempt.getAll(
         keys,
         Steps.then(

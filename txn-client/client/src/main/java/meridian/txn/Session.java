@@ -54,6 +54,7 @@ public final class Session {
   private final Recent recent = new Recent();
   private final StoredProcedures procedures;
   private final KeepAlives keepAlives = new KeepAlives(this, timers);
+  private final ExpiredLeases expiredLeases = new ExpiredLeases(this);
   private String user = "";
   private final Set<Watcher> watchers = new LinkedHashSet<>();
   private List<Output> outputs = new ArrayList<>();
@@ -230,6 +231,10 @@ public final class Session {
 
   public KeepAlives keepAlives() {
     return keepAlives;
+  }
+
+  ExpiredLeases expiredLeases() {
+    return expiredLeases;
   }
 
   /// The user that this session is logged in as; empty in a cluster without users.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import meridian.client.fake.FakeCoordinator;
 import meridian.client.fake.FakeStore;
 import meridian.model.AbortReason;
@@ -36,6 +37,7 @@ final class SessionWorld {
   private final List<Coordinator> coordinators = new ArrayList<>();
   private final List<Client> clients = new ArrayList<>();
   private Faults faults = Faults.NONE;
+  private Predicate<Request> ignored = request -> false;
 
   SessionWorld(long seed, FakeStore store, int coordinators) {
     this.chance = new Random(seed);
@@ -48,6 +50,11 @@ final class SessionWorld {
 
   void worsen(Faults to) {
     this.faults = to;
+  }
+
+  /// No coordinator answers these requests, as if their shard were unavailable.
+  void ignore(Predicate<Request> requests) {
+    ignored = requests;
   }
 
   Coordinator coordinator(int index) {
@@ -168,7 +175,7 @@ final class SessionWorld {
     /// Carries out a request, and answers unless it dies over it.
     List<Reply> on(Request request) {
       boolean isAtWork = isBusy && !(request instanceof ClientMessage.Hello);
-      if (!isUp || isMute || isAtWork) {
+      if (!isUp || isMute || isAtWork || ignored.test(request)) {
         return List.of();
       }
       inner.lagging(chance(faults.equals(Faults.NONE) ? 0 : 300) ? chance.nextInt(4) : 0);

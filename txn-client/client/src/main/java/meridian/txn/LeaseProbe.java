@@ -1,0 +1,79 @@
+package meridian.txn;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Limits;
+
+/// Finds out whether the shards of a lease's keys are available. It reads none of their values and
+/// locks none of them, so that many probes can wait at once.
+final class LeaseProbe {
+  private static final TxnOptions STRICT =
+      TxnOptions.within(5_000_000).reading(TxnOptions.Reads.STRICT);
+  private static final int KEYS_PER_STEP = 25;
+
+  private record Page(List<Key> neighbours, KeyRange rest) {}
+
+  private final Session session;
+  private final Consumer<Boolean> done;
+  private final long suffix;
+
+  private LeaseProbe(Session session, Consumer<Boolean> done) {
+    this.session = session;
+    this.done = done;
+    this.suffix = session.now().packed();
+  }
+
+  /// Probes the keys that one transaction would delete.
+  static void run(Session session, LeaseId lease, Consumer<Boolean> done) {
+    new LeaseProbe(session, done).list(LeaseSpace.attachments(lease), LeaseSteps.KEYS_PER_END);
+  }
+
+  private void list(KeyRange attachments, int keysLeft) {
+    if (attachments.isEmpty() || keysLeft <= 0) {
+      done.accept(true);
+      return;
+    }
+    Steps.<Page>transact(
+        session,
+        STRICT,
+        (attempt, then) ->
+            attempt.rows(
+                attempt.scan(attachments, KEYS_PER_STEP, false),
+                Steps.then(then, rows -> then.accept(new Answer.Ok<>(page(attachments, rows))))),
+        page -> page.ifPresentOrElse(found -> read(found, keysLeft), () -> done.accept(false)));
+  }
+
+  private Page page(KeyRange attachments, List<Entry> rows) {
+    return new Page(
+        LeaseSteps.keysOf(rows).stream().map(this::neighbour).toList(),
+        rows.size() < KEYS_PER_STEP
+            ? KeyRange.NONE
+            : new KeyRange(rows.getLast().key().next(), attachments.end()));
+  }
+
+  /// A key that is almost certainly absent, and in the same shard.
+  private Key neighbour(Key key) {
+    int kept = Math.min(key.size(), Limits.KEY_BYTES_MAX - Long.BYTES);
+    return Key.wrap(
+        ByteBuffer.allocate(kept + Long.BYTES)
+            .put(key.unsafeBytes(), 0, kept)
+            .putLong(suffix)
+            .array());
+  }
+
+  private void read(Page page, int keysLeft) {
+    Steps.<List<Optional<Entry>>>transact(
+        session,
+        STRICT,
+        (attempt, then) -> attempt.getAll(page.neighbours(), then),
+        answer ->
+            answer.ifPresentOrElse(
+                any -> list(page.rest(), keysLeft - KEYS_PER_STEP), () -> done.accept(false)));
+  }
+}

@@ -1,0 +1,82 @@
+package meridian.txn;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.LeaseId;
+import meridian.model.LeaseSpace;
+import meridian.model.Value;
+import org.junit.jupiter.api.Test;
+
+/// Rule X7: leases that cannot be ended do not delay the others.
+class ExpiredLeasesTest extends SessionBench {
+  private long granted;
+
+  private List<LeaseId> expired(int count, Key... keys) {
+    IntStream.range(0, 2).forEach(i -> world.coordinator(i).inner().acceptLifetimes());
+    List<LeaseId> leases =
+        IntStream.range(0, count).mapToObj(i -> new LeaseId("", granted++)).toList();
+    transact(
+        attempt -> {
+          for (LeaseId lease : leases) {
+            attempt.put(LeaseSpace.state(lease), Value.number(10_000));
+            for (Key key : keys) {
+              attempt.put(LeaseSpace.attachment(lease, key), Value.wrap(key.toByteArray()));
+            }
+          }
+          attempt.commit();
+        });
+    world.run(SECOND);
+    assertEquals(leases, remaining(leases));
+    return leases;
+  }
+
+  private List<LeaseId> remaining(List<LeaseId> leases) {
+    return leases.stream().filter(id -> store.value(LeaseSpace.state(id)).isPresent()).toList();
+  }
+
+  private void reap(int seconds) {
+    List<LeaseId> all =
+        IntStream.range(0, (int) granted).mapToObj(i -> new LeaseId("", i)).toList();
+    for (int pass = 0; pass < 4 * seconds; pass++) {
+      session.expiredLeases().addAll(remaining(all));
+      world.run(SECOND / 4);
+    }
+  }
+
+  @Test
+  void leasesOnAnUnavailableShardDelayNoOthers() {
+    List<LeaseId> blocked = expired(100, A, Z);
+    List<LeaseId> simultaneous = expired(3, Z);
+    world.ignore(
+        request ->
+            request instanceof ClientMessage.Read read
+                && read.ranges().stream().anyMatch(range -> range.keys().start().startsWith(A)));
+    reap(1);
+    assertEquals(List.of(), remaining(simultaneous));
+    reap(10);
+    List<LeaseId> later = expired(3);
+    reap(1);
+    assertEquals(List.of(), remaining(later));
+    assertEquals(blocked, remaining(blocked));
+    world.ignore(request -> false);
+    reap(10);
+    assertEquals(List.of(), remaining(blocked));
+  }
+
+  @Test
+  void aBatchThatFailsIsDivided() {
+    expired(5, Z);
+    List<LeaseId> unreadable = expired(1, A);
+    List<LeaseId> others = expired(20, Z);
+    world.ignore(
+        request ->
+            request instanceof ClientMessage.Read read
+                && read.ranges().stream().anyMatch(range -> range.keys().contains(A)));
+    reap(30);
+    assertEquals(List.of(), remaining(others));
+    assertEquals(unreadable, remaining(unreadable));
+  }
+}
