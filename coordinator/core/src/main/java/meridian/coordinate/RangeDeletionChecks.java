@@ -5,9 +5,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import meridian.model.Complaint;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ReservedKeys;
 import meridian.model.Write;
+import meridian.state.RangeMaxima;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
@@ -42,7 +44,25 @@ final class RangeDeletionChecks {
               "a transaction that reads at a snapshot isolation level cannot delete a range: use serializable"));
     }
     return Complaint.aboutDeletedRanges(ranges.size())
-        .or(() -> ranges.stream().flatMap(range -> complaint(range).stream()).findFirst());
+        .or(() -> ranges.stream().flatMap(range -> complaint(range).stream()).findFirst())
+        .or(() -> aboutAdditions(commit.writes(), ranges));
+  }
+
+  /// A shard would add to the deleted value.
+  private static Optional<Complaint> aboutAdditions(List<Write> writes, List<KeyRange> deleted) {
+    if (deleted.isEmpty()) {
+      return Optional.empty();
+    }
+    Predicate<Key> isDeleted = RangeMaxima.union(deleted.stream());
+    return writes.stream()
+        .filter(write -> write instanceof Write.Add && isDeleted.test(write.key()))
+        .findFirst()
+        .map(
+            add ->
+                Complaint.invalid(
+                    "the transaction adds to "
+                        + add.key()
+                        + " in a range that it deletes: put the number instead"));
   }
 
   private static Optional<Complaint> complaint(KeyRange range) {

@@ -35,6 +35,7 @@ class RangeDeletionChecksTest {
   void malformedAndReservedRangesAreRefused() {
     assertRefused("precede", put("a"), delete("b", "c"));
     assertRefused("overlapping", delete("a", "c"), delete("b", "d"));
+    assertRefused("put the number", delete("a", "c"), new Write.Add(key("b"), 1));
     assertRefused("empty", delete("b", "a"));
     assertRefused("limit", delete("a", "b".repeat(5_000)));
     assertRefused("reserved", new Write.DeleteRange(KeyRange.from(key("a"))));
