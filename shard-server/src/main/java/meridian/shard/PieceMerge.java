@@ -107,8 +107,18 @@ final class PieceMerge {
     sent.forEach(version -> isValueAt.put(version.ts(), version.value().isPresent()));
     return own.stream()
         .filter(version -> version.slot() <= sentAtSlot)
+        .filter(version -> !mayBeOfLaterSweep(version, sent))
         .filter(v -> !Boolean.valueOf(v.value().isPresent()).equals(isValueAt.get(v.ts())))
         .findFirst();
+  }
+
+  /// A swept deletion has the slot of its tombstone, so that slot does not show that the sender has
+  /// stored it (rule X13). The sender has not collected it if it still has the value below it.
+  private static boolean mayBeOfLaterSweep(Version own, List<Version> sent) {
+    return own.value().isEmpty()
+        && !sent.isEmpty()
+        && sent.getFirst().value().isPresent()
+        && sent.getFirst().ts().isBefore(own.ts());
   }
 
   /// Its slot is not after the sender's horizon, or transactions that read the key as absent would

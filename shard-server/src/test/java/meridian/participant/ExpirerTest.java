@@ -142,6 +142,35 @@ class ExpirerTest {
   }
 
   @Test
+  void aProgramAfterAnUnappliedRangeDeletionInheritsNeitherValueNorDeadline() {
+    expiresInASecond();
+    log(new Write.DeleteRange(KeyRange.prefix(A)));
+    var program =
+        new BatchedProgram(
+            bench.txn(),
+            List.of(SHARD),
+            ProgramCodec.encode(ProgramCall.of(Program.parse("add \"a\" 5"), Map.of())));
+    var read = new Observed(KeyRange.point(A), Observed.AT_VOTE);
+    bench.prepare(
+        bench
+            .part(bench.txn(), List.of(SHARD), List.of(read), new Write.Computed(A))
+            .running(List.of(program)));
+    assertTrue(existsAfter(2 * SECOND));
+    assertTrue(existsAfter(2 * SECOND));
+    assertEquals(Optional.of(Value.number(5)), newest().value());
+  }
+
+  @Test
+  void aKeyUnderAPreparedRangeDeletionExpiresAfterItsAbort() {
+    expiresInASecond();
+    TxnPart deletion =
+        bench.prepared(bench.txn(), List.of(), new Write.DeleteRange(KeyRange.prefix(A)));
+    assertTrue(existsAfter(2 * SECOND));
+    bench.decide(deletion.txn(), LeaderBench.ABORT);
+    assertFalse(existsAfter(30_000));
+  }
+
+  @Test
   void deadlinesThatDoNotFitInMemoryAreFoundAgain() {
     log(
         IntStream.range(10, 60)

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import meridian.log.Ballot;
 import meridian.log.Command;
+import meridian.log.Electorate;
+import meridian.log.Tentative;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
@@ -183,6 +186,63 @@ class RangeTombstoneTest {
     TxnId txn = bench.txn();
     bench.prepare(bench.part(txn, List.of(), wide));
     assertEquals(Optional.of(TombstoneSweeper.TOO_MANY), bench.refusal(txn));
+  }
+
+  @Test
+  void noVoteIsFastUntilADeletionOfItsKeyIsApplied() {
+    logged(DELETE);
+    assertInstanceOf(Command.OnePhase.class, votedFast(put("b", "8")));
+    bench.chooseAll();
+    assertInstanceOf(Command.Prepare.class, votedFast(put("c", "8")));
+  }
+
+  private Command votedFast(Write write) {
+    bench.skip(10_000);
+    TxnId txn = bench.txn();
+    bench.prepareFast(bench.part(txn, List.of(SHARD), List.of(), write));
+    return bench.about(txn).getFirst();
+  }
+
+  @Test
+  void aCandidateAdoptsOnlyVotesThatFollowAnAppliedDeletion() {
+    assertAdoption(true);
+  }
+
+  @Test
+  void aCandidateAdoptsOnlyVotesThatFollowAnUnappliedDeletion() {
+    assertAdoption(false);
+  }
+
+  private void assertAdoption(boolean isApplied) {
+    bench.written("b2", "read");
+    Ballot ballot =
+        bench.follow(
+            LeaderBench.PEER, new Electorate(List.of(LeaderBench.PEER, LeaderBench.OTHER_PEER)));
+    Observed stale = bench.sees("b2");
+    bench.skip(10_000);
+    TxnPart earlier = bench.part(bench.txn(), List.of(), put("c", "v"));
+    bench.skip(10_000);
+    bench.accept(
+        ballot,
+        new Command.OnePhase(
+            bench.part(bench.txn(), List.of(SHARD), List.of(), DELETE), bench.clock()));
+    if (isApplied) {
+      bench.choose(ballot, bench.log().slotLast());
+    }
+    bench.skip(10_000);
+    TxnPart fromZero = bench.part(bench.txn(), List.of(), new Write.Add(B, Long.MAX_VALUE));
+    List<TxnPart> votes =
+        List.of(
+            earlier,
+            bench.part(bench.txn(), List.of(stale)),
+            bench.part(bench.txn(), List.of(), DELETE),
+            fromZero);
+    bench.leadAgain(
+        LeaderBench.OTHER_PEER,
+        ballot,
+        votes.stream().map(part -> new Tentative(ballot, part)).toList());
+    assertEquals(
+        List.of(fromZero), votes.stream().filter(part -> bench.isPrepared(part.txn())).toList());
   }
 
   private boolean isValid(Observed read) {

@@ -87,6 +87,13 @@ class PieceMergeTest {
     assertEquals(List.of(value(10)), merged(START, END, value(10)));
   }
 
+  /// An abandoned transfer has brought the deletion. It has the slot of its tombstone (rule X13).
+  @Test
+  void aDeletionOfALaterSweepDoesNotProtectTheValueBelowIt() {
+    store(deletion(50, 50), value(10));
+    assertEquals(List.of(value(30), deletion(11, 10)), merged(START, END, value(30)));
+  }
+
   private void store(Version... versions) {
     var row = new SnapshotRow(K, List.of(versions));
     state.flush(new StateFlush(SHARD, List.of(row), List.of(), List.of(), Tables.empty()));

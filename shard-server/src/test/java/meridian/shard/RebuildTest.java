@@ -17,10 +17,12 @@ import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
+import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Input;
@@ -93,6 +95,24 @@ class RebuildTest {
     assertEquals(List.of(C, B), replica(B).group().configuration().members());
     assertFalse(has(B, "lost"));
     assertTrue(has(B, "new"));
+  }
+
+  @Test
+  void aSurvivorRepeatsALostSweepAndALostExpiry() {
+    bench.run(1_000_000, A, B, C);
+    bench.write(A, "hidden", 1, A, B, C);
+    bench.write(A, new Write.Put(Key.utf8("due"), Value.EMPTY, new Lifetime.Ttl(200)), A, B, C);
+    bench.write(A, new Write.DeleteRange(KeyRange.prefix(Key.utf8("h"))), A, B, C);
+    bench.run(500_000, A, B);
+    continueWithC();
+    bench.restart(B);
+    addB();
+    for (NodeId node : List.of(B, C)) {
+      for (String key : List.of("hidden", "due")) {
+        var stored = bench.machines.get(node).state.version(SHARD, Key.utf8(key), Timestamp.MAX);
+        assertEquals(Optional.empty(), stored.orElseThrow().value(), key);
+      }
+    }
   }
 
   @Test

@@ -1,0 +1,279 @@
+package meridian.shard;
+
+import static meridian.shard.TransferBench.A;
+import static meridian.shard.TransferBench.B;
+import static meridian.shard.TransferBench.C;
+import static meridian.shard.TransferBench.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import meridian.commit.ParticipantMessage;
+import meridian.log.Decision;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Lifetime;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.node.Input;
+import meridian.participant.Budgets;
+import meridian.participant.Settings;
+import meridian.state.ShardState;
+import meridian.storage.CorruptRecord;
+import meridian.storage.Version;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Rules X2 to X5 and X12 to X14 during migrations, transfers, repairs and restarts. Snapshots of
+/// every replica are compared with a replay of the committed writes.
+@Tag("slow")
+class TombstonesUnderFaultsTest {
+  private static final List<NodeId> ALL = List.of(A, B, C);
+  private static final List<Key> KEYS =
+      IntStream.range(10, 34).mapToObj(i -> Key.utf8("k" + i)).toList();
+  private static final Key CUT = KEYS.get(12);
+
+  /// A sweep takes one key per step, so that the horizon passes tombstones that are not swept yet.
+  private static final Tuning TUNING =
+      new Tuning(
+          TransferBench.FORGETFUL.timing(),
+          new Settings(
+              1_000_000,
+              600_000,
+              200_000,
+              300,
+              300_000,
+              500,
+              2_000,
+              100,
+              1_000,
+              500,
+              new Budgets(1, 600)),
+          64,
+          1,
+          1,
+          0,
+          500,
+          TransferBench.FORGETFUL.fastPath());
+
+  @Test
+  void snapshotsShowExactlyTheCommittedWrites() {
+    new Schedule(1).run();
+  }
+
+  private record Sent(ShardId shard, TxnId txn, Write write) {}
+
+  private static final class Schedule {
+    private final TransferBench bench = new TransferBench(TUNING);
+    private final Random random;
+    private final NodeId faulty;
+    private final List<Sent> undecided = new ArrayList<>();
+    private final Map<Key, NavigableMap<Timestamp, Write>> committed = new TreeMap<>();
+    private ShardMap map = TransferBench.LAYOUT.map();
+    private int compared;
+
+    Schedule(int seed) {
+      random = new Random(seed);
+      faulty = ALL.get(seed % 3);
+      KEYS.forEach(key -> committed.put(key, new TreeMap<>()));
+    }
+
+    void run() {
+      bench.run(1_000_000, A, B, C);
+      withdrawSplit();
+      ShardId target = map.nextId();
+      migrate(new Migrations.Plan(SHARD, target, KeyRange.from(CUT), ALL));
+      migrate(new Migrations.Plan(SHARD, target, KeyRange.of(Key.EMPTY, CUT), List.of()));
+      bench.run(20_000_000, A, B, C);
+      compareAll();
+      for (NodeId node : ALL) {
+        ShardState state = state(node, target).orElseThrow();
+        assertTrue(state.versions().tombstones().stream().allMatch(one -> one.unswept().isEmpty()));
+        for (Key key : KEYS) {
+          assertEquals(Optional.empty(), state.latest(key).flatMap(v -> v.lifetime().deadline()));
+        }
+      }
+      assertFalse(bench.fetches().isEmpty());
+      assertTrue(compared > 1_000, "only " + compared + " values were compared");
+    }
+
+    private void withdrawSplit() {
+      map = map.planning(new Migrations.Plan(SHARD, map.nextId(), KeyRange.from(CUT), ALL));
+      disturb(letter -> letter.message() instanceof ParticipantMessage.TargetReply);
+      map =
+          ShardMap.of(
+              map.epoch() + 1, map.all(), map.migrations().with(Migrations.Withdrawal.REQUESTED));
+      finishPlan(SHARD);
+    }
+
+    private void migrate(Migrations.Plan plan) {
+      map = map.planning(plan);
+      finishPlan(plan.target());
+      disturb();
+    }
+
+    private void finishPlan(ShardId witness) {
+      disturb();
+      NodeId[] healthy = without(faulty);
+      bench.run(8_000_000, healthy);
+      noteCommits();
+      map = state(healthy[0], witness).orElseThrow().map().orElseThrow();
+      assertEquals(Optional.empty(), map.migrations().plan(), "the migration has stalled");
+    }
+
+    private void disturb() {
+      disturb(_ -> false);
+    }
+
+    private void disturb(Predicate<TransferBench.Letter> lost) {
+      bench.lost = lost.or(letter -> !letter.from().equals(letter.to()) && random.nextInt(6) == 0);
+      for (int round = 0; round < 3; round++) {
+        NodeId restarted = ALL.get(random.nextInt(3));
+        bench.machines.get(restarted).flushes.clear();
+        bench.restart(restarted);
+        bench.machines.get(restarted).isSlow = random.nextBoolean();
+        var mapped =
+            new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
+        ALL.forEach(node -> bench.step(node, mapped));
+        NodeId[] up =
+            random.nextBoolean() ? new NodeId[] {A, B, C} : without(ALL.get(random.nextInt(3)));
+        Key damaged = anyKey();
+        bench.machines.get(faulty).disk.corruptVersion(map.owner(damaged).id(), damaged, random);
+        for (int step = random.nextInt(100); step > 0; step--) {
+          bench.run(50_000, up);
+          write(anyKey(), up);
+          write(anyKey(), up);
+          if (step % 3 == 0) {
+            compareAll();
+          }
+        }
+      }
+      bench.lost = _ -> false;
+    }
+
+    private void write(Key key, NodeId[] up) {
+      for (NodeId node : up) {
+        for (ShardReplica replica : replicas(node)) {
+          ShardMap.Shard shard = replica.shard();
+          if (replica.group().leading().isPresent() && shard.range().contains(key)) {
+            Write write = anyWrite(key, shard.range());
+            undecided.add(
+                new Sent(shard.id(), bench.vote(node, write, List.of(shard.id()), up), write));
+          }
+        }
+      }
+    }
+
+    /// Counters have no lifetime, since a sum would depend on the moment of expiry.
+    private Write anyWrite(Key key, KeyRange owned) {
+      if (random.nextInt(15) == 0) {
+        return new Write.DeleteRange(KeyRange.from(key).intersect(owned));
+      }
+      if (KEYS.indexOf(key) % 2 == 0) {
+        return new Write.Add(key, 1);
+      }
+      Lifetime lifetime =
+          random.nextBoolean() ? Lifetime.none() : new Lifetime.Ttl(1 + random.nextInt(2_000));
+      return new Write.Put(key, Value.number(random.nextInt()), lifetime);
+    }
+
+    private void noteCommits() {
+      undecided.removeIf(
+          sent -> {
+            Optional<Decision> decision =
+                ALL.stream()
+                    .flatMap(node -> state(node, sent.shard()).stream())
+                    .flatMap(state -> state.versions().outcome(sent.txn()).stream())
+                    .map(outcome -> outcome.decision())
+                    .findFirst();
+            if (decision.isPresent() && decision.get() instanceof Decision.Commit commit) {
+              KEYS.stream()
+                  .filter(sent.write().keys()::contains)
+                  .forEach(key -> committed.get(key).put(commit.ts(), sent.write()));
+            }
+            return decision.isPresent();
+          });
+    }
+
+    private void compareAll() {
+      noteCommits();
+      for (NodeId node : ALL) {
+        for (ShardReplica replica : replicas(node)) {
+          ShardState state = replica.shardState();
+          if (state.isWhole() && !state.horizon().isAfter(state.closedThrough())) {
+            KeyRange initial = state.shard().equals(SHARD) ? KeyRange.ALL : KeyRange.NONE;
+            for (Key key :
+                KEYS.stream().filter(state.ownership().keys().orElse(initial)::contains).toList()) {
+              compare(node, state, key, state.horizon());
+              compare(node, state, key, state.closedThrough());
+            }
+          }
+        }
+      }
+    }
+
+    private void compare(NodeId node, ShardState state, Key key, Timestamp at) {
+      Optional<Version> expected = Optional.empty();
+      for (var write : committed.get(key).headMap(at, true).entrySet()) {
+        expected = Optional.of(ShardState.written(write.getValue(), expected, write.getKey(), 0));
+      }
+      try {
+        Optional<Version> found = live(state.versions().asOf(key, at));
+        boolean isDue =
+            expected
+                .flatMap(v -> v.lifetime().deadline())
+                .filter(due -> !due.isAfter(at))
+                .isPresent();
+        if (found.isPresent() || !isDue) {
+          assertEquals(
+              live(expected),
+              found,
+              () -> "%s at %s in %s on %s".formatted(key, at, state.shard(), node));
+        }
+        compared += found.isPresent() ? 1 : 0;
+      } catch (CorruptRecord damaged) {
+        assertEquals(faulty, node);
+      }
+    }
+
+    /// Without the slot, which a migration changes.
+    private static Optional<Version> live(Optional<Version> version) {
+      return version
+          .filter(v -> v.value().isPresent())
+          .map(v -> new Version(v.ts(), 0, v.value(), v.lifetime()));
+    }
+
+    private Key anyKey() {
+      return KEYS.get(random.nextInt(KEYS.size()));
+    }
+
+    private static NodeId[] without(NodeId down) {
+      return ALL.stream().filter(node -> !node.equals(down)).toArray(NodeId[]::new);
+    }
+
+    private List<ShardReplica> replicas(NodeId node) {
+      return bench.machines.get(node).node.replicas().stream()
+          .filter(replica -> !replica.shard().id().equals(ShardId.DIRECTORY))
+          .toList();
+    }
+
+    private Optional<ShardState> state(NodeId node, ShardId shard) {
+      return bench.machines.get(node).node.replica(shard).map(ShardReplica::shardState);
+    }
+  }
+}
