@@ -129,7 +129,7 @@ final class MigrationSource {
       migrations
           .last()
           .filter(made -> made.from().equals(shardState.shard()) && !made.isWithdrawnSplit())
-          .ifPresent(made -> tell(map, made, now, out));
+          .ifPresent(made -> tell(map, made, clock, now, out));
     }
   }
 
@@ -224,8 +224,10 @@ final class MigrationSource {
     return voter.tail().beginMax().isBefore(clock.plusMillis(Limits.AHEAD_MILLIS_MAX));
   }
 
-  private void tell(ShardMap map, Migrations.Made made, Now now, Effects out) {
-    Timestamp floor = Timestamp.max(shardState.ctsMax(), shardState.closedTimestamp());
+  private void tell(ShardMap map, Migrations.Made made, Timestamp clock, Now now, Effects out) {
+    Timestamp logged = Timestamp.max(shardState.ctsMax(), shardState.closedTimestamp());
+    // Lost members may have closed later timestamps than this log has (rule N11).
+    Timestamp floor = group.configuration().isAfterRebuild() ? Timestamp.max(logged, clock) : logged;
     ShardId target = map.owner(made.keys().start()).id();
     call.ask(
         new ParticipantMessage.KeysMigrated(

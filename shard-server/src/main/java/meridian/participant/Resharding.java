@@ -30,6 +30,10 @@ final class Resharding {
   private MigrationSource source;
   private List<Leftovers> leftovers;
 
+  /// A lost migration comes without its source's floor, so the leader closes the present instead
+  /// (rule H5). The log does not show whether an earlier leader has done so.
+  private boolean lacksFloor;
+
   Resharding(Group group, ShardState shardState, Voter voter, RandomGenerator random) {
     this.group = group;
     this.shardState = shardState;
@@ -39,16 +43,21 @@ final class Resharding {
     this.source = new MigrationSource(group, shardState, voter, random);
     this.leftovers = Leftovers.of(shardState);
     this.lost = new LostMigrations(group, shardState);
+    this.lacksFloor = group.configuration().isAfterRebuild() && voter.tail().ownership().hasReceivedKeys();
   }
 
-  /// Whether another shard may own some of this shard's keys (rule N11).
+  /// Whether a rebuilt shard must not serve yet (rule N11).
   boolean isInDoubt() {
+    return isOwnershipInDoubt() || lacksFloor;
+  }
+
+  private boolean isOwnershipInDoubt() {
     return lost.isInDoubt(source.isCopyAccepted());
   }
 
   /// Whether the logged end of a plan stands, or an operator has given the target up (rule N22).
   boolean mayReportEnd() {
-    return !isInDoubt() || lost.isTargetGivenUp();
+    return !isOwnershipInDoubt() || lost.isTargetGivenUp();
   }
 
   /// Logs what a request asks of a target, and returns whether it could.
@@ -89,6 +98,11 @@ final class Resharding {
     if (lost.awaitsMap()) {
       return;
     }
+    // Any earlier, the closed timestamp could cover keys that another shard has changed.
+    if (lacksFloor && !isOwnershipInDoubt()) {
+      voter.append(new Command.ClosedTimestamp(clock), out);
+      lacksFloor = false;
+    }
     Optional<ShardMap> missing =
         isInDoubt() ? lost.missing().or(() -> lost.renew(clock)) : Optional.empty();
     // The node's map may be past a plan that a rebuilt target has lost. Without the plan, that
@@ -97,9 +111,8 @@ final class Resharding {
     Optional<ShardMap> planned = withPlan(group.map()).or(() -> withPlan(group.recordedMap()));
     if (missing.isPresent()) {
       lost.cutoff(missing.get()).ifPresent(cutoff -> forgetOutcomes(cutoff, clock, out));
-      // The limit replaces the floor that the source shard had sent (rule H5).
-      voter.append(new Command.ClosedTimestamp(clock), out);
       voter.append(new Command.Remap(missing.get()), out);
+      lacksFloor |= voter.tail().ownership().hasReceivedKeys();
       voter.close(KeyRange.NONE, out);
       source = new MigrationSource(group, shardState, voter, random);
     } else if (planned.isPresent()) {

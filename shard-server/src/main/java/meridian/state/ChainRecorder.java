@@ -12,7 +12,6 @@ import meridian.chain.Handover;
 import meridian.chain.Header;
 import meridian.chain.SignerSet;
 import meridian.log.Command;
-import meridian.log.Configuration;
 import meridian.log.Decision;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -92,11 +91,11 @@ public final class ChainRecorder {
   }
 
   /// Records a command that the state has just applied. Commits come through [#committed].
-  void applied(Command command, ShardState state, Timestamp closedBefore) {
+  void applied(Command command, ShardState state) {
     switch (command) {
       case Command.Fence fence -> add(new ChainRecord.Aborted(fence.txn()));
       case Command.Decide(TxnId txn, Decision.Abort _) -> add(new ChainRecord.Aborted(txn));
-      case Command.ClosedTimestamp _ -> close(closable(state, closedBefore), state.ctsMax());
+      case Command.ClosedTimestamp _ -> close(state.closedThrough(), state.ctsMax());
       case Command.Remap _ ->
           state.ownership().keys().filter(keys -> !keys.equals(owned)).ifPresent(this::own);
       case Command.Import piece -> {
@@ -163,13 +162,6 @@ public final class ChainRecorder {
       pending.add(new ChainRecord.SignersChanged(handover).encode());
       seal(position.closed());
     }
-  }
-
-  /// A rebuilt shard closes the present just before it logs a lost migration (rule N11). That
-  /// timestamp does not hold for the migrated keys, so its chain stays one step behind.
-  private static Timestamp closable(ShardState state, Timestamp closedBefore) {
-    boolean isRebuilt = Configuration.rebuilds(state.barrier().configuration()) > 0;
-    return isRebuilt ? Timestamp.min(closedBefore, state.closedThrough()) : state.closedThrough();
   }
 
   private void close(Timestamp closed, Timestamp newestCommit) {

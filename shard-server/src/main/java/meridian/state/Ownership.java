@@ -76,6 +76,13 @@ public record Ownership(ShardId shard, Optional<KeyRange> keys, Optional<ShardMa
         .map(own -> KeyRange.of(Key.EMPTY, own.start()));
   }
 
+  /// Whether a recent migration has brought some of the shard's keys.
+  public boolean hasReceivedKeys() {
+    return migrations().recent().stream()
+        .filter(made -> !made.isWithdrawal())
+        .anyMatch(made -> keys.filter(made.keys()::overlaps).isPresent());
+  }
+
   /// Whether a part has keys that the shard may have ceded.
   public boolean hasCeded(TxnPart part) {
     return ceded().filter(gone -> part.keys().anyMatch(gone::overlaps)).isPresent();

@@ -137,7 +137,6 @@ public final class ShardState {
     Invariant.check(
         entry.slot() == slot + 1, "%s: applying slot %s after %s", shard, entry.slot(), slot);
     slot = entry.slot();
-    Timestamp closedBefore = closedTimestamp;
     try {
       execute(entry.command(), ran);
     } catch (CorruptRecord damaged) {
@@ -146,7 +145,7 @@ public final class ShardState {
     }
     origin = entry.origin();
     if (chain.isPresent()) {
-      chain.get().applied(entry.command(), this, closedBefore);
+      chain.get().applied(entry.command(), this);
     }
   }
 

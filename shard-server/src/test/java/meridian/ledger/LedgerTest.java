@@ -14,12 +14,9 @@ import meridian.chain.Checkpoint;
 import meridian.chain.Signature;
 import meridian.chain.SignerSet;
 import meridian.chain.TestChain;
-import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Configuration;
-import meridian.log.Electorate;
 import meridian.model.NodeId;
-import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.storage.ChainFlush;
 import meridian.storage.ChainIndex;
@@ -37,17 +34,6 @@ class LedgerTest {
     server.blocks().forEach(verifier::append);
     verifier.certify(server.head(), set -> set.epoch() == 1);
     assertEquals(height, server.head().header().height());
-  }
-
-  @Test
-  void aRebuiltShardClosesOneStepLate() {
-    bench.seal("a");
-    bench.log(
-        new Command.Barrier(
-            Ballot.before(Configuration.REBUILD_STEP), Electorate.EMPTY, Optional.empty()));
-    bench.record("b");
-    bench.log(new Command.ClosedTimestamp(Timestamp.ofMillis(9)));
-    assertEquals(Timestamp.ofMillis(1), first.chain().header(2).orElseThrow().closed());
   }
 
   @Test

@@ -149,6 +149,53 @@ class LostMigrationsTest {
     assertTrue(accepts("a"));
   }
 
+  /// A follower serves snapshots, watches and blocks from any prefix of the log.
+  @Test
+  void nothingIsClosedBeforeALostMigrationIsLogged() {
+    rebuild();
+    long slot = bench.log().slotLast();
+    Timestamp cutoff = bench.clock();
+    record(PLANNED.ceded(cutoff), 5);
+    bench.pass(STEP);
+    while (!(bench.log().get(++slot).command() instanceof Command.Remap)) {
+      assertFalse(bench.log().get(slot).command() instanceof Command.ClosedTimestamp);
+    }
+    bench.pass(STEP);
+    assertFalse(bench.take(KeysMigrated.class).getFirst().floor().isBefore(cutoff));
+  }
+
+  /// A map in which this shard has received the keys before `c`.
+  private ShardMap merged() {
+    var made = new Migrations.Made(new ShardId(9), KeyRange.of(Key.EMPTY, Key.utf8("c")), bench.clock());
+    return ShardMap.of(1, LAYOUT.map().all(), new Migrations(1, List.of(made), Optional.empty()));
+  }
+
+  /// The rebuild may have lost the end of the next plan too.
+  @Test
+  void theFloorOfALostMergeWaitsForTheNextPlanAndSurvivesItsLeader() {
+    logPlan();
+    rebuild();
+    Timestamp closed = bench.shardState().closedTimestamp();
+    ShardMap planned = merged().planning(PLANNED.migrations().plan().orElseThrow());
+    record(planned, 5);
+    for (int leader = 0; leader < 2; leader++) {
+      bench.pass(STEP);
+      bench.pass(STEP);
+      assertEquals(planned.migrations(), bench.shardState().ownership().migrations());
+      assertEquals(closed, bench.shardState().closedTimestamp());
+      bench.restart();
+      bench.pass(3_000_000);
+      record(planned, 5);
+    }
+    bench.pass(STEP);
+    Timestamp present = bench.clock();
+    acceptPiece(PEER);
+    assertFalse(accepts("a"));
+    bench.pass(STEP);
+    assertFalse(bench.shardState().closedTimestamp().isBefore(present));
+    assertTrue(accepts("a"));
+  }
+
   /// The lost log may have committed it, and the target then has its write.
   @Test
   void aTransactionFromBeforeALostMigrationIsForgottenAndNotAborted() {
