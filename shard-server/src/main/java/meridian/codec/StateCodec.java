@@ -3,6 +3,7 @@ package meridian.codec;
 import static meridian.wire.ModelCodec.shard;
 import static meridian.wire.ModelCodec.unknownCase;
 
+import meridian.chain.ChainExtent;
 import meridian.model.ShardId;
 import meridian.state.StateMessage;
 import meridian.state.StateMessage.Cursor;
@@ -60,6 +61,7 @@ final class StateCodec {
     out.number(6, holding.slotLast());
     out.flag(7, holding.leads());
     out.flag(8, holding.lacksMap());
+    out.optional(9, holding.chain(), StateCodec::chainExtent);
   }
 
   private static Holding holding(WireReader in) throws BadMessage {
@@ -71,7 +73,18 @@ final class StateCodec {
         in.message(5, RecordCodec::ballot),
         in.natural(6),
         in.flag(7),
-        in.flag(8));
+        in.flag(8),
+        in.optional(9, StateCodec::chainExtent));
+  }
+
+  private static void chainExtent(WireWriter out, ChainExtent extent) {
+    out.number(1, extent.pruned());
+    out.number(2, extent.from());
+    out.number(3, extent.to());
+  }
+
+  private static ChainExtent chainExtent(WireReader in) throws BadMessage {
+    return new ChainExtent(in.natural(1), in.natural(2), in.natural(3));
   }
 
   private static void snapshotOffer(WireWriter out, SnapshotOffer offer) {

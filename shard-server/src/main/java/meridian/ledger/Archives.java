@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.chain.ArchivedBlock;
+import meridian.chain.ChainExtent;
 import meridian.chain.ChainReader;
 import meridian.chain.Checkpoint;
 import meridian.chain.LedgerArchive;
@@ -69,6 +70,10 @@ public final class Archives implements LedgerArchive {
 
   public void append(ArchivedBlock block) {
     open(block.header().shard()).append(block);
+  }
+
+  public Optional<ChainExtent> extent(ShardId shard) {
+    return find(shard).flatMap(ChainArchive::extent);
   }
 
   public long bytesInMemory(ShardId shard) {

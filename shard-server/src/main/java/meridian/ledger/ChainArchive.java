@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.chain.ArchivedBlock;
+import meridian.chain.ChainExtent;
 import meridian.chain.ChainReader;
 import meridian.chain.Hash;
 import meridian.chain.Head;
@@ -44,6 +45,8 @@ final class ChainArchive implements ChainReader {
   /// The log cannot restore fetched blocks, so they are flushed soon.
   private boolean hasFetched;
 
+  private boolean isFlushingFetched;
+
   private Optional<Long> damaged = Optional.empty();
 
   ChainArchive(ShardId shard, StoredChains stored, ChainIndex index) {
@@ -77,6 +80,12 @@ final class ChainArchive implements ChainReader {
       damaged = Optional.of(height);
     }
     return block;
+  }
+
+  /// Empty until fetched blocks are durable.
+  Optional<ChainExtent> extent() {
+    return head.filter(_ -> !hasFetched && !isFlushingFetched)
+        .map(known -> new ChainExtent(pruning.to(), firstHeight(), known.header().height() + 1));
   }
 
   Optional<Header> header(long height) {
@@ -206,12 +215,14 @@ final class ChainArchive implements ChainReader {
     flushingBytes = freshBytes;
     fresh = new TreeMap<>();
     freshBytes = 0;
+    isFlushingFetched = hasFetched;
     hasFetched = false;
     written = index();
     return new ChainFlush(written, List.copyOf(flushing.values()), deleted);
   }
 
   void flushed() {
+    isFlushingFetched = false;
     flushing.clear();
     flushingBytes = 0;
   }

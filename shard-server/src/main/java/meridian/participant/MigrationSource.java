@@ -227,7 +227,8 @@ final class MigrationSource {
   private void tell(ShardMap map, Migrations.Made made, Timestamp clock, Now now, Effects out) {
     Timestamp logged = Timestamp.max(shardState.ctsMax(), shardState.closedTimestamp());
     // Lost members may have closed later timestamps than this log has (rule N11).
-    Timestamp floor = group.configuration().isAfterRebuild() ? Timestamp.max(logged, clock) : logged;
+    Timestamp floor =
+        group.configuration().isAfterRebuild() ? Timestamp.max(logged, clock) : logged;
     ShardId target = map.owner(made.keys().start()).id();
     call.ask(
         new ParticipantMessage.KeysMigrated(

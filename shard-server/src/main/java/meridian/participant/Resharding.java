@@ -43,7 +43,8 @@ final class Resharding {
     this.source = new MigrationSource(group, shardState, voter, random);
     this.leftovers = Leftovers.of(shardState);
     this.lost = new LostMigrations(group, shardState);
-    this.lacksFloor = group.configuration().isAfterRebuild() && voter.tail().ownership().hasReceivedKeys();
+    this.lacksFloor =
+        group.configuration().isAfterRebuild() && voter.tail().ownership().hasReceivedKeys();
   }
 
   /// Whether a rebuilt shard must not serve yet (rule N11).

@@ -10,6 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import meridian.chain.ChainExtent;
 import meridian.chain.LedgerArchive;
 import meridian.chain.Signer;
 import meridian.commit.CoordinatorMessage;
@@ -490,6 +491,7 @@ public final class ShardNode implements Node {
   /// Rule N15.
   private StateMessage.Holding holding(ShardId shard, long census) {
     boolean lacksMap = !isListed.getAsBoolean();
+    Optional<ChainExtent> chain = activeLedger().flatMap(_ -> chains.extent(shard));
     ShardReplica held = replicas.get(shard);
     if (held == null) {
       Optional<Configuration> successors =
@@ -502,7 +504,8 @@ public final class ShardNode implements Node {
           Ballot.ZERO,
           0,
           false,
-          lacksMap);
+          lacksMap,
+          chain);
     }
     return new StateMessage.Holding(
         shard,
@@ -513,7 +516,8 @@ public final class ShardNode implements Node {
         Ballot.max(held.replica().acceptor().logBallot(), held.shardState().barrier()),
         held.replica().acceptor().log().slotLast(),
         held.replica().leader().isPresent(),
-        lacksMap);
+        lacksMap,
+        chain);
   }
 
   /// The asker may know only of members that have all left since. Without a word from one of them

@@ -2,6 +2,7 @@ package meridian.state;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.chain.ChainExtent;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.model.Key;
@@ -143,8 +144,31 @@ public sealed interface StateMessage extends Message {
       Ballot logBallot,
       long slotLast,
       boolean leads,
-      boolean lacksMap)
+      boolean lacksMap,
+      Optional<ChainExtent> chain)
       implements StateMessage {
+    /// The answer of a server without ledger blocks.
+    public Holding(
+        ShardId shard,
+        long census,
+        Condition condition,
+        Optional<Configuration> configuration,
+        Ballot logBallot,
+        long slotLast,
+        boolean leads,
+        boolean lacksMap) {
+      this(
+          shard,
+          census,
+          condition,
+          configuration,
+          logBallot,
+          slotLast,
+          leads,
+          lacksMap,
+          Optional.empty());
+    }
+
     /// The answer of a server whose map lists it.
     public Holding(
         ShardId shard,

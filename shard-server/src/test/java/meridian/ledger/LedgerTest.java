@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import meridian.chain.ArchivedBlock;
+import meridian.chain.ChainExtent;
 import meridian.chain.ChainVerifier;
 import meridian.chain.Checkpoint;
 import meridian.chain.Signature;
@@ -120,6 +121,26 @@ class LedgerTest {
     assertEquals(3, second.chain().firstHeight());
     assertEquals(Optional.empty(), second.store.chains().block(SHARD, 2));
     assertTrue(second.chain().has(first.head().header()));
+  }
+
+  @Test
+  void aNewMemberCountsAsACopyOnceTheUnprunedBlocksAreDurable() {
+    List.of("a", "b", "c").forEach(bench::seal);
+    bench.run(1);
+    for (long server = 1; server <= 3; server++) {
+      bench.server(server).archives.prune(SHARD, 2);
+      bench.server(server).flush();
+    }
+    bench.down.add(new NodeId(4));
+    bench.moveTo(1, 2, 4);
+    ChainArchive joined = bench.server(4).chain();
+    joined.certify(first.head());
+    assertTrue(joined.fill(first.chain().block(3).orElseThrow()));
+    assertEquals(Optional.empty(), joined.extent());
+    bench.down.clear();
+    bench.run(4);
+    assertEquals(Optional.of(new ChainExtent(2, 2, 5)), first.chain().extent());
+    assertEquals(Optional.of(new ChainExtent(0, 2, 5)), joined.extent());
   }
 
   @Test

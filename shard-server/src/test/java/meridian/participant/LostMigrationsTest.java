@@ -166,7 +166,8 @@ class LostMigrationsTest {
 
   /// A map in which this shard has received the keys before `c`.
   private ShardMap merged() {
-    var made = new Migrations.Made(new ShardId(9), KeyRange.of(Key.EMPTY, Key.utf8("c")), bench.clock());
+    var made =
+        new Migrations.Made(new ShardId(9), KeyRange.of(Key.EMPTY, Key.utf8("c")), bench.clock());
     return ShardMap.of(1, LAYOUT.map().all(), new Migrations(1, List.of(made), Optional.empty()));
   }
 

@@ -191,6 +191,7 @@ public final class Admin {
       retireUnlisted(id);
       return;
     }
+    new LedgerCopies(host, local).checkCopiedFrom(id);
     await(
         () -> {
           List<Planner.Order> expiring = OpenOrders.expiring(local.map(), id);

@@ -38,6 +38,7 @@ import meridian.identity.Dismissal;
 import meridian.identity.Gatekeeper;
 import meridian.identity.NodeIdentity;
 import meridian.identity.Quarantine;
+import meridian.ledger.LedgerMessage;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -277,7 +278,9 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     boolean isLost =
         deliver.message() instanceof PaxosMessage.ChangeMembers
             && cluster.interference().losesOrders();
-    return !isWithheld && !isLost && cluster.carries(site.id(), deliver.from());
+    boolean isLostBlock =
+        site.losesBlocks() && deliver.message() instanceof LedgerMessage.BlocksReply;
+    return !isWithheld && !isLost && !isLostBlock && cluster.carries(site.id(), deliver.from());
   }
 
   @Override

@@ -20,6 +20,10 @@ final class Site implements SimDisk.Stores {
   private Volume volume;
   private boolean isMapFileBroken;
   private Optional<ShardId> withheld = Optional.empty();
+
+  /// Whether ledger blocks from other servers fail to arrive.
+  private boolean losesBlocks;
+
   private boolean isFull;
   private boolean refusesWrites;
 
@@ -111,5 +115,13 @@ final class Site implements SimDisk.Stores {
   @Override
   public void damageLog(Chance chance) {
     volume.stores().damageLog(chance);
+  }
+
+  boolean losesBlocks() {
+    return losesBlocks;
+  }
+
+  void setLosesBlocks(boolean losesBlocks) {
+    this.losesBlocks = losesBlocks;
   }
 }

@@ -1,0 +1,78 @@
+package meridian.simulate;
+
+import static meridian.simulate.Operator.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.directory.Automation;
+import meridian.directory.ClusterMap.State;
+import meridian.directory.Planner;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.participant.Settings;
+import meridian.paxos.FastPath;
+import meridian.paxos.Timing;
+import meridian.shard.Tuning;
+import meridian.sim.Trace;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Chains under the production control plane, in virtual time.
+@Tag("slow")
+class LedgerSchedulesTest {
+  private static final Settings SHORT_MEMORY =
+      new Settings(1_000_000, 20_000, 1_000_000, 300, 300_000, 10_000, 2_000, 10_000, 50_000);
+
+  /// Logs are short, so a new replica needs a state transfer and lacks the earlier blocks.
+  private static final Tuning TUNING =
+      new Tuning(Timing.WIDE_AREA, SHORT_MEMORY, 1 << 20, 20, SECONDS, 10, 500, FastPath.OFF);
+
+  private final ControlCluster cluster =
+      new ControlCluster(1, ControlPlan.of(3, 3, TUNING, 1_000), Trace.silent());
+  private final Operator operator = new Operator(cluster, 90 * SECONDS);
+  private final Episodes episodes =
+      new Episodes(cluster, operator, new ControlFaults(cluster, operator));
+
+  @BeforeEach
+  void start() {
+    operator.awaitSetup();
+    operator.change("no automation", map -> map.with(Automation.NONE));
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void aServerIsRetiredOnlyAfterItsBlocksAreCopied() {
+    operator.stopClients();
+    var ledger = new LedgerChecks(cluster);
+    operator.awaitNo(ledger::unsettled);
+    episodes.play(Episodes.Kind.MERGE);
+    operator.await("the end of s1", () -> operator.map().shardMap().isDissolved(new ShardId(1)));
+    List<NodeId> founders = cluster.servers();
+    NodeId leaving = founders.getFirst();
+    NodeId joined = operator.join(cluster.site(leaving).region());
+    cluster.site(joined).setLosesBlocks(true);
+    for (ShardId shard : operator.map().shards().keySet()) {
+      operator.repeat(
+          "the move of " + shard,
+          Operator.ordering(_ -> List.of(new Planner.Order(shard, 0, List.of(joined)))),
+          map -> map.shard(shard).orElseThrow().members().equals(List.of(joined)));
+    }
+    operator.pause(3 * SECONDS);
+    assertEquals(
+        Optional.empty(),
+        operator.ask(joined, server -> server.admin().set(leaving, State.RETIRED)));
+
+    cluster.site(joined).setLosesBlocks(false);
+    founders.forEach(episodes::retire);
+    operator.restart(List.of(joined));
+    operator.awaitNo(ledger::unsettled);
+    ledger.judge();
+  }
+}
