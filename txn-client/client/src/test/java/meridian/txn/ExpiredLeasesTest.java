@@ -48,7 +48,7 @@ class ExpiredLeasesTest extends SessionBench {
 
   @Test
   void leasesOnAnUnavailableShardDelayNoOthers() {
-    List<LeaseId> blocked = expired(100, A, Z);
+    List<LeaseId> blocked = expired(110, A, Z);
     List<LeaseId> simultaneous = expired(3, Z);
     world.ignore(
         request ->
