@@ -64,7 +64,9 @@ class LedgerSchedulesTest {
           Operator.ordering(_ -> List.of(new Planner.Order(shard, 0, List.of(joined)))),
           map -> map.shard(shard).orElseThrow().members().equals(List.of(joined)));
     }
-    operator.pause(3 * SECONDS);
+    // Dissolved chains are offered every 10 s. The new server then has all heads, but no old
+    // blocks.
+    operator.pause(12 * SECONDS);
     assertEquals(
         Optional.empty(),
         operator.ask(joined, server -> server.admin().set(leaving, State.RETIRED)));
