@@ -3,12 +3,11 @@ package meridian.learner;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import meridian.chain.Hash;
 import meridian.chain.Head;
 import meridian.chain.InvalidChain;
@@ -24,13 +23,22 @@ public final class Learner {
   /// Bounds memory, however many shards there are.
   private static final int DOWNLOADS_MAX = 8;
 
+  /// After this many polls without a new write, only every [#QUIET_STRIDE]th asks the servers.
+  private static final int QUIET_POLLS = 40;
+
+  private static final int QUIET_STRIDE = 4;
+
+  /// How long to wait for the remaining shares once a replica has sent none.
+  private static final int PATIENCE_POLLS = 4;
+
   private final LearnerState state;
   private final LearnerHost host;
   private final Sources sources;
   private final VerifiedHeads heads;
   private final SequencedSet<ShardId> waiting = new LinkedHashSet<>();
-  private final SortedSet<ShardId> downloading = new TreeSet<>();
+  private final SortedMap<ShardId, Download> downloading = new TreeMap<>();
   private final SortedMap<ShardId, String> forks = new TreeMap<>();
+  private long pollsSinceWrite;
 
   /// @param seeds the addresses of some servers
   /// @param accepted unendorsed signer sets that the operator has confirmed
@@ -50,8 +58,12 @@ public final class Learner {
                 "has forked from this copy ("
                     + why
                     + "). Keep the data directory as evidence, and start a new learner"));
+    List.copyOf(downloading.values()).forEach(Download::onPoll);
     heads.repin();
-    sources.poll(this::onHead);
+    pollsSinceWrite++;
+    if (pollsSinceWrite < QUIET_POLLS || pollsSinceWrite % QUIET_STRIDE == 0) {
+      sources.poll(this::onHead);
+    }
     waiting.addAll(heads.newest().keySet());
     startDownloads();
   }
@@ -72,8 +84,12 @@ public final class Learner {
       // Every head that was relied on must prove to be part of the chain (rule T22).
       Head target = progress.hasReachedHead() ? newest : progress.head();
       long from = progress.position().height();
-      if (from <= target.header().height() && !forks.containsKey(shard) && downloading.add(shard)) {
-        new Download(target, from).fromSigners(newest.signers());
+      if (from <= target.header().height()
+          && !forks.containsKey(shard)
+          && !downloading.containsKey(shard)) {
+        var download = new Download(target, from);
+        downloading.put(shard, download);
+        download.fromSigners(newest.signers());
       }
     }
   }
@@ -84,11 +100,21 @@ public final class Learner {
     private final ShardId shard;
     private final long from;
     private int unanswered;
+    private int polls;
+    private boolean lacksShare;
+    private boolean hasAskedAnybody;
 
     Download(Head target, long from) {
       this.target = target;
       this.shard = target.header().shard();
       this.from = from;
+    }
+
+    /// While a correct replica lacks the segment, a silent one must not cost a timeout each time.
+    void onPoll() {
+      if (++polls >= PATIENCE_POLLS && lacksShare && !hasAskedAnybody) {
+        fromAnybody();
+      }
     }
 
     void fromSigners(SignerSet signers) {
@@ -99,21 +125,22 @@ public final class Learner {
       if (replicas.size() < signers.quorum()) {
         fromAnybody();
       } else {
-        ask(replicas, signers.quorum(), this::fromAnybody);
+        ask(replicas, signers.quorum());
       }
     }
 
     /// Asks for whole copies. After a move or a merge, few of the signers may have old blocks.
     private void fromAnybody() {
+      hasAskedAnybody = true;
       List<Source> holders = sources.holdersOf(shard);
       if (holders.isEmpty()) {
         downloading.remove(shard);
       } else {
-        ask(holders, 1, this::fail);
+        ask(holders, 1);
       }
     }
 
-    private void ask(List<Source> servers, int required, Runnable onFailure) {
+    private void ask(List<Source> servers, int required) {
       var collector =
           new ShareCollector(
               from,
@@ -123,7 +150,7 @@ public final class Learner {
                   host.faulty(
                       servers.get(index).name(),
                       "sent a wrong share of shard " + shard + ", block " + from));
-      unanswered = servers.size();
+      unanswered += servers.size();
       for (int i = 0; i < servers.size(); i++) {
         int index = i;
         servers
@@ -131,12 +158,24 @@ public final class Learner {
             .requestShare(
                 collector.request(index),
                 answer -> {
-                  answer.flatMap(share -> collector.add(index, share)).ifPresent(this::apply);
-                  if (--unanswered == 0 && !collector.isComplete()) {
-                    onFailure.run();
-                  }
+                  lacksShare |= answer.isEmpty();
+                  onAnswer(answer.flatMap(share -> collector.add(index, share)));
                   startDownloads();
                 });
+      }
+    }
+
+    private void onAnswer(Optional<Segment> rebuilt) {
+      unanswered--;
+      if (!equals(downloading.get(shard))) {
+        return;
+      }
+      if (rebuilt.isPresent()) {
+        apply(rebuilt.get());
+      } else if (unanswered == 0 && hasAskedAnybody) {
+        fail();
+      } else if (unanswered == 0) {
+        fromAnybody();
       }
     }
 
@@ -144,6 +183,9 @@ public final class Learner {
       try {
         state.apply(target, segment.blocks());
         waiting.add(shard);
+        if (segment.blocks().stream().anyMatch(block -> !block.records().isEmpty())) {
+          pollsSinceWrite = 0;
+        }
       } catch (InvalidChain fork) {
         forks.put(shard, String.valueOf(fork.getMessage()));
       }

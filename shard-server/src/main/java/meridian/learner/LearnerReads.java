@@ -84,10 +84,10 @@ public final class LearnerReads {
 
   private Optional<Complaint> complaintAbout(ClientMessage.Read read, Timestamp clock) {
     boolean wantsNewest = read.mode() == Reading.Mode.NOW;
-    if (!wantsNewest && read.at().equals(Timestamp.ZERO)) {
+    if (wantsNewest ? !read.allowsStale() : read.at().equals(Timestamp.ZERO)) {
       return Optional.of(
           Complaint.invalid(
-              "a learner serves only snapshot reads: upgrade the client, and do not list learners together with other nodes"));
+              "a learner cannot serve current data: remove it from the address list or, for stale reads, make it the only address of an up-to-date client"));
     }
     if (state.view().isEmpty()) {
       return Optional.of(

@@ -40,8 +40,9 @@ public final class LearnerState {
   private Timestamp oldestInUse = Timestamp.MAX;
 
   /// @param retentionMillis how far before the newest snapshot clients can read
-  public LearnerState(StateStore disk, long retentionMillis) {
-    this.store = new LearnerStore(disk);
+  /// @param admitReads called often during a long change; it may answer reads, but apply nothing
+  public LearnerState(StateStore disk, long retentionMillis, Runnable admitReads) {
+    this.store = new LearnerStore(disk, admitReads);
     this.retentionMillis = retentionMillis;
     for (byte[] bytes : store.metadata(PROGRESS)) {
       ShardProgress progress = Decoder.decode(bytes, ShardProgress::read);

@@ -55,15 +55,17 @@ final class LearnerStore {
   private static final ShardId SPACE = new ShardId(1);
   private static final Timestamp LATEST = new Timestamp(Long.MAX_VALUE / 4);
   private static final int ROW_OVERHEAD_BYTES = 100;
-  private static final long PENDING_BYTES_MAX = 8L << 20;
+  private static final long PENDING_BYTES_MAX = 1L << 20;
 
   private final StateStore store;
+  private final Runnable admitReads;
   private final NavigableMap<Key, NavigableMap<Timestamp, Version>> pending = new TreeMap<>();
   private long pendingBytes;
   private long newestSlot;
   private Timestamp horizon;
 
-  LearnerStore(StateStore store) {
+  LearnerStore(StateStore store, Runnable admitReads) {
+    this.admitReads = admitReads;
     this.store = store;
     Tables tables = store.tables(SPACE).orElseGet(Tables::empty);
     newestSlot = tables.slot();
@@ -98,7 +100,7 @@ final class LearnerStore {
         .flatMap(Version::value);
   }
 
-  /// Deletes key by key, and flushes on the way if the range is large.
+  /// Deletes key by key, and flushes and admits reads on the way.
   void deleteRange(ShardId shard, KeyRange range, Timestamp ts) {
     var deletion = new Version(Rank.RANGE_DELETION.stored(ts), ts.packed(), Optional.empty());
     KeyRange names = stored(shard, range);
@@ -106,15 +108,16 @@ final class LearnerStore {
         .takeWhile(names::contains)
         .toList()
         .forEach(name -> add(name, deletion));
-    forEach(
+    forEachPage(
         shard,
         range,
         ts,
-        row -> {
-          add(stored(shard, row.key()), deletion);
+        rows -> {
+          rows.forEach(row -> add(stored(shard, row.key()), deletion));
           if (pendingBytes > PENDING_BYTES_MAX) {
             flush();
           }
+          admitReads.run();
         });
   }
 
@@ -163,11 +166,11 @@ final class LearnerStore {
 
   List<byte[]> metadata(String prefix) {
     List<byte[]> contents = new ArrayList<>();
-    forEach(
+    forEachPage(
         ShardId.DIRECTORY,
         KeyRange.prefix(Key.utf8(prefix)),
         LATEST,
-        row -> contents.add(row.value().unsafeBytes()));
+        rows -> rows.forEach(row -> contents.add(row.value().unsafeBytes())));
     return contents;
   }
 
@@ -198,12 +201,13 @@ final class LearnerStore {
     pendingBytes = 0;
   }
 
-  private void forEach(ShardId shard, KeyRange range, Timestamp at, Consumer<Reading.Row> action) {
+  private void forEachPage(
+      ShardId shard, KeyRange range, Timestamp at, Consumer<List<Reading.Row>> action) {
     Optional<Key> next = Optional.of(range.start());
     while (next.isPresent()) {
       Slice slice =
           scan(shard, new KeyRange(next.get(), range.end()), false, at, Limits.PAGE_ROWS_MAX);
-      slice.rows().forEach(action);
+      action.accept(slice.rows());
       next = slice.last().map(Key::next);
     }
   }

@@ -1,12 +1,15 @@
 package meridian.learner;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.chain.Handover;
 import meridian.chain.Hash;
 import meridian.chain.Head;
 import meridian.chain.Header;
@@ -58,13 +61,25 @@ final class VerifiedHeads {
     if (header.shard().number() <= ShardId.DIRECTORY.number()) {
       throw new InvalidChain(header.shard(), header.height(), "no such shard has a chain");
     }
-    if (known != null
-        && !head.handovers().subList(0, known.handovers().size()).equals(known.handovers())) {
-      throw new InvalidChain(
-          header.shard(), header.height(), "the signers differ from those of an earlier head");
+    Head next = known == null ? head : continuing(known.handovers(), head);
+    trusted.verify(next);
+    newest.put(header.shard(), next);
+  }
+
+  /// The head with the endorsements that were seen first. Only signer sets are compared: a faulty
+  /// signer can add its own valid endorsement, and its variant must not exclude all correct heads.
+  private static Head continuing(List<Handover> known, Head head) {
+    List<Handover> handovers = new ArrayList<>(head.handovers());
+    for (int i = 0; i < known.size(); i++) {
+      if (!handovers.get(i).next().equals(known.get(i).next())) {
+        throw new InvalidChain(
+            head.header().shard(),
+            head.header().height(),
+            "the signers differ from those of an earlier head");
+      }
+      handovers.set(i, known.get(i));
     }
-    trusted.verify(head);
-    newest.put(header.shard(), head);
+    return new Head(handovers, head.certificate());
   }
 
   /// Forgets the keys of replaced signers. It waits until all keys have an owner, because a shard

@@ -41,13 +41,19 @@ final class LearnerBench implements LearnerHost {
   final SortedMap<ShardId, TestChain> chains = new TreeMap<>();
   final List<String> servers = new ArrayList<>(List.of("1", "2", "3"));
   final Set<String> silent = new TreeSet<>();
+  final Set<String> withholding = new TreeSet<>();
+  final Set<String> pruned = new TreeSet<>();
   final Set<String> garbling = new TreeSet<>();
   final Map<String, Offer> falseOffers = new TreeMap<>();
   final Set<String> named = new TreeSet<>();
   final StringBuilder warnings = new StringBuilder();
   final StateStore disk = new MemoryDisk(new StoredRecords()).openState();
-  LearnerState state = new LearnerState(disk, RETENTION_MILLIS);
+  LearnerState state = new LearnerState(disk, RETENTION_MILLIS, this::readMeanwhile);
   long shareBytes;
+  int offers;
+  int rounds = 4;
+  boolean allowsStale = true;
+  Runnable duringDeletion = () -> {};
   private final Deque<Runnable> answers = new ArrayDeque<>();
 
   private record Archive(SortedMap<ShardId, TestChain> chains) implements LedgerArchive {
@@ -73,6 +79,10 @@ final class LearnerBench implements LearnerHost {
     return chain;
   }
 
+  private void readMeanwhile() {
+    duringDeletion.run();
+  }
+
   void pin() {
     SortedMap<ShardId, Head> heads = new TreeMap<>();
     chains.forEach((shard, chain) -> heads.put(shard, chain.head().orElseThrow()));
@@ -80,7 +90,8 @@ final class LearnerBench implements LearnerHost {
   }
 
   void restart() {
-    state = new LearnerState(disk, RETENTION_MILLIS);
+    answers.clear();
+    state = new LearnerState(disk, RETENTION_MILLIS, this::readMeanwhile);
   }
 
   void follow(Hash... accepted) {
@@ -88,7 +99,7 @@ final class LearnerBench implements LearnerHost {
       pin();
     }
     var learner = new Learner(state, List.of("1", "2", "3"), Set.of(accepted), this);
-    for (int round = 0; round < 4; round++) {
+    for (int round = 0; round < rounds; round++) {
       learner.poll();
       while (!answers.isEmpty()) {
         answers.remove().run();
@@ -106,7 +117,7 @@ final class LearnerBench implements LearnerHost {
     for (var rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
       var request =
           new ClientMessage.Read(
-              1, List.of(new Reading.Range(rest.get(), 1, reverse)), mode, 1, at);
+              1, List.of(new Reading.Range(rest.get(), 1, reverse)), mode, 1, at, allowsStale);
       var reply = new LearnerReads(state).answer(NodeId.NONE, request, new Now(0, 0)).orElseThrow();
       if (reply instanceof ClientMessage.Refused refused) {
         return refused.reason().name();
@@ -125,6 +136,7 @@ final class LearnerBench implements LearnerHost {
   @Override
   public void requestOffer(String address, Consumer<Optional<byte[]>> callback) {
     assertTrue(servers.contains(address), address);
+    offers++;
     var members =
         servers.stream().map(n -> new Offer.Server(new NodeId(Long.parseLong(n)), n)).toList();
     Offer offer = falseOffers.getOrDefault(address, Offer.of(members, new Archive(chains)));
@@ -136,7 +148,14 @@ final class LearnerBench implements LearnerHost {
   @Override
   public void requestShare(
       String address, ShareRequest request, Consumer<Optional<byte[]>> callback) {
-    Optional<byte[]> share = request.read(new Archive(chains)).map(request::answer);
+    if (withholding.contains(address)) {
+      return;
+    }
+    Optional<byte[]> share =
+        request
+            .read(new Archive(chains))
+            .filter(_ -> !pruned.contains(address))
+            .map(request::answer);
     shareBytes += share.map(bytes -> bytes.length).orElse(0);
     share.filter(_ -> garbling.contains(address)).ifPresent(new Random(1)::nextBytes);
     answers.add(() -> callback.accept(share));

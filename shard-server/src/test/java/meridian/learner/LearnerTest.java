@@ -1,12 +1,19 @@
 package meridian.learner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
 import meridian.chain.ChainRecord;
+import meridian.chain.Handover;
+import meridian.chain.Head;
+import meridian.chain.Signature;
 import meridian.chain.TestChain;
 import meridian.dispersal.Offer;
 import meridian.model.Key;
@@ -188,6 +195,97 @@ class LearnerTest {
     bench.chain(1, KeyRange.ALL).put("a", "1");
     bench.falseOffers.put("1", new Offer(List.of(new Offer.Server(new NodeId(2), "9")), List.of()));
     shows("a=1");
+  }
+
+  @Test
+  void aReadOfThePresentIsRefusedUnlessItAllowsStaleData() {
+    bench.chain(1, KeyRange.ALL).put("a", "1");
+    bench.allowsStale = false;
+    shows("INVALID_ARGUMENT");
+    assertEquals("a=1", readAt(1));
+  }
+
+  @Test
+  void aLiarsOwnEndorsementDoesNotDiscreditCorrectServers() {
+    TestChain chain = bench.chain(1, KeyRange.ALL);
+    bench.follow();
+    Handover first = chain.head().orElseThrow().handovers().getFirst();
+    chain.handOver(true, 1, 2, 4);
+    Head real = chain.head().orElseThrow();
+    var endorsements = new ArrayList<>(real.handovers().getLast().endorsements());
+    byte[] message = Handover.message(new ShardId(1), first.next().hash(), real.signers());
+    endorsements.add(new Signature(new NodeId(3), TestChain.signer(3).sign(message)));
+    var variant =
+        new Head(List.of(first, new Handover(real.signers(), endorsements)), real.certificate());
+    bench.falseOffers.put("3", new Offer(List.of(), List.of(variant)));
+    bench.silent.addAll(List.of("1", "2"));
+    bench.follow();
+    bench.silent.clear();
+    for (String value : List.of("1", "2")) {
+      chain.put("a", value);
+      shows("a=" + value);
+      bench.restart();
+    }
+    assertEquals("", bench.warnings.toString());
+  }
+
+  @Test
+  void aLargeRangeDeletionAdmitsReadsAndSurvivesACrash() {
+    TestChain chain = bench.chain(1, KeyRange.ALL);
+    for (int block = 0; block < 30; block++) {
+      String prefix = "a".repeat(500) + block + "/";
+      chain.append(
+          ts(0),
+          IntStream.range(0, 100)
+              .mapToObj(i -> put(prefix + i, 1, ""))
+              .toArray(ChainRecord[]::new));
+    }
+    chain.append(ts(1));
+    bench.follow();
+    String before = bench.read();
+    chain.append(ts(2), add("n", 2, 1), new ChainRecord.RangeDeleted(LOW, ts(2)));
+    bench.duringDeletion =
+        () -> {
+          if (!bench
+              .state
+              .store()
+              .firstRows(new ShardId(1), HIGH, false, ts(2), 1)
+              .rows()
+              .isEmpty()) {
+            assertEquals(before, bench.read());
+            throw new CancellationException("a crash after a partial flush");
+          }
+        };
+    assertThrows(CancellationException.class, bench::follow);
+    bench.duringDeletion = () -> {};
+    bench.restart();
+    assertEquals(before, bench.read());
+    shows("n=" + number(1));
+  }
+
+  @Test
+  void quietChainsArePolledLessOften() {
+    bench.chain(1, KeyRange.ALL).put("a", "1");
+    bench.rounds = 100;
+    shows("a=1");
+    assertEquals(3 * 56, bench.offers);
+  }
+
+  @Test
+  void aWithheldShareDoesNotDelayTheOnlyCopyAndPruningItIsReported() {
+    TestChain chain = bench.chain(1, KeyRange.ALL);
+    chain.put("a", "1");
+    bench.pruned.add("1");
+    bench.withholding.add("2");
+    bench.rounds = 6;
+    shows("a=1");
+
+    chain.put("a", "2");
+    bench.withholding.clear();
+    bench.pruned.addAll(bench.servers);
+    shows("a=1");
+    warned("have pruned it");
+    assertEquals(Set.of(), bench.named);
   }
 
   private void rewrite() {

@@ -11,6 +11,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.cert.Authority;
@@ -19,8 +20,10 @@ import meridian.cli.ledger.LedgerCommand;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.OpenTransaction;
+import meridian.client.Options;
 import meridian.client.ReadOptions;
 import meridian.dev.DevCommand;
+import meridian.history.Recorder;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -64,6 +67,7 @@ class LearnerClientsTest {
             "--ledger",
             "--headless",
             "--no-gateways",
+            "--no-delay",
             "--regions=oregon",
             "--shards=1",
             "--data",
@@ -92,6 +96,7 @@ class LearnerClientsTest {
     }
     try (InProcessCommand learner = start(cluster)) {
       checkSql(address(learner, "ana"));
+      checkGuarantees(cluster, address(learner, "ana"));
       String said =
           InProcessCommand.run(
               0,
@@ -118,6 +123,21 @@ class LearnerClientsTest {
     fails(
         "lifetimes",
         () -> copy.pagesWithLifetimes(KeyRange.ALL, ReadOptions.STRICT, () -> {}).get());
+  }
+
+  private static void checkGuarantees(String stoppedServer, String learner) {
+    List<String> levels = new ArrayList<>();
+    var recorder = Recorder.forwarding(() -> 0, event -> levels.add(event.level()));
+    try (Database copy =
+            Meridian.connect("meridian://" + learner, Options.defaults().withRecorder(recorder));
+        Database mixed = Meridian.connect("meridian://" + stoppedServer + "," + learner)) {
+      assertEquals(Optional.of(Value.utf8("2")), copy.get(KEY));
+      assertEquals(List.of("serializable"), levels);
+      fails("only address", () -> mixed.get(KEY));
+      fails("only address", () -> mixed.get(KEY, ReadOptions.NOW));
+      fails("only address", () -> mixed.execute(tx -> tx.get(KEY)));
+      assertEquals(Optional.of(Value.utf8("2")), mixed.get(KEY, ReadOptions.at(copy.seen())));
+    }
   }
 
   private static void checkSql(String address) throws SQLException {

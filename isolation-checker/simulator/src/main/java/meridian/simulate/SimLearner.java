@@ -56,7 +56,7 @@ final class SimLearner {
   private final Chance chance;
   private final NodeId liar;
   private final StateStore disk = new MemoryDisk(new StoredRecords()).openState();
-  private LearnerState state = new LearnerState(disk, RETENTION_MILLIS);
+  private LearnerState state = new LearnerState(disk, RETENTION_MILLIS, () -> {});
   private Optional<Learner> learner = Optional.empty();
   private String lastWarning = "";
 
@@ -98,7 +98,7 @@ final class SimLearner {
   }
 
   private void crash() {
-    state = new LearnerState(disk, RETENTION_MILLIS);
+    state = new LearnerState(disk, RETENTION_MILLIS, () -> {});
     learner = Optional.empty();
   }
 

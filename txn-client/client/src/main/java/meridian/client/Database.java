@@ -369,13 +369,19 @@ public final class Database implements AutoCloseable {
     return new Pages<>(this, how, range, 0, false, onProgress, ReadTransaction::withLifetime);
   }
 
+  /// Whether the only address of this connection is a learner. All reads then come from consistent
+  /// snapshots that may be stale: none is strictly serializable, whatever the options request.
+  public boolean isOnLearner() {
+    return driver.tell(Session::isOnLearner);
+  }
+
   /// Opens a snapshot of all shards at a time in the past. The snapshot is retained until it is
   /// closed.
   ///
   /// @param age the age of the snapshot. Below one second, reads have to wait. If zero, the
   ///   snapshot includes everything that this session has written or read
   public Snapshot snapshot(Duration age) {
-    if (age.isZero() && driver.tell(Session::isOnLearners)) {
+    if (age.isZero() && isOnLearner()) {
       get(Key.EMPTY.next()); // Any read advances the session to the learner's newest snapshot.
       return snapshotAt(seen());
     }

@@ -25,6 +25,7 @@ import meridian.program.Syntax;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Memory;
 import meridian.txn.ProgramResult;
+import meridian.txn.Session;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.Underway;
@@ -158,7 +159,7 @@ final class ProgramRunner {
             new Program(call.program().version(), steps), call.arguments(), call.footprint());
     long startedNanos = System.nanoTime();
     Recording.Lease lease = into.lease();
-    Recording.Journal journal = lease.begin(options);
+    Recording.Journal journal = lease.begin(options, driver.tell(Session::isOnLearner));
     ProgramResult result = await(telling);
     TxnEnd end = result.transaction().end();
     // A program that the client ran itself has returned whether or not its commit came through.

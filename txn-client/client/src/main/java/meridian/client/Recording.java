@@ -9,6 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import meridian.history.Event;
 import meridian.history.Op;
 import meridian.history.Recorder;
+import meridian.model.Isolation;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.txn.TxnEnd;
@@ -63,8 +64,8 @@ final class Recording {
     }
 
     /// One attempt, which begins now.
-    Journal begin(TxnOptions how) {
-      return new Journal(session, how.level());
+    Journal begin(TxnOptions how, boolean isOnLearner) {
+      return new Journal(session, isOnLearner ? Isolation.SERIALIZABLE.label() : how.level());
     }
 
     /// Lets others have the session. Not to be called after an unknown outcome.

@@ -121,7 +121,7 @@ final class Runner implements Body {
     while (true) {
       switch (take()) {
         case Step.Run(Attempt attempt) -> {
-          journal = lease.map(session -> session.begin(options));
+          journal = lease.map(session -> session.begin(options, attempt.isOnLearner()));
           return new OpenTransaction(driver, attempt, journal, this);
         }
         case Step.Ended ended -> note(ended);
@@ -150,7 +150,7 @@ final class Runner implements Body {
 
   private <T extends @org.jspecify.annotations.Nullable Object, X extends Exception>
       Optional<Returned<T>> runOnce(Attempt attempt, Work<T, X> work) {
-    journal = lease.map(session -> session.begin(options));
+    journal = lease.map(session -> session.begin(options, attempt.isOnLearner()));
     thrown = Optional.empty();
     T value;
     try {

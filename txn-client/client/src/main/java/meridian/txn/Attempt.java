@@ -63,6 +63,7 @@ public final class Attempt {
   /// What its rows count against the [ReadBudget].
   private long heldBytes;
 
+  private final boolean isOnLearner;
   private boolean hasReadFromLearner;
 
   Attempt(Run run, TxnId txn, Reading.Mode mode, Timestamp at, Expected expected) {
@@ -71,6 +72,12 @@ public final class Attempt {
     this.txn = txn;
     this.mode = mode;
     this.at = at;
+    this.isOnLearner = run.isOnLearner();
+  }
+
+  /// Whether it reads a learner's snapshot, which may be stale at any isolation level.
+  public boolean isOnLearner() {
+    return isOnLearner;
   }
 
   /// As of when it reads; zero if it reads no snapshot.
@@ -400,7 +407,7 @@ public final class Attempt {
     @Override
     public ClientMessage.Request request(long number, long timeoutMicros) {
       Timestamp asOf = how == Reading.Mode.NOW ? run.seen() : at;
-      return new ClientMessage.Read(number, ranges, how, timeoutMicros, asOf);
+      return new ClientMessage.Read(number, ranges, how, timeoutMicros, asOf, isOnLearner);
     }
 
     @Override

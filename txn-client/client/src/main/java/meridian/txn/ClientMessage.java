@@ -54,11 +54,22 @@ public sealed interface ClientMessage extends Message {
   ///
   /// @param at as of this timestamp, on every shard; zero for the newest that is there; in mode NOW
   ///   as of this or later
+  /// @param allowsStale whether a learner may answer mode NOW from its newest snapshot
   record Read(
-      long id, List<Reading.Range> ranges, Reading.Mode mode, long timeoutMicros, Timestamp at)
+      long id,
+      List<Reading.Range> ranges,
+      Reading.Mode mode,
+      long timeoutMicros,
+      Timestamp at,
+      boolean allowsStale)
       implements Request {
     public Read {
       ranges = List.copyOf(ranges);
+    }
+
+    public Read(
+        long id, List<Reading.Range> ranges, Reading.Mode mode, long timeoutMicros, Timestamp at) {
+      this(id, ranges, mode, timeoutMicros, at, false);
     }
 
     /// Reads the newest.
@@ -68,7 +79,7 @@ public sealed interface ClientMessage extends Message {
 
     /// The same in another mode, and as of another time.
     public Read in(Reading.Mode other, Timestamp otherAt) {
-      return new Read(id, ranges, other, timeoutMicros, otherAt);
+      return new Read(id, ranges, other, timeoutMicros, otherAt, allowsStale);
     }
   }
 
@@ -292,7 +303,7 @@ public sealed interface ClientMessage extends Message {
   /// @param knowsExpiry whether it can read lifetimes, range deletions and programs that expire
   ///   keys
   /// @param user whom the stream is logged in as; empty in a cluster without users
-  /// @param isLearner whether it serves only snapshot reads, and mode NOW reads its newest snapshot
+  /// @param isLearner whether it serves only snapshot reads
   record Welcome(
       long id,
       Timestamp clock,

@@ -86,6 +86,7 @@ final class Endpoints {
   private final SessionConfig config;
   private final Consumer<Output> outputs;
   private final List<Endpoint> endpoints = new ArrayList<>();
+  private boolean hasMetServer;
 
   Endpoints(SessionConfig config, Consumer<Output> outputs) {
     this.config = config;
@@ -143,6 +144,7 @@ final class Endpoints {
     endpoint.knowsExpiry = welcome.knowsExpiry();
     endpoint.knowsWatches = welcome.knowsWatches();
     endpoint.isLearner = welcome.isLearner();
+    hasMetServer |= !welcome.isLearner();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
       enter(endpoint, Phase.READY, nowMicros);
@@ -293,16 +295,10 @@ final class Endpoints {
     return endpoints.get(index).isLearner;
   }
 
-  /// Whether some endpoints have answered, and all of those are learners.
-  boolean areLearners() {
-    boolean hasLearner = false;
-    for (Endpoint endpoint : endpoints) {
-      if (endpoint.region.isPresent() && !endpoint.isLearner) {
-        return false;
-      }
-      hasLearner |= endpoint.isLearner;
-    }
-    return hasLearner;
+  /// Whether the user has evidently chosen a learner (rule T20). A second address may be a server
+  /// that is down, and a load balancer may lead to both kinds.
+  boolean isLoneLearner() {
+    return endpoints.size() == 1 && isLearner(0) && !hasMetServer;
   }
 
   boolean knowsExpiry(int index) {

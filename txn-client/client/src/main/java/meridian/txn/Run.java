@@ -139,6 +139,10 @@ final class Run implements Underway {
     return requests.endpoints().isLearner(endpoint);
   }
 
+  boolean isOnLearner() {
+    return session.isOnLearner();
+  }
+
   boolean lacksExpiry() {
     return requests.endpoints().lackExpiry(nowMicros());
   }
@@ -182,7 +186,7 @@ final class Run implements Underway {
       return;
     }
     shards.clear();
-    reads = session.isOnLearners() && !namesItsSnapshot() ? TxnOptions.Reads.NOW : options.reads();
+    reads = isOnLearner() && !namesItsSnapshot() ? TxnOptions.Reads.NOW : options.reads();
     Reading.Mode mode =
         switch (reads) {
           case VALIDATED -> attempts == 0 ? Reading.Mode.NEAREST : Reading.Mode.LEADER;

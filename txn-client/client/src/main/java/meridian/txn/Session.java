@@ -368,9 +368,9 @@ public final class Session {
     return memory.seen();
   }
 
-  /// Whether it is connected to learners instead of the cluster.
-  public boolean isOnLearners() {
-    return requests.endpoints().areLearners();
+  /// Whether its only address is a learner.
+  public boolean isOnLearner() {
+    return requests.endpoints().isLoneLearner();
   }
 
   /// What the coordinators' clock says now, as far as can be told.

@@ -125,6 +125,7 @@ public final class ClientCodec {
     ModelCodec.mode(out, 3, read.mode());
     out.number(4, read.timeoutMicros());
     ModelCodec.ts(out, 5, read.at());
+    out.flag(6, read.allowsStale());
   }
 
   private static Read readRequest(WireReader in) throws BadMessage {
@@ -133,7 +134,8 @@ public final class ClientCodec {
         in.list(2, ModelCodec::readRange),
         ModelCodec.mode(in, 3),
         in.number(4),
-        ModelCodec.ts(in, 5));
+        ModelCodec.ts(in, 5),
+        in.flag(6));
   }
 
   private static void commit(WireWriter out, Commit commit) {

@@ -105,7 +105,8 @@ final class Interpreter implements AutoCloseable {
   Reply useIsolation(Optional<Isolation> level) {
     level.ifPresent(wanted -> database = database.at(wanted));
     return Reply.of(
-        "isolation", Table.line("transactions are " + database.options().isolation().label()));
+        "isolation",
+        Table.line(guarantee("transactions are " + database.options().isolation().label())));
   }
 
   /// @param age of the snapshot that is taken now; nothing to read the present again
@@ -118,7 +119,11 @@ final class Interpreter implements AutoCloseable {
         Table.line(
             snapshot
                 .map(then -> "reads are as of " + then.at() + "; the snapshot is held")
-                .orElse("reads are strictly serializable")));
+                .orElse(guarantee("reads are strictly serializable"))));
+  }
+
+  private String guarantee(String ofCluster) {
+    return database.isOnLearner() ? "a learner serves snapshots that may be stale" : ofCluster;
   }
 
   Reply useToken(Optional<String> token) {

@@ -57,7 +57,7 @@ final class LearnerProcess {
     }
     try (DataDirectory directory = DataDirectory.open(config.data(), IDENTITY);
         StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
-      var state = new LearnerState(disk, RETENTION.toMillis());
+      var state = new LearnerState(disk, RETENTION.toMillis(), this::admitReads);
       if (!state.isInitialized()) {
         requireHead();
         state.initialize(trusted);
@@ -68,6 +68,11 @@ final class LearnerProcess {
       }
       serve(state);
     }
+  }
+
+  private void admitReads() {
+    lock.unlock();
+    lock.lock();
   }
 
   private void requireHead() {
