@@ -9,6 +9,7 @@ import meridian.model.ChangeFeed;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
+import meridian.model.LeaseSpace;
 import meridian.model.SqlSpace;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
@@ -127,11 +128,18 @@ public final class Rights {
     for (T each : asked) {
       KeyRange keys = keysOf.apply(each);
       if (!user.may(right, keys) && !user.owns(keys)) {
-        return Optional.of(
-            "user %s may not %s %s: an administrator can allow it"
-                .formatted(user.name(), right.label(), keys));
+        return Optional.of(denial(user, right, keys));
       }
     }
     return Optional.empty();
+  }
+
+  private static String denial(User user, Right right, KeyRange keys) {
+    String verb = right == Right.ADMIN ? "administer" : right.label();
+    String remedy =
+        keys.start().startsWith(LeaseSpace.ROOT)
+            ? "that prefix stores leases; use only this user's own, which requires a write grant"
+            : "an administrator can allow it";
+    return "user %s may not %s %s: %s".formatted(user.name(), verb, keys, remedy);
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import meridian.model.ChangeFeed;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
@@ -162,6 +163,17 @@ class RightsTest {
     Users forbidden = allowed.forbid("ada", List.of(Key.utf8("b/")));
     assertEquals(List.of(read), List.copyOf(forbidden.find("ada").orElseThrow().grants().all()));
     assertThrows(Users.BadChange.class, () -> allowed.forbid("root", List.of(Key.EMPTY)));
+  }
+
+  @Test
+  void refusalsOfFeedsAndLeasesSayWhatIsMissing() {
+    var feed = new ChangeFeed("carts", KeyRange.prefix(Key.utf8("cart/")), Timestamp.ZERO, 1);
+    assertEquals(
+        Optional.of("user ada may not administer [cart/, cart0): an administrator can allow it"),
+        Rights.complaint(
+            ADA, new ClientMessage.FeedRequest(1, ClientMessage.FeedRequest.Action.CREATE, feed)));
+    String refusal = reading(ADA, LeaseSpace.attachments(new LeaseId("bob", 7))).orElseThrow();
+    assertTrue(refusal.contains("stores leases"), refusal);
   }
 
   @Test
