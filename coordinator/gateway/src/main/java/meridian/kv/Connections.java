@@ -6,6 +6,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import meridian.runtime.grpc.Flushes;
 
 /// Limits the connections of a port. It belongs to the port's event loop.
 final class Connections {
@@ -22,6 +23,7 @@ final class Connections {
     if (open.add(channel)) {
       channel.closeFuture().addListener(_ -> open.remove(channel));
     }
+    Flushes.batch(connection);
     if (open.size() > limit) {
       abort(connection);
     }

@@ -108,8 +108,9 @@ enum GrpcEncoding implements Encoding {
 
   @Override
   public Future<Void> finish(HttpServerResponse response, Buffer rest) {
-    send(response, rest, false);
-    return end(response, Map.of("grpc-status", "0"));
+    // With trailers, `end` succeeds at once, even if flow control still holds the message back.
+    Future<Void> sent = send(response, rest, false);
+    return end(response, Map.of("grpc-status", "0")).compose(_ -> sent);
   }
 
   @Override

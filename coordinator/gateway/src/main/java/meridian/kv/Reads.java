@@ -35,7 +35,9 @@ record Reads(Database db, Allowance allowance) {
         db.reading(
             options(request.getReads()),
             tx -> {
-              tx.getAll(keys); // fetches them in one round
+              if (keys.size() > 1) {
+                tx.getAll(keys); // fetches them in one round
+              }
               return keys.stream().map(tx::getEntry).toList();
             });
     long bytes =

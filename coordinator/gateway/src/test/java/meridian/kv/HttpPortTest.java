@@ -11,6 +11,10 @@ import dev.meridian.v1.PutRequest;
 import dev.meridian.v1.WriteResponse;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.common.GrpcMessageDecoder;
@@ -113,6 +117,35 @@ class HttpPortTest {
       request.setValue("2").mergeFrom(new byte[] {7 << 3, 1}); // an unknown field
       assertEquals(GrpcStatus.INVALID_ARGUMENT, put.apply(request.build()));
       assertEquals(List.of("1"), port.client.values("a"));
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  @Test
+  void aGrpcCallCountsUntilItsResponseHasLeft() throws Exception {
+    Vertx vertx = NodeServer.vertx(1);
+    var limits = new PortLimits(9, 1, Duration.ofSeconds(60));
+    try (var port = new TestPort(callers, MessageBudget.ofHeap(), limits)) {
+      var smallWindow =
+          new HttpClientOptions()
+              .setProtocolVersion(HttpVersion.HTTP_2)
+              .setHttp2ClearTextUpgrade(false)
+              .setInitialSettings(new Http2Settings().setInitialWindowSize(10));
+      var client = vertx.createHttpClient(smallWindow);
+      var request =
+          client
+              .request(HttpMethod.POST, port.server.port(), "127.0.0.1", Rpc.GET.grpcPath)
+              .await();
+      var paused = request.response().map(response -> response.pause().exceptionHandler(_ -> {}));
+      request
+          .putHeader("content-type", "application/grpc")
+          .end(GrpcEncoding.NATIVE.encode(GetRequest.newBuilder().addKeys("a").build()));
+      paused.await();
+      port.client.fails(503, "its limit", "scan", "{}");
+      request.reset().await();
+      eventually(() -> port.client.post("scan", "{}").statusCode() == 200);
+      client.close().await();
     } finally {
       vertx.close().await();
     }

@@ -6,6 +6,8 @@ import dev.meridian.v1.PutRequest;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.common.GrpcMessageDecoder;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import meridian.bench.load.Op;
 import meridian.bench.load.Runner;
 import meridian.bench.load.Store;
+import meridian.runtime.grpc.Flushes;
 import meridian.runtime.grpc.NodeServer;
 
 /// Sends gets and puts to a gateway's gRPC API, on one connection.
@@ -26,7 +29,20 @@ final class GrpcRunner implements Runner, AutoCloseable {
 
   private final Vertx vertx = NodeServer.vertx(1);
   private final Context context = vertx.getOrCreateContext();
-  private final GrpcClient client = GrpcClient.client(vertx);
+
+  /// Batches its writes, as the official gRPC libraries do.
+  private final GrpcClient client =
+      GrpcClient.client(
+          vertx,
+          vertx
+              .httpClientBuilder()
+              .with(
+                  new HttpClientOptions()
+                      .setProtocolVersion(HttpVersion.HTTP_2)
+                      .setHttp2ClearTextUpgrade(false))
+              .withConnectHandler(Flushes::batch)
+              .build());
+
   private final SocketAddress gateway;
 
   GrpcRunner(int port) {
