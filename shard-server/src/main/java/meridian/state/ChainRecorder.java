@@ -115,8 +115,8 @@ public final class ChainRecorder {
   }
 
   void committed(TxnPart part, Decision.Commit commit, ProgramEffects effects) {
-    if (!part.isOfClient() && !part.hasPrograms() && part.writes().isEmpty()) {
-      return; // A strict read has no effect, and no client knows its id.
+    if (!part.hasPrograms() && part.writes().isEmpty()) {
+      return; // It may be a large `Batch` whose precondition has failed (rule T26).
     }
     if (part.isOfClient() && part.programs().size() == 1 && !effects.isCompleted(0)) {
       add(new ChainRecord.Aborted(part.txn())); // A lone program without effect (rule Q14).

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import meridian.chain.ChainRecord;
 import meridian.log.Ballot;
 import meridian.log.Command;
 import meridian.log.Decision;
@@ -121,6 +122,30 @@ class ShardStateTest {
           new Command.OnePhase(part(5, List.of(), new Write.Delete(A)), ts(1_020)),
           new Command.Prepare(part(6, List.of(), put(A, "6")), ts(1_030)),
           new Command.Collect(ts(103), new TreeMap<>(), 4, ts(1_000)));
+
+  @Test
+  void theChainClosesNoTimeAtWhichAPreparedTransactionCanCommit() {
+    Replica replica = new Replica();
+    replica.apply(new Command.StartChain(KeyRange.ALL));
+    replica.apply(new Command.Prepare(part(1, List.of(), put(A, "1")), ts(1_000)));
+    replica.apply(new Command.ClosedTimestamp(ts(2_000)));
+    assertEquals(ts(999), replica.shardState.chain().orElseThrow().position().closed());
+  }
+
+  @Test
+  void theChainRecordsNoCommitOfAPartThatOnlyReads() {
+    Replica replica = new Replica();
+    List<Observed> reads = List.of(new Observed(KeyRange.point(A), 0));
+    replica.apply(new Command.StartChain(KeyRange.ALL));
+    replica.apply(new Command.OnePhase(part(1, reads), ts(1_000)));
+    replica.apply(new Command.OnePhase(part(2, reads, put(A, "2")), ts(1_001)));
+    assertEquals(
+        List.of(new ChainRecord.Committed(txn(2), ts(1_001))),
+        replica.shardState.chain().orElseThrow().state().pending().stream()
+            .map(ChainRecord::decode)
+            .filter(ChainRecord.Committed.class::isInstance)
+            .toList());
+  }
 
   @Test
   void twoReplicasThatApplyTheSameLogAreTheSameWheneverTheyFlushAndRestart() {

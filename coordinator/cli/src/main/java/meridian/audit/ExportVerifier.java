@@ -20,12 +20,16 @@ import meridian.model.Timestamp;
 
 /// Checks every hash and signature of an export, with one segment in memory at a time.
 public final class ExportVerifier {
+  private record Commit(Header block, Timestamp ts) {}
+
   private final Export export;
   private final TrustedHeads trusted;
   private final boolean allowsPruned;
   private final BiConsumer<Header, List<ChainRecord>> visitor;
   private final Ownership ownership = new Ownership();
   private Timestamp closed = Timestamp.ZERO;
+  private Optional<Commit> oldestNewCommit = Optional.empty();
+  private boolean hasNewShard;
 
   /// @param allowsPruned whether chains may start above block 0
   /// @param visitor receives the blocks by shard and height. They are authentic only once [#verify]
@@ -59,13 +63,22 @@ public final class ExportVerifier {
       verifyChain(head);
     }
     ownership.check();
+    oldestNewCommit.ifPresent(this::checkAfterKeptHeads);
     return heads;
+  }
+
+  /// The closed timestamp of a new or merged shard does not protect the kept history (rule T24).
+  private void checkAfterKeptHeads(Commit commit) {
+    if (!commit.ts().isAfter(ownership.closedBy(trusted.kept()).orElse(Timestamp.ZERO))) {
+      throw invalid(
+          commit.block(), "a transaction is backdated to a time that the trusted head has closed");
+    }
   }
 
   /// Whether [#verify] has ruled out that a whole shard was removed. Pruned chains do not show all
   /// their keys; the trusted head then lists all shards, unless keys have migrated since.
   public boolean hasAllShards() {
-    return !ownership.isPruned() || ownership.isUnchangedSince(trusted.kept());
+    return !ownership.isPruned() || (!hasNewShard && ownership.isUnchangedSince(trusted.kept()));
   }
 
   /// Only a running or interrupted export explains segments above the heads.
@@ -138,13 +151,19 @@ public final class ExportVerifier {
     if (kept.isPresent() && kept.get().height() == header.height() && !kept.get().equals(header)) {
       throw invalid(header, "the chain has forked from the trusted head at or before this block");
     }
+    hasNewShard |= kept.isEmpty();
+    boolean isNew = kept.isEmpty() || kept.get().height() < header.height();
     for (ChainRecord record : records) {
+      Timestamp ts = commitTimestamp(record);
+      if (isNew && ts.isBefore(oldestNewCommit.map(Commit::ts).orElse(Timestamp.MAX))) {
+        oldestNewCommit = Optional.of(new Commit(header, ts));
+      }
       if (record instanceof ChainRecord.Owns owns) {
         ownership.add(header, owns.range());
       } else if (record instanceof ChainRecord.SignersChanged(Handover handover)
           && !head.handovers().contains(handover)) {
         throw invalid(header, "the head lacks this block's handover");
-      } else if (!commitTimestamp(record).isAfter(closed)) {
+      } else if (!ts.isAfter(closed)) {
         throw invalid(
             header, "a transaction is backdated to a time that an earlier block has closed");
       }

@@ -15,11 +15,18 @@ import meridian.chain.InvalidChain;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
+import meridian.model.Timestamp;
 
 /// Detects a shard that was removed from an export together with its head, by the keys that no
 /// other chain accounts for.
 final class Ownership {
-  private record Claim(Header block, KeyRange range) {}
+  private record Claim(Header block, KeyRange range) {
+    boolean isCoveredBy(Heads kept) {
+      return kept.of(block.shard())
+          .filter(head -> head.header().height() >= block.height())
+          .isPresent();
+    }
+  }
 
   private final SortedMap<ShardId, List<Claim>> claims = new TreeMap<>();
   private final Set<ShardId> pruned = new TreeSet<>();
@@ -38,13 +45,30 @@ final class Ownership {
 
   boolean isUnchangedSince(Heads kept) {
     return !kept.byShard().isEmpty()
-        && claims.values().stream()
-            .map(ofShard -> ofShard.getLast().block())
-            .allMatch(
-                block ->
-                    kept.of(block.shard())
-                        .filter(head -> head.header().height() >= block.height())
-                        .isPresent());
+        && claims.values().stream().allMatch(ofShard -> ofShard.getLast().isCoveredBy(kept));
+  }
+
+  /// The time that the owners of all keys had closed in the kept heads. Empty unless these are
+  /// known to account for all keys: heads that were taken during a split may lack the new shard.
+  Optional<Timestamp> closedBy(Heads kept) {
+    if (isPruned()) {
+      return Optional.empty();
+    }
+    var earlier = new Ownership();
+    claims.values().stream()
+        .flatMap(List::stream)
+        .filter(claim -> claim.isCoveredBy(kept))
+        .forEach(claim -> earlier.add(claim.block(), claim.range()));
+    try {
+      earlier.check();
+    } catch (InvalidChain incomplete) {
+      return Optional.empty();
+    }
+    return earlier.claims.values().stream()
+        .map(List::getLast)
+        .filter(claim -> !claim.range().isEmpty())
+        .map(claim -> kept.of(claim.block().shard()).orElseThrow().header().closed())
+        .min(Comparator.naturalOrder());
   }
 
   void check() {

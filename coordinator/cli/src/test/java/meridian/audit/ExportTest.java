@@ -28,6 +28,7 @@ import meridian.chain.InvalidChain;
 import meridian.chain.Proof;
 import meridian.chain.TestChain;
 import meridian.chain.TrustedHeads;
+import meridian.cli.ledger.LedgerCommand;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -35,9 +36,11 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class ExportTest {
   private static final ShardId S1 = new ShardId(1);
@@ -47,12 +50,12 @@ class ExportTest {
 
   private final TestChain low = chain(S1, LOW, "a", "old");
   private final TestChain high = chain(S2, HIGH, "z", "old");
-  private final Path directory;
-  private final Export export;
+  @TempDir private Path directory;
+  private Export export;
 
-  ExportTest(@TempDir Path directory) {
-    this.directory = directory;
-    this.export = new Export(directory.resolve("export"));
+  @BeforeEach
+  void createExport() {
+    export = new Export(directory.resolve("export"));
   }
 
   /// Blocks 0 to 8.
@@ -265,6 +268,34 @@ class ExportTest {
   }
 
   @Test
+  void aNewShardCannotAddToClosedHistory() throws IOException {
+    var dissolved = new TestChain(new ShardId(3), KeyRange.NONE);
+    Heads kept = copy(export, low, high, dissolved);
+    copy(export, low, high, dissolved, chain(new ShardId(4), HIGH, "z", "forged"));
+    rejects("shard s4, block 2: a transaction is backdated", () -> verify(export, kept, false));
+    assertEquals(1, verifyCommand(kept));
+  }
+
+  @Test
+  void headsFromBeforeAndDuringASplitAcceptTheNewShard() throws IOException {
+    TestChain source = chain(S1, KeyRange.ALL, "z", "old");
+    source.handOver(true, 1, 2, 3);
+    Heads before = copy(export, source);
+    source.append(Timestamp.ofMillis(100), new ChainRecord.Owns(LOW, Timestamp.ZERO));
+    Heads during = copy(export, source);
+    Timestamp floor = Timestamp.ofMillis(6);
+    var target = new TestChain(S2, KeyRange.NONE);
+    target.append(
+        floor,
+        new ChainRecord.Row(Key.utf8("z"), floor, Optional.of(Value.utf8("old5"))),
+        new ChainRecord.Owns(HIGH, floor));
+    target.put("z", "new");
+    Heads after = copy(export, source, target);
+    assertEquals(after, verify(export, before, false));
+    assertEquals(0, verifyCommand(during));
+  }
+
+  @Test
   void historyShowsAValueThatWasSetOutsideATransaction() throws IOException {
     Timestamp ts = Timestamp.ofMillis(100);
     low.append(ts, new ChainRecord.Row(Key.utf8("b"), ts, Optional.of(Value.EMPTY)));
@@ -288,10 +319,19 @@ class ExportTest {
 
     Heads split = copy(export, source, high);
     assertFalse(hasAllShards(kept));
+    assertEquals(1, verifyCommand(kept, "--pruned"));
+    assertEquals(0, verifyCommand(kept, "--pruned", "--accept-shards"));
     prune(S2, 0);
     rejects("shard s2, block 0", () -> verify(export, kept, true));
     assertTrue(hasAllShards(split));
     assertFalse(hasAllShards(Heads.NONE));
+  }
+
+  private int verifyCommand(Heads since, String... options) throws IOException {
+    Path head = Files.write(directory.resolve("kept.head"), since.encode());
+    var command = Stream.of("verify", directory.resolve("export").toString(), "--since=" + head);
+    return new CommandLine(new LedgerCommand())
+        .execute(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
   }
 
   private boolean hasAllShards(Heads since) throws IOException {

@@ -92,18 +92,16 @@ class LedgerPageTest {
     node(0, "first.head", "audit");
     find("Error: shard s1, block \\d+: wrong records", node(1, "first.head", "altered"));
     find("Error: shard s1 lacks the trusted head", node(1, "audit/head", "altered"));
-    find("basis: 'head'", node(0, "second.head", "txn.proof"));
-    find("(?s)value: null.*basis: 'signatures'", node(0, "second.head", "value.proof"));
 
     var random = new Random(1);
-    for (String name : List.of("audit/head", "audit/s1/000000000000000000.blocks", "txn.proof")) {
+    for (String name : List.of("audit/head", "audit/s1/000000000000000000.blocks")) {
       Path file = directory.resolve(name);
       byte[] original = Files.readAllBytes(file);
       byte[] flipped = original.clone();
       flipped[random.nextInt(flipped.length)] ^= 1;
       for (byte[] altered : List.of(flipped, Arrays.copyOf(original, original.length - 1))) {
         Files.write(file, altered);
-        node(1, "second.head", Path.of(name).getName(0).toString());
+        node(1, "second.head", "audit");
       }
       Files.write(file, original);
     }

@@ -10,6 +10,7 @@ import meridian.audit.ExportVerifier;
 import meridian.chain.ChainRecord;
 import meridian.chain.Header;
 import meridian.chain.Heads;
+import meridian.chain.InvalidChain;
 import meridian.chain.Proof;
 import meridian.chain.TrustedHeads;
 import meridian.model.ShardId;
@@ -29,6 +30,11 @@ abstract class VerifyingCommand extends LedgerSubcommand {
   @Option(names = "--pruned", description = "Accept chains whose oldest segments were removed.")
   private boolean allowsPruned;
 
+  @Option(
+      names = "--accept-shards",
+      description = "With --pruned: confirm that the export has all shards after a split or merge.")
+  private boolean acceptsShards;
+
   private Heads kept = Heads.NONE;
 
   /// What a block of the verified export rests on.
@@ -45,9 +51,14 @@ abstract class VerifyingCommand extends LedgerSubcommand {
         new ExportVerifier(
             export, trusted, allowsPruned, visitor.andThen((header, _) -> reportProgress(header)));
     Heads heads = verifier.verify();
-    if (!verifier.hasAllShards()) {
-      warn(
-          "a whole shard may be missing from this pruned export: compare its shards with `meridian admin status`, or restore the archived segments");
+    if (!verifier.hasAllShards() && !acceptsShards) {
+      String doubt =
+          "a whole shard may be missing from this pruned export: restore the archived segments, or"
+              + " compare its shards with `meridian admin status` and specify --accept-shards";
+      if (since.isPresent()) {
+        throw new InvalidChain(doubt);
+      }
+      warn(doubt);
     }
     if (export.isIncomplete()) {
       warn("an export is running or was interrupted; blocks above the heads were ignored");
