@@ -201,7 +201,7 @@ class CertificateRotationIT {
   }
 
   private JsonObject health(String node) throws Exception {
-    try (var http = HttpClient.newHttpClient()) {
+    try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       var request =
           HttpRequest.newBuilder(URI.create("http://" + healthAddress(node) + "/healthz"));
       return new JsonObject(http.send(request.build(), BodyHandlers.ofString()).body());

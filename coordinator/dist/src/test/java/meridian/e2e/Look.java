@@ -42,7 +42,7 @@ final class Look {
 
   /// What a process answers at its health address.
   static String page(int healthPort, String path) throws IOException, InterruptedException {
-    try (HttpClient client = HttpClient.newHttpClient()) {
+    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + healthPort + path)).build();
       return client.send(request, HttpResponse.BodyHandlers.ofString()).body();

@@ -2,6 +2,7 @@ package meridian.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
@@ -26,6 +27,7 @@ import java.util.TreeSet;
 import meridian.admin.AdminException;
 import meridian.admin.Route;
 import meridian.admin.Routes;
+import meridian.admin.client.AdminClient;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
 import meridian.client.Database;
@@ -57,7 +59,8 @@ class HttpApiTest {
   @TempDir private Path folder;
 
   private final Vertx vertx = NodeServer.vertx(1);
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private HostedNode node;
 
   private int start(String extra) throws Exception {
@@ -233,6 +236,19 @@ class HttpApiTest {
     }
     node.crash(); // flushes the audit log
     assertEquals(List.of("change /leaders/s1?pin=none"), audited());
+  }
+
+  @Test
+  void theAdminClientDoesNotUpgradeAPlainConnection() {
+    HttpServer server = vertx.createHttpServer();
+    server.requestHandler(
+        request -> request.response().setStatusCode(400).end(request.version().name()));
+    int port = server.listen(0, "127.0.0.1").await().actualPort();
+    try (var client = AdminClient.of("127.0.0.1:" + port, "")) {
+      assertEquals(
+          "HTTP_1_1",
+          assertThrows(AdminException.class, () -> client.send(Routes.MAP)).getMessage());
+    }
   }
 
   @Test

@@ -54,7 +54,8 @@ final class ServerProcesses implements Target {
   private final List<Child> children = new ArrayList<>();
   private final List<Child> joined = new ArrayList<>();
   private final List<Child> clients = new ArrayList<>();
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private ServerProcesses(
       List<String> meridian, Path folder, ClusterFile file, List<Integer> ports, Variant variant) {

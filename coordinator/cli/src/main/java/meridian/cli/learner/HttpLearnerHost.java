@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import meridian.admin.Routes;
 import meridian.admin.ShareQuery;
+import meridian.admin.client.AdminClient;
 import meridian.dispersal.Offer;
 import meridian.dispersal.Share;
 import meridian.dispersal.ShareRequest;
@@ -63,9 +64,7 @@ final class HttpLearnerHost implements LearnerHost, AutoCloseable {
   }
 
   private static HttpClient client(Optional<Credentials> credentials) {
-    HttpClient.Builder builder = HttpClient.newBuilder();
-    credentials.ifPresent(ours -> builder.sslContext(ours.context()));
-    return builder.build();
+    return AdminClient.httpBuilder(credentials).build();
   }
 
   @Override

@@ -43,7 +43,8 @@ class HealthTest {
   @TempDir private Path folder;
 
   private final Vertx vertx = NodeServer.vertx(1);
-  private final HttpClient client = HttpClient.newHttpClient();
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private HostedNode node;
   private HttpApi health;
 

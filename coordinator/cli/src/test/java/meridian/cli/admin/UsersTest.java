@@ -64,7 +64,8 @@ class UsersTest {
   @TempDir private Path folder;
 
   private final Vertx vertx = NodeServer.vertx(1);
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private HostedNode node;
   private HttpApi health;
 

@@ -55,9 +55,15 @@ public final class AdminClient implements AutoCloseable {
     this.certificates = certificates;
     this.login = login;
     this.timeout = timeout;
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(timeout);
-    certificates.ifPresent(ours -> builder.sslContext(ours.context()));
-    this.http = builder.build();
+    this.http = httpBuilder(certificates).connectTimeout(timeout).build();
+  }
+
+  /// Without TLS, uses HTTP/1.1. After an upgrade to HTTP/2 (h2c), the JDK's client occasionally
+  /// loses the frame boundaries of a large first response from Vert.x.
+  public static HttpClient.Builder httpBuilder(Optional<Credentials> certificates) {
+    return certificates
+        .map(ours -> HttpClient.newBuilder().sslContext(ours.context()))
+        .orElseGet(() -> HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1));
   }
 
   /// A client for the options `--at` and `--tls`, with the login from the environment. An address

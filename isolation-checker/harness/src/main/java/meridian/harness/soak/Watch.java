@@ -32,7 +32,8 @@ final class Watch {
 
   private final SoakCluster cluster;
   private final int node;
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Samples samples = new Samples();
   private Optional<RemoteHeap> heap = Optional.empty();
 

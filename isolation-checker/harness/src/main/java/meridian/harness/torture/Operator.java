@@ -31,7 +31,8 @@ final class Operator implements AutoCloseable {
   private final Servers servers;
   private final Random random = new Random();
   private final ObjectMapper json = new ObjectMapper();
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
   private final CommandLine admin = new CommandLine(new AdminCommand());
 
   Operator(Servers servers) {
