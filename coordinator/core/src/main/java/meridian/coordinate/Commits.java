@@ -204,7 +204,8 @@ final class Commits implements TwoPhaseCommit.Owner {
   @Override
   public void decided(TwoPhaseCommit txn, Decision decision, Now now, Effects out) {
     if (decision instanceof Decision.Commit) {
-      committed = committed.plus(txn.isProvenFast());
+      committed =
+          committed.plus(txn.isProvenFast(), !txn.participants().contains(ShardId.DIRECTORY));
       // After an abort, parts may occupy their links until all shards have acknowledged (rule R4).
       large.arrived(txn.id());
     }

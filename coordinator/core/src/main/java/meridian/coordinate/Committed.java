@@ -4,10 +4,20 @@ package meridian.coordinate;
 ///
 /// @param all transactions with at least one participant
 /// @param fast those among them of which every participant was proven on the fast path
-public record Committed(long all, long fast) {
+/// @param data like `all`, without the directory's transactions
+/// @param fastData like `fast`, without the directory's transactions
+public record Committed(long all, long fast, long data, long fastData) {
   public static final Committed NOTHING = new Committed(0, 0);
 
-  Committed plus(boolean isFast) {
-    return new Committed(all + 1, fast + (isFast ? 1 : 0));
+  public Committed(long all, long fast) {
+    this(all, fast, all, fast);
+  }
+
+  Committed plus(boolean isFast, boolean isData) {
+    return new Committed(
+        all + 1,
+        fast + (isFast ? 1 : 0),
+        data + (isData ? 1 : 0),
+        fastData + (isData && isFast ? 1 : 0));
   }
 }

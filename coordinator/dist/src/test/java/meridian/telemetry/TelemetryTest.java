@@ -183,6 +183,17 @@ class TelemetryTest {
   }
 
   @Test
+  void theFastPathShareExcludesTheDirectory() throws Exception {
+    long before = stats().shardCommits();
+    db.put(KEY, ONE);
+    node.map().note("an event");
+    await(() -> stats().shardCommits() > before);
+    await(() -> node.view().committed().all() > stats().shardCommits());
+    NodeStats after = stats();
+    assertTrue(after.fastCommits() <= after.shardCommits());
+  }
+
+  @Test
   void countsOutcomesOnBothSides() throws Exception {
     var registry = new SimpleMeterRegistry();
     db.addListener(

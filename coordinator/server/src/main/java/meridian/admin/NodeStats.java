@@ -8,7 +8,8 @@ import java.util.SortedMap;
 /// `startedMillis` to get rates.
 ///
 /// @param commits transactions and programs that committed for the clients of this node
-/// @param fastCommits commits on the fast path, where a batch of programs counts once
+/// @param shardCommits commits that it coordinated on data shards; a batch of programs counts once
+/// @param fastCommits those of `shardCommits` that took the fast path
 /// @param reads read requests that it answered
 /// @param aborts aborted attempts by reason, such as `read_conflict`
 /// @param elections how often one of its replicas became leader
@@ -20,6 +21,7 @@ public record NodeStats(
     long startedMillis,
     long uptimeMillis,
     long commits,
+    long shardCommits,
     long fastCommits,
     long reads,
     SortedMap<String, Long> aborts,

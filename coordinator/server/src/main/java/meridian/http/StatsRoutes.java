@@ -31,7 +31,7 @@ public final class StatsRoutes {
     return node.telemetry()
         .stats(
             key -> !hidesKeys && user.may(Right.READ, KeyRange.point(key)),
-            view.committed().fast(),
+            view.committed(),
             view.wanted().stream()
                 .collect(Collectors.toMap(Contention.Wanted::key, Contention.Wanted::times)));
   }

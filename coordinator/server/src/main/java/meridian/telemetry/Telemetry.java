@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import meridian.admin.NodeStats;
 import meridian.config.NodeConfig;
 import meridian.config.TelemetryConfig;
+import meridian.coordinate.Committed;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -88,7 +89,7 @@ public final class Telemetry implements AutoCloseable {
 
   /// @param mayRead the keys that the caller may see
   /// @param waits how often keys caused a wait or a retry at the coordinator
-  public NodeStats stats(Predicate<Key> mayRead, long fastCommits, Map<Key, Long> waits) {
+  public NodeStats stats(Predicate<Key> mayRead, Committed committed, Map<Key, Long> waits) {
     RequestCounts counts = recorder.counts();
     Meters meters = server.driver().meters();
     return new NodeStats(
@@ -97,7 +98,8 @@ public final class Telemetry implements AutoCloseable {
         startedMillis,
         server.clock().now().monotonicMicros() / 1_000,
         counts.commits(RequestOutcome.OK).count(),
-        fastCommits,
+        committed.data(),
+        committed.fastData(),
         counts.reads(RequestOutcome.OK).count(),
         counts.aborts(),
         counts.commits(RequestOutcome.UNKNOWN).count(),

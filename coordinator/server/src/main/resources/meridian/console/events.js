@@ -2,6 +2,12 @@ import { call } from "./api.js";
 import { byId, html, table, update } from "./dom.js";
 import { bytes, number } from "./format.js";
 
+// Each request for events is a transaction on the directory shard.
+const EVENTS_POLL_MILLIS = 30_000;
+
+let eventsDue = 0;
+addEventListener("hashchange", () => (eventsDue = 0));
+
 /** @param {{at: string, by: string, what: string}[]} all */
 function eventTable(all) {
   const rows = all
@@ -32,5 +38,11 @@ export async function events() {
   /** @param {Error} error */
   const refusal = (error) => html("p", "muted", error.message);
   update(byId("settings"), await call("map").then(settingTable, refusal));
-  update(byId("event-list"), await call("events").then(eventTable, refusal));
+  if (performance.now() < eventsDue) return;
+  eventsDue = Infinity;
+  // Not awaited: an unavailable directory must not delay the status and its problems.
+  call("events")
+    .then(eventTable, refusal)
+    .then((list) => update(byId("event-list"), list))
+    .finally(() => (eventsDue = performance.now() + EVENTS_POLL_MILLIS));
 }

@@ -24,6 +24,7 @@ const drawLatency = chart("latency", {
 function totals(servers) {
   const recent = servers.flatMap(({ report }) => report?.recent ?? []);
   const commits = perSecond(recent, (sample) => sample.commits);
+  const eligible = perSecond(recent, (sample) => sample.shardCommits);
   const fast = perSecond(recent, (sample) => sample.fastCommits);
   return Object.entries({
     "Servers up": `${servers.filter(({ up }) => up).length} of ${servers.length}`,
@@ -31,7 +32,7 @@ function totals(servers) {
     "Reads/s": number(perSecond(recent, ({ reads }) => reads)),
     "Commit p50": duration(quantile(recent, "commitLatency", 0.5)),
     "Commit p99": duration(quantile(recent, "commitLatency", 0.99)),
-    "Fast path": commits > 0 ? `${number((100 * fast) / commits)}%` : "–",
+    "Fast path": eligible > 0 ? `${number((100 * fast) / eligible)}%` : "–",
   }).map(([name, value]) => html("div", "card", html("span", "muted", name), html("strong", "", value)));
 }
 

@@ -12,6 +12,7 @@ interface Sample {
   endMillis: number;
   millis: number;
   commits: number;
+  shardCommits: number;
   fastCommits: number;
   reads: number;
   unknownOutcomes: number;
