@@ -72,6 +72,14 @@ class ConsoleBrowserTest {
         browser.screenshot("narrow-" + page);
       }
       browser.await("#settings", "Balance replicas");
+      browser.await("#event-list", "No events yet|Time");
+
+      browser.press("Overview");
+      browser.press("Kill iowa");
+      browser.await("#controls", "Restart iowa");
+      browser.press("Kill belgium");
+      browser.await("#totals", "0 of 3");
+      browser.await("#verdict", "unavailable");
       assertEquals(List.of(), browser.errors());
     }
   }

@@ -90,7 +90,8 @@ final class StatusRoutes {
     if (DataGuard.hidesKeys(http, node)) {
       headers.put(DataGuard.HIDE_KEYS_HEADER, "true");
     }
-    Future<NodeReport> own = report(caller, request, http);
+    // The console of `dev` outlives its last node.
+    Future<NodeReport> own = node.isStopped() ? Future.failedFuture("the node has stopped") : report(caller, request, http);
     List<Future<ClusterStatus.Server>> servers = new ArrayList<>();
     for (ClusterMap.Node each : map.nodes().values()) {
       if (each.state() != ClusterMap.State.RETIRED) {
@@ -135,6 +136,9 @@ final class StatusRoutes {
 
   /// Any process at the address can send an HTTP error. Only an open stream identifies the server.
   private boolean isAnswerOf(NodeId id, Throwable error) {
+    if (node.isStopped()) {
+      return false;
+    }
     boolean isConnected =
         Optional.ofNullable(node.server().peers().get(id))
             .filter(peer -> peer.connected())
