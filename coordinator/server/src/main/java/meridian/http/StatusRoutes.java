@@ -91,7 +91,10 @@ final class StatusRoutes {
       headers.put(DataGuard.HIDE_KEYS_HEADER, "true");
     }
     // The console of `dev` outlives its last node.
-    Future<NodeReport> own = node.isStopped() ? Future.failedFuture("the node has stopped") : report(caller, request, http);
+    Future<NodeReport> own =
+        node.isStopped()
+            ? Future.failedFuture("the node has stopped")
+            : report(caller, request, http);
     List<Future<ClusterStatus.Server>> servers = new ArrayList<>();
     for (ClusterMap.Node each : map.nodes().values()) {
       if (each.state() != ClusterMap.State.RETIRED) {

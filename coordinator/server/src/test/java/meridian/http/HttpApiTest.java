@@ -115,6 +115,8 @@ class HttpApiTest {
       expected.remove(MetricCatalog.RESIDENT_MEMORY.name());
     }
     expected.removeIf(name -> name.startsWith("meridian_peer_")); // see TelemetryTest
+    // This server has no change feeds and no gateways.
+    expected.removeIf(name -> name.matches("meridian_(feed_(keep|lag)_seconds|gateway_.*)"));
     long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
     String served;
     do {
