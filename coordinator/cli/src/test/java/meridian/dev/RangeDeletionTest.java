@@ -163,6 +163,30 @@ class RangeDeletionTest {
     }
   }
 
+  @Test
+  void aWriterWithASavepointLeavesNothingInADeletedTable() throws SQLException {
+    for (String statement : List.of("truncate table w", "drop table w")) {
+      try (var owner = MeridianDriver.connect(db);
+          var writer = MeridianDriver.connect(db);
+          var ddl = owner.createStatement();
+          var dml = writer.createStatement()) {
+        SqlSession session = owner.unwrap(SqlSession.class);
+        session.upkeep().steps().setRows(5);
+        ddl.execute("create table if not exists w(id int primary key, u int unique)");
+        ddl.execute("insert into w select x, x from system_range(1, 200)");
+        long table = session.catalog().named("w").orElseThrow().number();
+        writer.setAutoCommit(false);
+        var savepoint = writer.setSavepoint();
+        dml.execute("insert into w values (500, 500)");
+        writer.rollback(savepoint);
+        dml.execute("insert into w values (501, 501)");
+        ddl.execute(statement);
+        assertEquals("40001", assertThrows(SQLException.class, writer::commit).getSQLState());
+        assertEquals(List.of(), db.scan(Keys.under(Keys.table(table))).list());
+      }
+    }
+  }
+
   private static List<Change> nextChanges(Watch watch) {
     return Stream.generate(watch::next)
         .map(Revision::changes)

@@ -1,7 +1,6 @@
 package meridian.txn;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,21 +9,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 import meridian.model.LeaseId;
 
-/// Ends the leases that the [Reaper] has found, in the background (rule X7). A lease joins a batch
-/// only after a [LeaseProbe]. One that fails waits until it is found again, and then takes a
+/// Ends the leases that the [Reaper] has found, in the background (rule X7). Each has its own
+/// transaction, since a shard that fails during a commit keeps all of its keys locked. That begins
+/// only after a [LeaseProbe]. A lease that fails waits until it is found again, and then takes a
 /// separate lane, so that it does not delay leases that have just expired.
 final class ExpiredLeases {
   /// Attempts are limited, since a transaction of an unavailable shard may keep a key locked.
   private static final TxnOptions ENDING =
       TxnOptions.within(30_000_000).eachWithin(5_000_000).atMost(8);
 
-  /// Each transaction may hold tens of megabytes of values.
-  private static final int ENDS_AT_ONCE = 2;
+  /// Each of these transactions may hold tens of megabytes of values.
+  private static final int READERS_MAX = 2;
 
-  private static final int LEASES_PER_END = 100;
+  /// A transaction up to this size does not count as a reader while it commits.
+  private static final long SMALL_BYTES = 64 * 1024;
 
-  /// A transaction takes on no further lease once it has read or written this much.
-  private static final long BYTES_PER_END = 256 * 1024;
+  private static final int ENDS_PER_LANE = 128;
 
   /// Further leases are left to a later pass.
   private static final int LEASES_PER_LANE = 10_000;
@@ -34,11 +34,11 @@ final class ExpiredLeases {
   private static final int RETRY_PROBES_AT_ONCE = 16;
 
   private final Session session;
-  private final Lane first = new Lane(FIRST_PROBES_AT_ONCE, ENDS_AT_ONCE);
+  private final Lane first = new Lane(FIRST_PROBES_AT_ONCE, READERS_MAX);
   private final Lane retries = new Lane(RETRY_PROBES_AT_ONCE, 1);
 
-  /// The leases that have failed, oldest first, each with the largest batch that it may join.
-  private final SequencedMap<LeaseId, Integer> failed = new LinkedHashMap<>();
+  /// The leases that have failed, oldest first, each with whether a transaction of it has failed.
+  private final SequencedMap<LeaseId, Boolean> failed = new LinkedHashMap<>();
 
   private boolean isProceeding;
 
@@ -67,22 +67,23 @@ final class ExpiredLeases {
     }
   }
 
-  private int batchMax(LeaseId lease) {
-    return failed.getOrDefault(lease, LEASES_PER_END);
+  private boolean needsRetries(LeaseId lease) {
+    return failed.getOrDefault(lease, false);
   }
 
   private final class Lane {
     private final int probesMax;
-    private final int endsMax;
+    private final int readersMax;
     private final Set<LeaseId> inProgress = new LinkedHashSet<>();
     private final ArrayDeque<LeaseId> unprobed = new ArrayDeque<>();
     private final ArrayDeque<LeaseId> ready = new ArrayDeque<>();
     private int probes;
     private int ends;
+    private int readers;
 
-    Lane(int probesMax, int endsMax) {
+    Lane(int probesMax, int readersMax) {
       this.probesMax = probesMax;
-      this.endsMax = endsMax;
+      this.readersMax = readersMax;
     }
 
     void add(LeaseId lease) {
@@ -91,14 +92,14 @@ final class ExpiredLeases {
       }
     }
 
-    /// Returns whether there was a probe or a batch to start.
+    /// Returns whether there was a probe or a transaction to start.
     boolean startNext() {
-      if (!unprobed.isEmpty() && probes < probesMax) {
+      if (!unprobed.isEmpty() && probes + ready.size() < probesMax) {
         probe(unprobed.removeFirst());
         return true;
       }
-      if (!ready.isEmpty() && ends < endsMax && first.ends + retries.ends < ENDS_AT_ONCE) {
-        end(nextBatch());
+      if (!ready.isEmpty() && ends < ENDS_PER_LANE && readers < readersMax && first.readers + retries.readers < READERS_MAX) {
+        new Ending(ready.removeFirst()).start();
         return true;
       }
       return false;
@@ -114,75 +115,83 @@ final class ExpiredLeases {
             if (isAvailable) {
               ready.addLast(lease);
             } else {
-              fail(lease, batchMax(lease));
+              fail(lease, needsRetries(lease));
             }
             proceed();
           });
     }
 
-    private List<LeaseId> nextBatch() {
-      List<LeaseId> batch = new ArrayList<>();
-      int sizeMax = LEASES_PER_END;
-      while (!ready.isEmpty() && batch.size() < Math.min(sizeMax, batchMax(ready.getFirst()))) {
-        batch.add(ready.removeFirst());
-        sizeMax = Math.min(sizeMax, batchMax(batch.getLast()));
-      }
-      return batch;
-    }
-
-    private void end(List<LeaseId> batch) {
-      ends++;
-      Steps.<List<LeaseId>>transact(
-          session,
-          ENDING,
-          (attempt, then) -> endSome(attempt, batch, then),
-          left -> {
-            ends--;
-            left.ifPresentOrElse(
-                rest -> committed(batch, rest),
-                () -> batch.forEach(lease -> fail(lease, (batch.size() + 9) / 10)));
-            proceed();
-          });
-    }
-
-    private void committed(List<LeaseId> batch, List<LeaseId> left) {
-      for (LeaseId ended : batch.subList(0, batch.size() - left.size())) {
-        inProgress.remove(ended);
-        failed.remove(ended);
-      }
-      if (!left.isEmpty()) {
-        // Only the first can have come to keys that were not probed.
-        unprobed.addLast(left.getFirst());
-        ready.addAll(left.subList(1, left.size()));
-      }
-    }
-
-    private void fail(LeaseId lease, int batchMax) {
+    private void fail(LeaseId lease, boolean needsRetries) {
       inProgress.remove(lease);
-      failed.putLast(lease, batchMax);
+      failed.putLast(lease, needsRetries);
       if (failed.size() > FAILED_MAX) {
         failed.pollFirstEntry();
       }
     }
-  }
 
-  /// Ends the first leases, and answers with those that are left.
-  private static void endSome(
-      Attempt attempt, List<LeaseId> batch, Consumer<Answer<List<LeaseId>>> then) {
-    LeaseSteps.endIfExpired(
-        attempt,
-        batch.getFirst(),
-        LeaseSteps.KEYS_PER_END,
-        Steps.then(
-            then,
+    /// One transaction. If it may retry, and so read again, it counts as a reader until it ends.
+    private final class Ending {
+      private final LeaseId lease;
+      private final boolean mayRetry;
+      private boolean isReader = true;
+
+      Ending(LeaseId lease) {
+        this.lease = lease;
+        this.mayRetry = needsRetries(lease);
+      }
+
+      void start() {
+        ends++;
+        readers++;
+        Steps.<Boolean>transact(
+            session,
+            mayRetry ? ENDING : ENDING.atMost(1),
+            this::run,
             hasKeys -> {
-              List<LeaseId> left = hasKeys ? batch : batch.subList(1, batch.size());
+              ends--;
+              hasKeys.ifPresentOrElse(this::onCommit, this::onFailure);
+              stopReading();
+            });
+      }
+
+      private void run(Attempt attempt, Consumer<Answer<Boolean>> then) {
+        LeaseSteps.endIfExpired(
+            attempt,
+            lease,
+            LeaseSteps.KEYS_PER_END,
+            Steps.then(then, hasKeys -> {
               long bytes = attempt.buffer().bytesRead() + attempt.buffer().approximateSizeBytes();
-              if (hasKeys || left.isEmpty() || bytes > BYTES_PER_END) {
-                then.accept(new Answer.Ok<>(left));
-              } else {
-                endSome(attempt, left, then);
+              then.accept(new Answer.Ok<>(hasKeys));
+              if (!mayRetry && bytes <= SMALL_BYTES) {
+                stopReading();
               }
             }));
+      }
+
+      private void stopReading() {
+        if (isReader) {
+          isReader = false;
+          readers--;
+        }
+        proceed();
+      }
+
+      private void onCommit(boolean hasKeys) {
+        if (hasKeys) {
+          unprobed.addLast(lease);
+        } else {
+          inProgress.remove(lease);
+          failed.remove(lease);
+        }
+      }
+
+      private void onFailure() {
+        fail(lease, true);
+        // The same shard may have failed since the waiting leases were probed.
+        while (isReader && !ready.isEmpty()) {
+          unprobed.addFirst(ready.removeLast());
+        }
+      }
+    }
   }
 }

@@ -3,6 +3,7 @@ package meridian.txn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.LeaseId;
@@ -67,7 +68,44 @@ class ExpiredLeasesTest extends SessionBench {
   }
 
   @Test
-  void aBatchThatFailsIsDivided() {
+  void aCommitThatHangsHoldsNoOtherLease() {
+    expired(5, Z);
+    List<LeaseId> blocked = expired(10, A);
+    List<LeaseId> others = expired(20, Z);
+    world.ignore(
+        request ->
+            request instanceof ClientMessage.Commit commit
+                && commit.writes().stream()
+                    .anyMatch(write -> blocked.stream().map(LeaseSpace::state).anyMatch(write.key()::equals)));
+    reap(1);
+    assertEquals(List.of(), remaining(others));
+    assertEquals(blocked, remaining(blocked));
+    world.ignore(request -> false);
+    reap(10);
+    assertEquals(List.of(), remaining(blocked));
+  }
+
+  @Test
+  void aShardThatFailsAfterTheProbesCostsOneTimeout() {
+    List<LeaseId> blocked = expired(50, A);
+    List<LeaseId> others = expired(20, Z);
+    var isDown = new AtomicBoolean();
+    world.ignore(
+        request -> {
+          if (!(request instanceof ClientMessage.Read read)) {
+            return false;
+          }
+          Key key = read.ranges().getFirst().keys().start();
+          isDown.compareAndSet(false, key.equals(A));
+          return isDown.get() && key.startsWith(A);
+        });
+    reap(7);
+    assertEquals(List.of(), remaining(others));
+    assertEquals(blocked, remaining(blocked));
+  }
+
+  @Test
+  void anUnreadableKeyHoldsNoOtherLease() {
     expired(5, Z);
     List<LeaseId> unreadable = expired(1, A);
     List<LeaseId> others = expired(20, Z);
