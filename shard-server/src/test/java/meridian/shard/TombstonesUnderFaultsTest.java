@@ -76,6 +76,11 @@ class TombstonesUnderFaultsTest {
     new Schedule(1).run();
   }
 
+  @Test
+  void aTransferChangesItsSourceDuringASweep() {
+    new Schedule(1).changeSource();
+  }
+
   private record Sent(ShardId shard, TxnId txn, Write write) {}
 
   private static final class Schedule {
@@ -95,10 +100,16 @@ class TombstonesUnderFaultsTest {
 
     void run() {
       bench.run(1_000_000, A, B, C);
-      withdrawSplit();
+      withdraw(new Migrations.Plan(SHARD, map.nextId(), KeyRange.from(CUT), ALL));
+      ShardId split = map.nextId();
+      KeyRange lower = KeyRange.of(Key.EMPTY, CUT);
+      migrate(new Migrations.Plan(SHARD, split, KeyRange.from(CUT), ALL));
+      withdraw(new Migrations.Plan(SHARD, split, lower, List.of()));
+      assertEquals(SHARD, map.owner(Key.EMPTY).id());
+      // Rule H11: the next merge needs a new target.
       ShardId target = map.nextId();
-      migrate(new Migrations.Plan(SHARD, target, KeyRange.from(CUT), ALL));
-      migrate(new Migrations.Plan(SHARD, target, KeyRange.of(Key.EMPTY, CUT), List.of()));
+      migrate(new Migrations.Plan(split, target, KeyRange.from(CUT), ALL));
+      migrate(new Migrations.Plan(SHARD, target, lower, List.of()));
       bench.run(20_000_000, A, B, C);
       compareAll();
       for (NodeId node : ALL) {
@@ -112,12 +123,48 @@ class TombstonesUnderFaultsTest {
       assertTrue(compared > 1_000, "only " + compared + " values were compared");
     }
 
-    private void withdrawSplit() {
-      map = map.planning(new Migrations.Plan(SHARD, map.nextId(), KeyRange.from(CUT), ALL));
+    void changeSource() {
+      bench.run(1_000_000, A, B, C);
+      KEYS.forEach(key -> write(key, new NodeId[] {A, B, C}));
+      noteCommits();
+      bench.run(15_000_000, A, B);
+      // Large values between the compared keys divide the state into several pieces.
+      IntStream.range(10, 34).forEach(i -> bench.write(A, "k" + i + "x", 200_000, A, B));
+      for (int step = 0; step < 100; step++) {
+        bench.run(50_000, A, B);
+        write(anyKey(), without(C));
+        noteCommits();
+      }
+      Write all = new Write.DeleteRange(KeyRange.ALL);
+      undecided.add(new Sent(SHARD, bench.vote(A, all, List.of(SHARD), A, B), all));
+      int fetchesMax = bench.fetches().size() + 2 + random.nextInt(3);
+      bench.lost = letter -> letter.to().equals(C) && bench.fetches().size() > fetchesMax;
+      for (int step = 0; step < 40 && bench.fetches().size() <= fetchesMax; step++) {
+        bench.run(50_000, A, B, C);
+        noteCommits();
+      }
+      assertTrue(bench.fetches().size() > fetchesMax, "no transfer has begun");
+      assertTrue(
+          state(B, SHARD).orElseThrow().versions().tombstones().stream()
+              .anyMatch(one -> !one.unswept().isEmpty()),
+          "the sweep is over");
+      bench.lost = _ -> false;
+      for (int step = 0; step < 150; step++) {
+        bench.run(50_000, B, C);
+        compareAll();
+      }
+      assertTrue(state(C, SHARD).orElseThrow().isWhole());
+      assertTrue(bench.slot(C) > bench.slot(A), "the second transfer has stalled");
+    }
+
+    private void withdraw(Migrations.Plan plan) {
+      map = map.planning(plan);
       disturb(letter -> letter.message() instanceof ParticipantMessage.TargetReply);
       map =
           ShardMap.of(
-              map.epoch() + 1, map.all(), map.migrations().with(Migrations.Withdrawal.REQUESTED));
+              map.epoch() + 1,
+              map.all(),
+              map.migrations().withdrawableMerge().with(Migrations.Withdrawal.REQUESTED));
       finishPlan(SHARD);
     }
 

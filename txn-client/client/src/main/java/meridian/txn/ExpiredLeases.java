@@ -98,7 +98,10 @@ final class ExpiredLeases {
         probe(unprobed.removeFirst());
         return true;
       }
-      if (!ready.isEmpty() && ends < ENDS_PER_LANE && readers < readersMax && first.readers + retries.readers < READERS_MAX) {
+      if (!ready.isEmpty()
+          && ends < ENDS_PER_LANE
+          && readers < readersMax
+          && first.readers + retries.readers < READERS_MAX) {
         new Ending(ready.removeFirst()).start();
         return true;
       }
@@ -159,13 +162,16 @@ final class ExpiredLeases {
             attempt,
             lease,
             LeaseSteps.KEYS_PER_END,
-            Steps.then(then, hasKeys -> {
-              long bytes = attempt.buffer().bytesRead() + attempt.buffer().approximateSizeBytes();
-              then.accept(new Answer.Ok<>(hasKeys));
-              if (!mayRetry && bytes <= SMALL_BYTES) {
-                stopReading();
-              }
-            }));
+            Steps.then(
+                then,
+                hasKeys -> {
+                  long bytes =
+                      attempt.buffer().bytesRead() + attempt.buffer().approximateSizeBytes();
+                  then.accept(new Answer.Ok<>(hasKeys));
+                  if (!mayRetry && bytes <= SMALL_BYTES) {
+                    stopReading();
+                  }
+                }));
       }
 
       private void stopReading() {

@@ -76,7 +76,9 @@ class ExpiredLeasesTest extends SessionBench {
         request ->
             request instanceof ClientMessage.Commit commit
                 && commit.writes().stream()
-                    .anyMatch(write -> blocked.stream().map(LeaseSpace::state).anyMatch(write.key()::equals)));
+                    .anyMatch(
+                        write ->
+                            blocked.stream().map(LeaseSpace::state).anyMatch(write.key()::equals)));
     reap(1);
     assertEquals(List.of(), remaining(others));
     assertEquals(blocked, remaining(blocked));
