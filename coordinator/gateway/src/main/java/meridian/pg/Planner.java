@@ -36,6 +36,9 @@ final class Planner implements AutoCloseable {
   private static final int CACHED_MAX = 64;
   private static final int CACHED_CHARS_MAX = 4_096;
 
+  /// Each addend costs one more plan of the statement.
+  private static final int PROBED_ADDENDS_MAX = 32;
+
   private final Connection jdbc;
   private final SqlSession sql;
   private final SessionValues session;
@@ -66,13 +69,59 @@ final class Planner implements AutoCloseable {
     List<Node> nodes = EffectCall.of(inlined).map(EffectCall::arguments).orElse(inlined);
     var types = new HashMap<>(ParameterHints.of(nodes));
     if (isDescribable(nodes)) {
+      var known = new ArrayList<>(given);
+      types.forEach(
+          (number, type) -> {
+            if (type == PgType.INTERVAL.oid() && known.get(number - 1) == PgType.UNSPECIFIED) {
+              known.set(number - 1, type);
+            }
+          });
       Map<Integer, String> inferred =
           catalog.isQueried(nodes)
               ? catalog.parameterTypes(nodes)
-              : sql.parameterTypes(plan(nodes, Samples.of(given)));
+              : inferWithIntervals(nodes, known);
       inferred.forEach((number, name) -> types.putIfAbsent(number, PgType.oidOf(name)));
     }
     return types;
+  }
+
+  /// As in PostgreSQL, an untyped parameter that is added to a time is an interval.
+  private Map<Integer, String> inferWithIntervals(List<Node> nodes, List<Integer> given)
+      throws SQLException {
+    try {
+      return infer(nodes, given);
+    } catch (SQLException failure) {
+      if (!IntervalParameters.isUntypedSum(failure)) {
+        throw failure;
+      }
+    }
+    var known = new ArrayList<>(given);
+    var types = new HashMap<Integer, String>();
+    IntervalParameters.addends(nodes)
+        .distinct()
+        .filter(number -> given.get(number - 1) == PgType.UNSPECIFIED)
+        .limit(PROBED_ADDENDS_MAX)
+        .filter(number -> isAddedToTime(nodes, given, number))
+        .forEach(
+            number -> {
+              known.set(number - 1, PgType.INTERVAL.oid());
+              types.put(number, "INTERVAL DAY");
+            });
+    infer(nodes, known).forEach(types::putIfAbsent);
+    return types;
+  }
+
+  private boolean isAddedToTime(List<Node> nodes, List<Integer> given, int number) {
+    try {
+      infer(IntervalParameters.withOnlyAddend(nodes, number), given);
+      return false;
+    } catch (SQLException failure) {
+      return IntervalParameters.isUntypedSum(failure);
+    }
+  }
+
+  private Map<Integer, String> infer(List<Node> nodes, List<Integer> given) throws SQLException {
+    return sql.parameterTypes(plan(nodes, Samples.of(given)));
   }
 
   /// The columns of a statement's result; none if it returns no rows.
@@ -123,9 +172,9 @@ final class Planner implements AutoCloseable {
   }
 
   private Plan plan(List<Node> nodes, List<Value> values) throws SQLException {
-    used(nodes, values);
+    List<Node> inlined = IntervalParameters.inline(nodes, used(nodes, values));
     return sql.plan(
-        PgDialect.translate(nodes, session).statements().getFirst(),
+        PgDialect.translate(inlined, session).statements().getFirst(),
         number -> values.get(number - 1));
   }
 
@@ -152,14 +201,16 @@ final class Planner implements AutoCloseable {
     if (catalog.isQueried(nodes)) {
       return new Job(() -> queryCatalog(nodes, values), Job.Effect.READS, bytes);
     }
+    List<Node> inlined = IntervalParameters.inline(nodes, values);
+    int count = Tree.parameterCount(inlined);
     Translation translation =
         nodes.getFirst().is("truncate")
             ? TruncateOrder.translate(nodes, session, sql.catalog())
-            : PgDialect.translate(nodes, session);
+            : PgDialect.translate(inlined, session);
     translation.warnings().forEach(warnings);
     String text = String.join("; ", translation.statements());
     Binding.Execution execution =
-        decoded -> execute(nodes, prepare(text), decoded.subList(0, values.size()));
+        decoded -> execute(nodes, prepare(text), decoded.subList(0, count));
     return new Job(
         () -> text.isEmpty() ? Result.of(Commands.tag(nodes)) : binding.run(sql, execution),
         effect(nodes),
