@@ -542,7 +542,7 @@
   </build>
 
   <profiles>
-    <!-- Only the tests that the quick test command leaves out; see .ci/run. -->
+    <!-- Only the tests that the quick test command leaves out, except the extended ones; see .ci/run. -->
     <profile>
       <id>ci</id>
       <build>
@@ -552,6 +552,13 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <groups>slow</groups>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <excludedGroups>extended</excludedGroups>
             </configuration>
           </plugin>
         </plugins>

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.Version;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -246,6 +247,7 @@ class ReleaseArchiveIT {
 
   /// With other options the JVM must leave out what it has kept, and say nothing of it.
   @Test
+  @Tag("extended")
   void startsWithWhatItHasKeptUnlessThatDoesNotFit() throws Exception {
     String meridian = "./" + TOP + "/meridian";
     Path kept = folder.resolve(TOP + "/lib/kept.aot");
@@ -265,6 +267,7 @@ class ReleaseArchiveIT {
   }
 
   @Test
+  @Tag("extended")
   void isMeasuredInTurnsWithAnotherRelease() throws Exception {
     var load = List.of("--workload=put", "--clients=4", "--keys=100", "--warm-up=0");
     var length = List.of("--seconds=0.2", "--rounds=1", "--no-wide-area", "--format=csv");

@@ -32,9 +32,11 @@ import meridian.txn.Reading;
 import meridian.wire.BadMessage;
 import meridian.wire.WireWriter;
 import meridian.wire.proto.NodeMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("EnumOrdinal") // it is the numbers that are tested
+@Tag("slow")
 class MessageCodecTest {
   private static final int SAMPLES = 200;
   private static final TxnId TXN = new TxnId(Timestamp.ofMillis(5), -7, 3, 1);

@@ -26,6 +26,7 @@ import meridian.client.ReadOptions;
 import meridian.harness.cluster.Processes;
 import meridian.model.Key;
 import meridian.model.Value;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,6 +37,7 @@ import picocli.CommandLine;
 /// its shards split and spread. It loses a region for good, and its first server by order. What was
 /// deleted merges again. Clients go on all the while. At last it loses a majority, and is rebuilt.
 @Timeout(240)
+@Tag("extended")
 class GrowingClusterIT {
   /// Of each server; the last one comes when a region is lost.
   private static final List<String> REGIONS =

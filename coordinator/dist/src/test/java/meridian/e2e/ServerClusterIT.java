@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.checker.Level;
 import meridian.checker.Report;
 import meridian.harness.cluster.ServerCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three servers and a coordinator, real processes all, that are killed, stopped and started again
 /// while clients go on.
 @Timeout(240)
+@Tag("extended")
 class ServerClusterIT {
   private static final int NODES = 3;
   private static final int FAULTS = 8;

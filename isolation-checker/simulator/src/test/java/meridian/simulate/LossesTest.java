@@ -88,7 +88,7 @@ class LossesTest {
     Timestamp ts = new Timestamp(at);
     TxnPart part =
         TxnPart.of(
-            txn(at), S1, ts, Timestamp.MAX, NodeId.NONE, List.of(S1), List.of(), List.of(write));
+            txn(at), S1, ts, Timestamp.MAX, new NodeId(1), List.of(S1), List.of(), List.of(write));
     versions.chosen(S1, new LogEntry(at, Ballot.ZERO, new Command.OnePhase(part, ts)));
   }
 

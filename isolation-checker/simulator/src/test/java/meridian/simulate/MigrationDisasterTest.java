@@ -15,9 +15,11 @@ import meridian.simulate.MigrationDisaster.Lag;
 import meridian.simulate.MigrationDisaster.Schedule;
 import meridian.simulate.MigrationDisaster.Step;
 import meridian.simulate.MigrationDisaster.Twist;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A majority is lost at some step of a split or merge (rules N11, N21 to N23).
+@Tag("slow")
 class MigrationDisasterTest {
   /// `-Dmeridian.disasters=500` plays more schedules, in one to three seconds each.
   @Test

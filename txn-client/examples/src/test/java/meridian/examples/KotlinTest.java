@@ -15,10 +15,12 @@ import meridian.client.fake.InMemoryTransport;
 import meridian.model.Key;
 import org.jetbrains.kotlin.cli.common.ExitCode;
 import org.jetbrains.kotlin.cli.jvm.K2JVMCompiler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An application in Kotlin, whose compiler infers less than Java's.
+@Tag("slow")
 class KotlinTest {
   @Test
   void theNaturalCallsCompileAndWork(@TempDir Path classes) throws Exception {

@@ -29,9 +29,11 @@ import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.SchemaText;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Schema changes in steps. A step has 4 rows here, so a table of 20 rows is large.
+@Tag("slow")
 class OnlineChangeTest {
   private static final String ROWS =
       "insert into t select x, 100 + x, mod(x, 3), 'text ' || x from system_range(1, 20)";

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.harness.cluster.Processes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -33,6 +34,7 @@ class SoakIT {
   /// What a server keeps for a minute is level after the warm-up. A shard that nobody leads stands
   /// still for longer than half a minute, and a slow machine does not.
   @Test
+  @Tag("extended")
   void aDeadNodeAFullDiskAndFrozenClientsLetNothingGrowAndNoWriteWait() throws Exception {
     soak(0, "--minutes", "1.75", "--warm-up", "70", "--freeze-every", "15", "--pause-max", "30");
   }
