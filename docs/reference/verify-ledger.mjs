@@ -49,7 +49,7 @@ class Reader {
   list = (max, read) => Array.from({ length: this.i32(max) }, read);
   byServer = (size) => sortedMap(this.list(255, () => [this.i64(), this.hex(size)]));
   signers = () => this.hashed(sha256, () => ({ epoch: this.i32(), quorum: this.i32(255), keys: this.byServer(32) }));
-  handover = () => this.hashed(sha256, () => ({ next: this.signers(), endorsements: this.byServer(64) }));
+  handover = () => ({ next: this.signers(), endorsements: this.byServer(64) });
   head = () => ({ handovers: this.list(65536, this.handover), header: this.header(), signatures: this.byServer(64) });
   header() {
     check(this.data[this.at] === 1, "unknown version");
@@ -104,17 +104,19 @@ function checkSignatures(set, signatures, message) {
     check(verify(null, Buffer.from(message, "hex"), key, Buffer.from(signature, "hex")), "false signature");
   }
 }
+const checkEndorsements = (shard, set, { next, endorsements }) => endorsements.size && checkSignatures(
+  set, endorsements, ascii("meridian-handover-1") + shard.toString(16).padStart(8, "0") + set.hash + next.hash);
+const matches = (own, old) => own?.next.hash === old.next.hash && (own.endorsements.size || !old.endorsements.size);
 
 function readVerifiedHeads(path) {
   const file = new Reader(path, "heads", 16 * MIB), heads = file.list(65536, file.head);
   check(!file.more(), `${path} has trailing bytes`);
   for (const { handovers, header, signatures } of heads) {
-    const prefix = ascii("meridian-handover-1") + header.shard.toString(16).padStart(8, "0");
     let set = NO_SIGNERS;
     for (const { next, endorsements } of handovers) {
       check(new Set(next.keys.values()).size === next.keys.size, "duplicate keys");
       check(next.epoch === set.epoch + 1 && 2 * next.quorum > next.keys.size, "invalid signer set");
-      if (endorsements.size) checkSignatures(set, endorsements, prefix + set.hash + next.hash);
+      checkEndorsements(header.shard, set, { next, endorsements });
       set = next;
     }
     check(header.signers === set.hash, "the header names another signer set");
@@ -130,7 +132,7 @@ function authenticate(heads, trusted) {
     const prefix = trusted.get(shard)?.handovers ?? [], first = handovers[0].next;
     const knownQuorum = first.quorum - [...first.keys.values()].filter((key) => !known.has(key)).length;
     check(prefix.length || lastSets.some((set) => knownQuorum >= set.quorum), "a new shard has unknown signers");
-    check(prefix.every(({ hash }, i) => hash === handovers[i]?.hash), "the signers differ from the trusted head's");
+    check(prefix.every((old, i) => matches(handovers[i], old)), "the signers differ from the trusted head's");
     check(handovers.slice(prefix.length || 1).every((later) => later.endorsements.size), "unendorsed signers");
     for (const { next } of handovers.slice(prefix.length)) next.keys.forEach((key) => known.add(key));
   }
@@ -149,7 +151,8 @@ function verifyChain(shard, { header: last, handovers }, kept) {
       while (records.size < header.count) {
         const { hash, commit = Infinity, owns, handover } = file.record();
         expect(commit > previous.closed, "backdated record");
-        expect(!handover || handovers.some((known) => known.hash === handover.hash), "the head lacks a handover");
+        expect(!handover || handovers.some((own) => matches(own, handover)), "the head lacks a handover");
+        if (handover) checkEndorsements(shard, set, handover);
         if (header.height > (kept?.height ?? -1) && commit < chain.oldestNewCommit) chain.oldestNewCommit = commit;
         if (owns) chain.owned.push(owns);
         set = handover?.next ?? set;
@@ -169,8 +172,7 @@ function verifyChain(shard, { header: last, handovers }, kept) {
   return chain;
 }
 
-const segments = (shard) =>
-  readdirSync(`${directory}/s${shard}`).filter((name) => /^\d{18}\.blocks$/.test(name)).sort();
+const segments = (shard) => readdirSync(`${directory}/s${shard}`).filter((f) => /^\d{18}\.blocks$/.test(f)).sort();
 const covers = (ranges, { start, end }) => end <= ranges.toSorted((a, b) => (a.start < b.start ? -1 : 1))
   .reduce((reached, range) => (range.start <= reached && reached < range.end ? range.end : reached), start);
 // Takes each shard's successive ranges. Every key needs a last owner, and every acquired key a source.
@@ -184,10 +186,10 @@ const height = (shard) => heads.get(shard)?.header.height ?? -1;
 authenticate(heads, trusted);
 trusted.forEach(({ header }, shard) => check(header.height <= height(shard), `shard s${shard} lacks the trusted head`));
 for (const folder of readdirSync(directory).filter((name) => /^s[1-9]\d{0,8}$/.test(name))) {
-  const shard = Number(folder.slice(1));
-  const isSigned = segments(shard).every((name) => parseInt(name, 10) <= height(shard));
+  const shard = Number(folder.slice(1)), isSigned = segments(shard).every((f) => parseInt(f, 10) <= height(shard));
   check(isSigned || existsSync(`${directory}/incomplete`), `shard s${shard} has unsigned blocks`);
 }
+check([...heads.keys()].every((s) => s <= Math.max(...trusted.keys()) || heads.has(s - 1)), "a shard may be missing");
 const chains = [...heads].map(([shard, head]) => verifyChain(shard, head, trusted.get(shard)?.header));
 check(hasAllShards(chains.map((chain) => chain.owned)), "a shard is missing");
 if (hasAllShards(chains.map((chain) => chain.keptOwned))) {

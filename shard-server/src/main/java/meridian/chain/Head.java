@@ -17,6 +17,17 @@ public record Head(List<Handover> handovers, Certificate certificate) {
     return Handover.signersAfter(handovers);
   }
 
+  /// Whether this head has a handover to the same set, endorsed if the given one is. The endorsers
+  /// may differ, since any signer can add its own valid endorsement (rule T19).
+  public boolean hasEquivalent(Handover handover) {
+    int index = handover.next().epoch() - 1;
+    if (index < 0 || index >= handovers.size()) {
+      return false;
+    }
+    Handover own = handovers.get(index);
+    return own.next().equals(handover.next()) && (own.isEndorsed() || !handover.isEndorsed());
+  }
+
   /// Checks every signature.
   ///
   /// @param isTrusted decides on each unendorsed set: the first, and any after the loss of a quorum

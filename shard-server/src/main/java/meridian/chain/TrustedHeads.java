@@ -39,7 +39,7 @@ public final class TrustedHeads {
     Header header = head.header();
     List<Handover> known = handovers(header.shard());
     int common = Math.min(known.size(), head.handovers().size());
-    if (!head.handovers().subList(0, common).equals(known.subList(0, common))) {
+    if (!known.stream().limit(common).allMatch(head::hasEquivalent)) {
       throw new InvalidChain(
           header.shard(), header.height(), "the signers differ from those of the trusted head");
     }

@@ -30,7 +30,7 @@ public final class ShareCollector {
   }
 
   public ShareRequest request(int index) {
-    return new ShareRequest(head.shard(), from, head.height(), code, index);
+    return new ShareRequest(head.shard(), from, head.height(), head.hash(), code, index);
   }
 
   public boolean isComplete() {

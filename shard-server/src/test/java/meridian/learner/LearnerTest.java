@@ -179,6 +179,7 @@ class LearnerTest {
     rewrite();
     shows("UNAVAILABLE");
     warned("another chain");
+    assertEquals(Set.of(), bench.named);
   }
 
   @Test

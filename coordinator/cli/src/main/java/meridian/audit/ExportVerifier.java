@@ -1,6 +1,7 @@
 package meridian.audit;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -27,6 +28,7 @@ public final class ExportVerifier {
   private final boolean allowsPruned;
   private final BiConsumer<Header, List<ChainRecord>> visitor;
   private final Ownership ownership = new Ownership();
+  private final List<ShardId> omittedShards = new ArrayList<>();
   private Timestamp closed = Timestamp.ZERO;
   private Optional<Commit> oldestNewCommit = Optional.empty();
   private boolean hasNewShard;
@@ -59,20 +61,34 @@ public final class ExportVerifier {
     }
     heads.byShard().values().forEach(trusted::verify);
     rejectUncertifiedSegments(export, heads);
+    List<Commit> oldestNewCommits = new ArrayList<>();
     for (Head head : heads.byShard().values()) {
+      oldestNewCommit = Optional.empty();
       verifyChain(head);
+      oldestNewCommit.ifPresent(oldestNewCommits::add);
     }
     ownership.check();
-    oldestNewCommit.ifPresent(this::checkAfterKeptHeads);
+    Timestamp keptClosed = ownership.closedBy(trusted.kept()).orElse(Timestamp.ZERO);
+    oldestNewCommits.stream()
+        .filter(commit -> !commit.ts().isAfter(keptClosed))
+        .forEach(this::judgeBackdated);
     return heads;
   }
 
   /// The closed timestamp of a new or merged shard does not protect the kept history (rule T24).
-  private void checkAfterKeptHeads(Commit commit) {
-    if (!commit.ts().isAfter(ownership.closedBy(trusted.kept()).orElse(Timestamp.ZERO))) {
+  private void judgeBackdated(Commit commit) {
+    ShardId shard = commit.block().shard();
+    if (!ownership.mayHaveMergedBefore(shard, trusted.kept())) {
       throw invalid(
           commit.block(), "a transaction is backdated to a time that the trusted head has closed");
     }
+    omittedShards.add(shard);
+  }
+
+  /// Merged shards that the trusted head lacks although it has closed some of their commits. Their
+  /// chains were either unavailable then or forged since, so the user must confirm them.
+  public List<ShardId> omittedShards() {
+    return List.copyOf(omittedShards);
   }
 
   /// Whether [#verify] has ruled out that a whole shard was removed. Pruned chains do not show all
@@ -160,9 +176,8 @@ public final class ExportVerifier {
       }
       if (record instanceof ChainRecord.Owns owns) {
         ownership.add(header, owns.range());
-      } else if (record instanceof ChainRecord.SignersChanged(Handover handover)
-          && !head.handovers().contains(handover)) {
-        throw invalid(header, "the head lacks this block's handover");
+      } else if (record instanceof ChainRecord.SignersChanged(Handover handover)) {
+        checkHandover(head, header, handover);
       } else if (!ts.isAfter(closed)) {
         throw invalid(
             header, "a transaction is backdated to a time that an earlier block has closed");
@@ -170,6 +185,18 @@ public final class ExportVerifier {
     }
     closed = header.closed();
     visitor.accept(header, records);
+  }
+
+  private static void checkHandover(Head head, Header header, Handover handover) {
+    if (!head.hasEquivalent(handover)) {
+      throw invalid(header, "the head lacks this block's handover");
+    }
+    List<Handover> earlier = head.handovers().subList(0, handover.next().epoch() - 1);
+    Optional<String> problem =
+        handover.problemAfter(header.shard(), Handover.signersAfter(earlier));
+    if (problem.isPresent()) {
+      throw invalid(header, problem.get());
+    }
   }
 
   /// The maximum for a record that is not part of a commit.

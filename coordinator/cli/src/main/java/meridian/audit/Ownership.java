@@ -71,6 +71,15 @@ final class Ownership {
         .min(Comparator.naturalOrder());
   }
 
+  /// Whether a shard that the kept heads lack is older than one of them, and has no keys left.
+  boolean mayHaveMergedBefore(ShardId shard, Heads kept) {
+    List<Claim> ofShard = claims.getOrDefault(shard, List.of());
+    return kept.of(shard).isEmpty()
+        && !kept.byShard().tailMap(shard).isEmpty()
+        && !ofShard.isEmpty()
+        && ofShard.getLast().range().isEmpty();
+  }
+
   void check() {
     if (claims.keySet().containsAll(pruned)) {
       checkCoverage();

@@ -16,22 +16,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.chain.Block;
 import meridian.chain.ChainRecord;
 import meridian.chain.ExportSegment;
+import meridian.chain.Handover;
 import meridian.chain.Hash;
+import meridian.chain.Head;
 import meridian.chain.Header;
 import meridian.chain.Heads;
 import meridian.chain.InvalidChain;
 import meridian.chain.Proof;
+import meridian.chain.Signature;
 import meridian.chain.TestChain;
 import meridian.chain.TrustedHeads;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -86,6 +91,61 @@ class ExportTest {
   private static void rejects(String expected, Executable action) {
     String message = String.valueOf(assertThrows(InvalidChain.class, action).getMessage());
     assertTrue(message.contains(expected), message);
+  }
+
+  @Test
+  void aShardThatCameAndWentSinceTheKeptHeadIsMissed() throws IOException {
+    var source = new TestChain(S1, KeyRange.ALL);
+    Heads kept = copy(export, source);
+    source.append(Timestamp.ZERO, new ChainRecord.Owns(LOW, Timestamp.ZERO));
+    var heir = new TestChain(new ShardId(3), KeyRange.NONE);
+    heir.append(Timestamp.ZERO, new ChainRecord.Owns(HIGH, Timestamp.ZERO));
+    copy(export, source, heir);
+    assertEquals(1, verifyCommand(kept));
+    assertEquals(0, verifyCommand(kept, "--accept-shards"));
+  }
+
+  @Test
+  void aMergedShardThatTheKeptHeadLacksNeedsConfirmation() throws IOException {
+    Timestamp late = Timestamp.ofMillis(100);
+    var source = new TestChain(S1, KeyRange.ALL);
+    source.append(late, new ChainRecord.Owns(LOW, Timestamp.ZERO));
+    var heir = new TestChain(new ShardId(3), KeyRange.NONE);
+    heir.append(late, new ChainRecord.Owns(HIGH, late));
+    Heads kept = copy(export, source, heir);
+    copy(export, source, high, heir);
+    assertEquals(1, verifyCommand(kept, "--accept-shards"));
+    high.append(late, new ChainRecord.Owns(KeyRange.NONE, Timestamp.ZERO));
+    copy(export, source, high, heir);
+    assertEquals(1, verifyCommand(kept));
+    assertEquals(0, verifyCommand(kept, "--accept-shards"));
+  }
+
+  @Test
+  void endorsersMayDifferButNotDisappear() throws IOException {
+    Heads real = copy(export, low, high);
+    Head head = real.of(S1).orElseThrow();
+    var endorsements = new ArrayList<>(head.handovers().getLast().endorsements());
+    byte[] message =
+        Handover.message(S1, head.handovers().getFirst().next().hash(), head.signers());
+    endorsements.add(new Signature(new NodeId(3), TestChain.signer(3).sign(message)));
+    Heads variant = withEndorsements(real, endorsements);
+    assertEquals(real, verify(export, variant, false));
+    Files.write(export.headFile(), withEndorsements(real, List.of()).encode());
+    rejects("the signers differ", () -> verify(export, real, false));
+    Files.write(export.headFile(), variant.encode());
+    assertEquals(variant, verify(export, real, false));
+    low.put("a", "new");
+    assertEquals(copy(export, low, high), verify(export, variant, false));
+  }
+
+  private static Heads withEndorsements(Heads heads, List<Signature> endorsements) {
+    Head head = heads.of(S1).orElseThrow();
+    var handovers =
+        List.of(head.handovers().getFirst(), new Handover(head.signers(), endorsements));
+    var changed = new TreeMap<>(heads.byShard());
+    changed.put(S1, new Head(handovers, head.certificate()));
+    return new Heads(changed);
   }
 
   @Test

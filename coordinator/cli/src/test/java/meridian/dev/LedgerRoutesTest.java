@@ -53,7 +53,7 @@ class LedgerRoutesTest {
         denies(clerk, Routes.LEDGER, new LedgerRequest.Status(Optional.empty()));
         denies(clerk, Routes.LEDGER_SEGMENT, new LedgerRequest.Segment(Optional.empty(), 1, 0, 0));
         denies(clerk, Routes.LEDGER_OFFER, new Request.None());
-        denies(clerk, Routes.LEDGER_SHARE, new ShareQuery(1, 0, 0, 1, 1, 0));
+        denies(clerk, Routes.LEDGER_SHARE, new ShareQuery(1, 0, 0, "0".repeat(64), 1, 1, 0));
         denies(auditor, Routes.LEDGER_PRUNE, new LedgerRequest.Prune(Optional.empty(), 1, 1));
       }
     }

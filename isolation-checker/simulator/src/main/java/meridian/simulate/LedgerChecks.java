@@ -87,6 +87,10 @@ final class LedgerChecks implements Observer {
     }
   }
 
+  boolean hasLearnerSnapshot() {
+    return learner.hasSnapshot();
+  }
+
   /// What a cluster at rest has not achieved yet.
   Optional<String> unsettled() {
     for (var shard : keepers().entrySet()) {

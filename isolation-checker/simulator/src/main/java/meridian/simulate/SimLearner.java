@@ -72,6 +72,10 @@ final class SimLearner {
     fleet.world().after(POLL_MICROS, this::poll);
   }
 
+  boolean hasSnapshot() {
+    return state.snapshot().isPresent();
+  }
+
   Optional<String> unsettled() {
     boolean isCurrent =
         state

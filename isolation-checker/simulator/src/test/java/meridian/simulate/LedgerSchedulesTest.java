@@ -48,6 +48,28 @@ class LedgerSchedulesTest {
   }
 
   @Test
+  void aLearnerFollowsASplitAMoveAndAMergeUnderLoad() {
+    var ledger = new LedgerChecks(cluster);
+    operator.await("the learner's first snapshot", ledger::hasLearnerSnapshot);
+    ShardId next = operator.map().shardMap().nextId();
+    episodes.play(Episodes.Kind.SPLIT);
+    operator.await("the new shard", () -> operator.map().shard(next).isPresent());
+    NodeId leaving = cluster.servers().getFirst();
+    NodeId joined = operator.join(cluster.site(leaving).region());
+    operator.repeat(
+        "the move of " + next,
+        Operator.ordering(planner -> planner.move(next, leaving, joined)),
+        map -> map.shard(next).orElseThrow().members().contains(joined));
+    List<ShardId> shards = List.copyOf(operator.map().shards().keySet());
+    episodes.play(Episodes.Kind.MERGE);
+    operator.await(
+        "the merge", () -> shards.stream().anyMatch(operator.map().shardMap()::isDissolved));
+    operator.stopClients();
+    operator.awaitNo(ledger::unsettled);
+    ledger.judge();
+  }
+
+  @Test
   void aServerIsRetiredOnlyAfterItsBlocksAreCopied() {
     operator.stopClients();
     var ledger = new LedgerChecks(cluster);

@@ -32,7 +32,7 @@ abstract class VerifyingCommand extends LedgerSubcommand {
 
   @Option(
       names = "--accept-shards",
-      description = "With --pruned: confirm that the export has all shards after a split or merge.")
+      description = "Confirm that the export has the right shards after a split or merge.")
   private boolean acceptsShards;
 
   private Heads kept = Heads.NONE;
@@ -51,6 +51,19 @@ abstract class VerifyingCommand extends LedgerSubcommand {
         new ExportVerifier(
             export, trusted, allowsPruned, visitor.andThen((header, _) -> reportProgress(header)));
     Heads heads = verifier.verify();
+    if (!verifier.omittedShards().isEmpty()) {
+      String doubt =
+          "the trusted head does not cover the earlier transactions of the merged shards "
+              + verifier.omittedShards();
+      if (!acceptsShards) {
+        throw new InvalidChain(
+            doubt
+                + ": their chains were unavailable then, or were forged since. Confirm them"
+                + " by other means and specify --accept-shards");
+      }
+      warn(doubt);
+    }
+    checkShardNumbers(heads);
     if (!verifier.hasAllShards() && !acceptsShards) {
       String doubt =
           "a whole shard may be missing from this pruned export: restore the archived segments, or"
@@ -69,5 +82,23 @@ abstract class VerifyingCommand extends LedgerSubcommand {
             .orElse(
                 "the export is consistent with its own keys; to detect rewritten history, specify --since"));
     return heads;
+  }
+
+  /// Only its number reveals a missing shard that was split off and merged again (rule T25).
+  private void checkShardNumbers(Heads heads) {
+    int expected = 1;
+    for (ShardId shard : heads.byShard().keySet()) {
+      if (shard.number() > expected) {
+        String doubt =
+            "the export has no chain of shard "
+                + new ShardId(expected)
+                + ": history is missing unless that shard has owned no keys since the ledger was turned on";
+        if (since.isPresent() && kept.byShard().tailMap(shard).isEmpty() && !acceptsShards) {
+          throw new InvalidChain(doubt + ". Export again, or specify --accept-shards");
+        }
+        warn(doubt);
+      }
+      expected = shard.number() + 1;
+    }
   }
 }
