@@ -337,6 +337,33 @@ class ChangeCaptureTest {
   }
 
   @Test
+  void aRestartBeforeTheFirstChangeSkipsNothing() throws Exception {
+    for (boolean hasSnapshot : List.of(false, true)) {
+      Path file = folder.resolve("snapshot-" + hasSnapshot + ".jsonl");
+      String prefix = "--prefix=quiet/" + hasSnapshot;
+      try (var _ =
+          new InProcessCommand(
+              new ChangesCommand(),
+              "-c",
+              at,
+              prefix,
+              "--snapshot=" + hasSnapshot,
+              "--follow",
+              "--to",
+              file)) {
+        Look.await("the first token", () -> file.toFile().length() > 0);
+      }
+      long length = Files.size(file);
+      db.put(Key.utf8("quiet/" + hasSnapshot), ONE);
+      try (var _ =
+          new InProcessCommand(new ChangesCommand(), "-c", at, prefix, "--follow", "--to", file)) {
+        Look.await("the change between the runs", () -> file.toFile().length() > length);
+      }
+      assertEquals("{op:resolved}\n{op:put}\n", lines(file, "op"));
+    }
+  }
+
+  @Test
   void feedsRefuseBadRequestsAndNeverMoveBack() {
     ChangeFeeds feeds = db.feeds();
     Duration day = Duration.ofDays(1);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.From;
 import meridian.client.PermanentException;
@@ -149,11 +150,15 @@ public final class ChangesCommand implements Callable<Integer> {
         rows.start(watch.start(), hasSnapshot);
         out.endRevision(watch::token);
       }
+      var lines = new Lines(format, out, reportsProgress, follows && feed.isEmpty());
+      if (!hasSnapshot || format instanceof TableEvents) {
+        lines.recordStart(watch.start(), watch::token);
+      }
       if (skipsConfirm && after.isPresent()) {
         database.feeds().confirm(feed.orElseThrow(), watch.start());
       }
       new FeedReader(database, watch, feed.filter(_ -> !skipsConfirm), Timestamp.ZERO, err)
-          .copy(new Lines(format, out, reportsProgress), SYNC_INTERVAL, end);
+          .copy(lines, SYNC_INTERVAL, end);
     }
   }
 
@@ -213,13 +218,28 @@ public final class ChangesCommand implements Callable<Integer> {
     }
   }
 
-  private record Lines(EventFormat format, EventOutput out, boolean reportsProgress)
+  private record Lines(
+      EventFormat format, EventOutput out, boolean reportsProgress, boolean resumesFromFile)
       implements FeedReader.Sink {
+    /// Without a token in the file, a restart would skip the changes made in between.
+    void recordStart(Timestamp start, Supplier<String> token) throws IOException {
+      if (resumesFromFile && out.lacksToken()) {
+        resolved(start, token);
+        out.sync();
+      }
+    }
+
+    private void resolved(Timestamp time, Supplier<String> token) throws IOException {
+      KeyEvents.stamp(out.add("resolved"), time);
+      out.endRevision(token);
+    }
+
     @Override
     public void add(Revision revision) throws IOException {
       format.write(revision);
       if (revision.isComplete()) {
         out.endRevision(revision::token);
+        recordStart(revision.timestamp(), revision::token); // after an empty snapshot
       }
     }
 
@@ -231,8 +251,7 @@ public final class ChangesCommand implements Callable<Integer> {
     @Override
     public void sync(Timestamp through, String token) throws IOException {
       if (reportsProgress && WatchToken.parse(token).cursor().timestamp().equals(through)) {
-        KeyEvents.stamp(out.add("resolved"), through);
-        out.endRevision(() -> token);
+        resolved(through, () -> token);
       }
       out.sync();
     }

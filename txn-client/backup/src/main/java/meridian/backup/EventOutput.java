@@ -24,6 +24,7 @@ final class EventOutput implements Closeable {
   private final Optional<String> earlierToken;
   private final OutputStream out;
   private Optional<ObjectNode> held = Optional.empty();
+  private boolean hasWrittenToken;
 
   /// @param path a file to append to; empty for standard output
   EventOutput(Optional<Path> path) throws IOException {
@@ -44,6 +45,11 @@ final class EventOutput implements Closeable {
     return earlierToken;
   }
 
+  /// Whether the output is a file from which a restart could not resume.
+  boolean lacksToken() {
+    return file.isPresent() && earlierToken.isEmpty() && !hasWrittenToken;
+  }
+
   /// Begins a line, for the caller to fill.
   ObjectNode add(String op) throws IOException {
     release();
@@ -53,6 +59,7 @@ final class EventOutput implements Closeable {
 
   /// Puts a token into the last line of a revision, if it had any.
   void endRevision(Supplier<String> token) throws IOException {
+    hasWrittenToken |= held.isPresent();
     held.ifPresent(
         line ->
             (line.get("source") instanceof ObjectNode source ? source : line)
