@@ -9,6 +9,7 @@ import java.net.HttpURLConnection;
 import java.util.Optional;
 import meridian.console.Console;
 import meridian.host.HostedNode;
+import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.NodeServer;
 import meridian.runtime.grpc.PortGuard;
 
@@ -33,6 +34,7 @@ final class DevConsole implements AutoCloseable {
     this.cluster = cluster;
     this.workload = new SampleWorkload(cluster);
     this.server = listen(port).recover(_ -> listen(0)).await();
+    H2cUpgrades.ignore(server);
   }
 
   private Future<HttpServer> listen(int port) {

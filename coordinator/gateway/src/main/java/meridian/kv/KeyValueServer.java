@@ -14,6 +14,7 @@ import meridian.gateway.access.Callers;
 import meridian.gateway.access.MessageBudget;
 import meridian.host.HostedNode;
 import meridian.net.HostPort;
+import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.TlsPort;
 import meridian.tls.Certificates;
 
@@ -76,7 +77,8 @@ public final class KeyValueServer implements AutoCloseable {
     } catch (CompletionException failure) {
       throw HostedNode.cannotListen(options.listen, failure);
     }
-    started.tls.ifPresent(port -> port.follow(vertx, started.server));
+    started.tls.ifPresentOrElse(
+        port -> port.follow(vertx, started.server), () -> H2cUpgrades.ignore(started.server));
     return started;
   }
 

@@ -24,10 +24,12 @@ import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.Database;
@@ -56,6 +58,17 @@ class HttpPortTest {
   private void loseOutcomes(boolean loses) {
     for (int endpoint = 0; endpoint < 2; endpoint++) {
       transport.lose(endpoint, _ -> false, reply -> loses && reply instanceof ClientMessage.Ended);
+    }
+  }
+
+  @Test
+  void anUpgradeToHttp2IsIgnored() throws Exception {
+    try (var port = new TestPort(callers);
+        var http = HttpClient.newHttpClient()) {
+      var response =
+          new JsonClient(http, port.client.base(), Map.of()).post("get", "{'keys': ['a']}");
+      assertEquals(200, response.statusCode());
+      assertEquals(HttpClient.Version.HTTP_1_1, response.version());
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import meridian.config.TlsConfig;
 import meridian.host.HostedNode;
 import meridian.net.HostPort;
+import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.PortGuard;
 import meridian.runtime.grpc.TlsPort;
 
@@ -63,7 +64,7 @@ public final class HttpApi {
     } catch (CompletionException failed) {
       throw HostedNode.cannotListen(address, failed);
     }
-    tls.ifPresent(port -> port.follow(vertx, server));
+    tls.ifPresentOrElse(port -> port.follow(vertx, server), () -> H2cUpgrades.ignore(server));
     return new HttpApi(server);
   }
 

@@ -241,6 +241,12 @@ class HttpApiTest {
   }
 
   @Test
+  void anUpgradeToHttp2IsIgnored() throws Exception {
+    var request = request(start(""), "GET", "/metrics", "").version(HttpClient.Version.HTTP_2);
+    assertEquals(HttpClient.Version.HTTP_1_1, send(request).version());
+  }
+
+  @Test
   void theAdminClientDoesNotUpgradeAPlainConnection() {
     HttpServer server = vertx.createHttpServer();
     server.requestHandler(

@@ -1,0 +1,83 @@
+package meridian.runtime.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServer;
+import java.lang.reflect.Field;
+
+/// Makes a port without TLS ignore `Upgrade: h2c`. The JDK's client sends that header by default,
+/// and then occasionally loses the frame boundaries of a large first response.
+///
+/// Vert.x's own option also disables HTTP/2 with prior knowledge, which gRPC needs, and its
+/// connection handler runs after the upgrade. This class therefore depends on Vert.x internals.
+public final class H2cUpgrades {
+  private static final String UPGRADE_HANDLER = "h2c";
+
+  private H2cUpgrades() {}
+
+  /// Applies to the connections that a listening server accepts from now on.
+  public static void ignore(HttpServer server) {
+    var bound = (Future<?>) field(field(field(server, "tcpServer"), "actualServer"), "bindFuture");
+    var listener = (Channel) bound.result();
+    // A handler added from another thread would take effect only later.
+    listener
+        .eventLoop()
+        .submit(() -> listener.pipeline().addFirst(new Acceptor()))
+        .syncUninterruptibly();
+  }
+
+  private static Object field(Object owner, String name) {
+    try {
+      Field field = owner.getClass().getDeclaredField(name);
+      field.setAccessible(true);
+      return field.get(owner);
+    } catch (ReflectiveOperationException changed) {
+      throw new LinkageError("unsupported version of Vert.x", changed);
+    }
+  }
+
+  private static final class Acceptor extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      ((Channel) accepted).pipeline().addFirst(new PrefixSplitter());
+      context.fireChannelRead(accepted);
+    }
+  }
+
+  /// Forwards the first bytes separately, so that Vert.x chooses the protocol and builds its
+  /// pipeline before it sees a header.
+  private static final class PrefixSplitter extends ChannelInboundHandlerAdapter {
+    private int missing = "PRI *".length();
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      var bytes = (ByteBuf) message;
+      int length = Math.min(missing, bytes.readableBytes());
+      missing -= length;
+      context.fireChannelRead(bytes.readBytes(length));
+      if (missing == 0 && context.pipeline().get(UPGRADE_HANDLER) != null) {
+        context.pipeline().addBefore(UPGRADE_HANDLER, "ignoreUpgrade", new HeaderRemover());
+      }
+      // Vert.x's protocol detection assumes a reader index of zero.
+      context.fireChannelRead(bytes.slice());
+      if (missing == 0) {
+        context.pipeline().remove(this);
+      }
+    }
+  }
+
+  private static final class HeaderRemover extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      if (message instanceof HttpRequest request) {
+        request.headers().remove(HttpHeaderNames.UPGRADE);
+      }
+      context.fireChannelRead(message);
+    }
+  }
+}
