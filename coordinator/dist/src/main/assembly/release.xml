@@ -15,6 +15,8 @@
       <includes>
         <include>LICENSE</include>
         <include>docs/**/*.svg</include>
+        <include>docs/console.png</include>
+        <include>docs/reference/verify-ledger.mjs</include>
         <include>docs/monitoring/alerts.yml</include>
         <include>docs/monitoring/dashboard.json</include>
         <include>%regex[terraform/.*\.(md|tf|tftest\.hcl|tfmock\.hcl|sh|service|timer|java)]</include>
