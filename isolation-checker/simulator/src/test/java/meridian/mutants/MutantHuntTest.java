@@ -83,8 +83,17 @@ class MutantHuntTest {
             .collect(groupingBy(mutant -> mutant.test().orElseThrow(), TreeMap::new, toList()));
     assertTrue(byTest.size() >= 25, () -> "only " + byTest.size() + " tests are named");
     List<List<Mutant>> survivors =
-        sideBySide(byTest.keySet(), test -> survivors(test, byTest.get(test)));
+        sideBySide(selected(byTest.keySet()), test -> survivors(test, byTest.get(test)));
     assertEquals(List.of(), survivors.stream().flatMap(List::stream).toList(), "survivors");
+  }
+
+  /// All tests, or with `-Dmeridian.mutants.third=N` one third of them.
+  private static List<String> selected(Collection<String> tests) {
+    Integer third = Integer.getInteger("meridian.mutants.third");
+    return tests.stream()
+        .filter(
+            test -> third == null || Math.floorMod(test.hashCode(), 3) == Math.floorMod(third, 3))
+        .toList();
   }
 
   private static List<Mutant> survivors(String test, List<Mutant> mutants) {
