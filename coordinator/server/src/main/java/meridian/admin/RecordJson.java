@@ -47,6 +47,15 @@ public final class RecordJson {
           Map.entry(SortedMap.class, Kind.MAP),
           Map.entry(JsonObject.class, Kind.OBJECT));
 
+  /// The JDK creates these anew for each call, and parses their annotations again.
+  private static final ClassValue<RecordComponent[]> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+          return type.getRecordComponents();
+        }
+      };
+
   private RecordJson() {}
 
   /// A record, list or map as indented JSON.
@@ -56,7 +65,7 @@ public final class RecordJson {
 
   public static JsonObject write(Object record) {
     JsonObject json = new JsonObject();
-    for (RecordComponent field : record.getClass().getRecordComponents()) {
+    for (RecordComponent field : FIELDS.get(record.getClass())) {
       try {
         Object value = field.getAccessor().invoke(record);
         Optional<?> present = value instanceof Optional<?> optional ? optional : Optional.of(value);
@@ -93,7 +102,7 @@ public final class RecordJson {
   /// @throws IllegalArgumentException if a field has the wrong type
   static <T> T read(Class<T> type, Object value) {
     JsonObject json = expect(JsonObject.class, value, type.getSimpleName());
-    RecordComponent[] fields = type.getRecordComponents();
+    RecordComponent[] fields = FIELDS.get(type);
     Object[] values = Stream.of(fields).map(field -> field(field, json)).toArray();
     Class<?>[] types = Stream.of(fields).map(RecordComponent::getType).toArray(Class<?>[]::new);
     try {
