@@ -85,7 +85,8 @@ class ChainRecordsTest {
     Timestamp ts = bench.clock();
     bench.accept(
         ballot,
-        new Command.OnePhase(bench.part(bench.txn(), List.of(SHARD), List.of()), ts, inputs));
+        new Command.OnePhase(
+            bench.part(bench.txn(), List.of(SHARD), List.of(), new Write.Delete(B)), ts, inputs));
     bench.leadAgain();
     assertEquals(
         List.of(new ChainRecord.Read(B, ts, Optional.empty())),
