@@ -74,7 +74,7 @@ class Reader {
       case 7: return { deleted: this.range(), commit: this.i64() };
       case 8: return { key: this.bytes(), ts: this.i64(), value: this.value() };
       case 9: return { ts: this.i64() };
-      case 10: return { owns: { ...this.range(), ts: this.i64(), highest: this.i32() } };
+      case 10: return { owns: this.range(), ts: this.i64() };
       case 11: return { handover: this.handover() };
       default: throw new Error("unknown record type");
     }
@@ -180,17 +180,17 @@ const hasAllShards = (owned) => covers(owned.flatMap((own) => own.slice(-1)), { 
   owned.every((own, s) => own.slice(1).every((range, i) => covers([own[i], ...owned.toSpliced(s, 1).flat()], range)));
 
 check(process.argv.length === 4, "usage: node verify-ledger.mjs TRUSTED_HEAD EXPORT_DIRECTORY");
-const [trustedFile, directory] = process.argv.slice(2), trusted = readVerifiedHeads(trustedFile);
-const heads = readVerifiedHeads(`${directory}/head`), height = (shard) => heads.get(shard)?.header.height ?? -1;
+const [trustedFile, directory] = process.argv.slice(2);
+const trusted = readVerifiedHeads(trustedFile), heads = readVerifiedHeads(`${directory}/head`);
+const height = (shard) => heads.get(shard)?.header.height ?? -1;
 authenticate(heads, trusted);
 trusted.forEach(({ header }, shard) => check(header.height <= height(shard), `shard s${shard} lacks the trusted head`));
 for (const folder of readdirSync(directory).filter((name) => /^s[1-9]\d{0,8}$/.test(name))) {
   const shard = Number(folder.slice(1)), isSigned = segments(shard).every((f) => parseInt(f, 10) <= height(shard));
   check(isSigned || existsSync(`${directory}/incomplete`), `shard s${shard} has unsigned blocks`);
 }
+check([...heads.keys()].every((s) => s <= Math.max(...trusted.keys()) || heads.has(s - 1)), "a shard may be missing");
 const chains = [...heads].map(([shard, head]) => verifyChain(shard, head, trusted.get(shard)?.header));
-const named = [...heads.keys()].flatMap((shard, i) => [shard - 1, ...chains[i].owned.map((own) => own.highest)]);
-check(named.every((shard) => shard <= Math.max(...trusted.keys()) || heads.has(shard)), "a shard may be missing");
 check(hasAllShards(chains.map((chain) => chain.owned)), "a shard is missing");
 if (hasAllShards(chains.map((chain) => chain.keptOwned))) {
   const owners = chains.filter(({ keptOwned }) => keptOwned.at(-1)?.start < keptOwned.at(-1)?.end);

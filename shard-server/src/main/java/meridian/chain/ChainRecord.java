@@ -42,14 +42,7 @@ public sealed interface ChainRecord {
   /// The keys that the shard owns from here on. This is also the first record of each chain.
   ///
   /// @param ts replay gives the state of newly owned keys as of this timestamp or later
-  /// @param highestShard the highest number of a shard that owns keys after this split or merge. It
-  ///   proves that a shard existed, even after its keys have returned.
-  record Owns(KeyRange range, Timestamp ts, int highestShard) implements ChainRecord {
-    /// Names no shard, like the first record of a chain.
-    public Owns(KeyRange range, Timestamp ts) {
-      this(range, ts, 0);
-    }
-  }
+  record Owns(KeyRange range, Timestamp ts) implements ChainRecord {}
 
   record SignersChanged(Handover handover) implements ChainRecord {}
 
@@ -65,7 +58,7 @@ public sealed interface ChainRecord {
       case RangeDeleted r -> out.u8(7).range(r.range()).timestamp(r.ts());
       case Row r -> version(out.u8(8), r.key(), r.ts(), r.value());
       case BaseComplete r -> out.u8(9).timestamp(r.ts());
-      case Owns r -> out.u8(10).range(r.range()).timestamp(r.ts()).i32(r.highestShard());
+      case Owns r -> out.u8(10).range(r.range()).timestamp(r.ts());
       case SignersChanged r -> r.handover().write(out.u8(11));
     }
     return Value.wrap(out.toBytes());
@@ -88,7 +81,7 @@ public sealed interface ChainRecord {
       case 7 -> new RangeDeleted(in.range(), in.timestamp());
       case 8 -> new Row(in.key(), in.timestamp(), in.optional(Decoder::value));
       case 9 -> new BaseComplete(in.timestamp());
-      case 10 -> new Owns(in.range(), in.timestamp(), in.i32());
+      case 10 -> new Owns(in.range(), in.timestamp());
       case 11 -> new SignersChanged(Handover.read(in));
       default -> throw new InvalidChain("unknown record type " + type);
     };

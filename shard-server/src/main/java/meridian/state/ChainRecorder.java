@@ -16,7 +16,6 @@ import meridian.log.Decision;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
-import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
@@ -55,7 +54,7 @@ public final class ChainRecorder {
 
   static ChainRecorder start(ShardId shard, KeyRange keys) {
     var recorder = new ChainRecorder(ChainState.empty(shard));
-    recorder.own(keys, 0);
+    recorder.own(keys);
     return recorder;
   }
 
@@ -97,12 +96,8 @@ public final class ChainRecorder {
       case Command.Fence fence -> add(new ChainRecord.Aborted(fence.txn()));
       case Command.Decide(TxnId txn, Decision.Abort _) -> add(new ChainRecord.Aborted(txn));
       case Command.ClosedTimestamp _ -> close(state.closedThrough(), state.ctsMax());
-      case Command.Remap(ShardMap map) ->
-          state
-              .ownership()
-              .keys()
-              .filter(keys -> !keys.equals(owned))
-              .ifPresent(keys -> own(keys, highestOwner(map)));
+      case Command.Remap _ ->
+          state.ownership().keys().filter(keys -> !keys.equals(owned)).ifPresent(this::own);
       case Command.Import piece -> {
         importHorizon = Timestamp.max(importHorizon, piece.horizon());
         piece.rows().forEach(row -> add(new ChainRecord.Row(row.key(), row.ts(), row.value())));
@@ -147,16 +142,9 @@ public final class ChainRecorder {
         : new ChainRecord.Written(write.key(), ts, ShardState.result(write, Optional.empty()));
   }
 
-  private static int highestOwner(ShardMap map) {
-    return map.overlapping(KeyRange.ALL).stream()
-        .mapToInt(shard -> shard.id().number())
-        .max()
-        .orElse(0);
-  }
-
-  private void own(KeyRange keys, int highestShard) {
+  private void own(KeyRange keys) {
     owned = keys;
-    add(new ChainRecord.Owns(keys, importHorizon, highestShard));
+    add(new ChainRecord.Owns(keys, importHorizon));
   }
 
   private void addBase(Command.BaseRows page, Timestamp newestCommit) {

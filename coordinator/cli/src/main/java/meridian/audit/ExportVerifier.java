@@ -32,7 +32,6 @@ public final class ExportVerifier {
   private Timestamp closed = Timestamp.ZERO;
   private Optional<Commit> oldestNewCommit = Optional.empty();
   private boolean hasNewShard;
-  private int highestShard;
 
   /// @param allowsPruned whether chains may start above block 0
   /// @param visitor receives the blocks by shard and height. They are authentic only once [#verify]
@@ -57,9 +56,7 @@ public final class ExportVerifier {
           .of(header.shard())
           .filter(head -> head.header().height() >= header.height())
           .isEmpty()) {
-        throw invalid(
-            header,
-            "the trusted head's block is missing from the export; if that is older, export again");
+        throw invalid(header, "the trusted head's block is missing from the export");
       }
     }
     heads.byShard().values().forEach(trusted::verify);
@@ -86,11 +83,6 @@ public final class ExportVerifier {
           commit.block(), "a transaction is backdated to a time that the trusted head has closed");
     }
     omittedShards.add(shard);
-  }
-
-  /// The highest shard number that a split or merge has recorded.
-  public int highestShard() {
-    return highestShard;
   }
 
   /// Merged shards that the trusted head lacks although it has closed some of their commits. Their
@@ -184,7 +176,6 @@ public final class ExportVerifier {
       }
       if (record instanceof ChainRecord.Owns owns) {
         ownership.add(header, owns.range());
-        highestShard = Math.max(highestShard, owns.highestShard());
       } else if (record instanceof ChainRecord.SignersChanged(Handover handover)) {
         checkHandover(head, header, handover);
       } else if (!ts.isAfter(closed)) {

@@ -94,20 +94,6 @@ class ExportTest {
   }
 
   @Test
-  void theNewestShardIsMissedAfterItMergedBack() throws IOException {
-    var first = new TestChain(S1, KeyRange.ALL);
-    first.append(Timestamp.ZERO, new ChainRecord.Owns(LOW, Timestamp.ZERO));
-    var second = new TestChain(new ShardId(2), KeyRange.NONE);
-    second.append(Timestamp.ZERO, new ChainRecord.Owns(HIGH, Timestamp.ZERO));
-    Heads kept = copy(export, first, second);
-    var rest = new KeyRange(HIGH.start(), Optional.of(Key.utf8("x")));
-    second.append(Timestamp.ZERO, new ChainRecord.Owns(rest, Timestamp.ZERO, 3));
-    second.append(Timestamp.ZERO, new ChainRecord.Owns(HIGH, Timestamp.ZERO));
-    copy(export, first, second);
-    assertEquals(1, verifyCommand(kept));
-  }
-
-  @Test
   void aShardThatCameAndWentSinceTheKeptHeadIsMissed() throws IOException {
     var source = new TestChain(S1, KeyRange.ALL);
     Heads kept = copy(export, source);

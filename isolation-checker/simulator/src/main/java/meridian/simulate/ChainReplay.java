@@ -60,11 +60,6 @@ final class ChainReplay {
         validFrom = Timestamp.max(validFrom, r.ts());
       }
       case ChainRecord.Owns r -> {
-        Invariant.check(
-            !hasBase || r.range().isEmpty() || r.highestShard() >= shard.number(),
-            "%s is above the highest shard of %s",
-            shard,
-            r);
         compare();
         owned = r.range();
         validFrom = Timestamp.max(validFrom, r.ts());

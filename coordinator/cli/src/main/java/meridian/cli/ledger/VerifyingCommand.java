@@ -63,7 +63,7 @@ abstract class VerifyingCommand extends LedgerSubcommand {
       }
       warn(doubt);
     }
-    checkShardNumbers(heads, verifier.highestShard());
+    checkShardNumbers(heads);
     if (!verifier.hasAllShards() && !acceptsShards) {
       String doubt =
           "a whole shard may be missing from this pruned export: restore the archived segments, or"
@@ -85,31 +85,20 @@ abstract class VerifyingCommand extends LedgerSubcommand {
   }
 
   /// Only its number reveals a missing shard that was split off and merged again (rule T25).
-  private void checkShardNumbers(Heads heads, int highestRecorded) {
-    int previous = 0;
+  private void checkShardNumbers(Heads heads) {
+    int expected = 1;
     for (ShardId shard : heads.byShard().keySet()) {
-      reportMissing(previous + 1, shard.number() - 1);
-      previous = shard.number();
+      if (shard.number() > expected) {
+        String doubt =
+            "the export has no chain of shard "
+                + new ShardId(expected)
+                + ": history is missing unless that shard has owned no keys since the ledger was turned on";
+        if (since.isPresent() && kept.byShard().tailMap(shard).isEmpty() && !acceptsShards) {
+          throw new InvalidChain(doubt + ". Export again, or specify --accept-shards");
+        }
+        warn(doubt);
+      }
+      expected = shard.number() + 1;
     }
-    if (highestRecorded > previous) {
-      reportMissing(previous + 1, highestRecorded);
-    }
-  }
-
-  private void reportMissing(int first, int last) {
-    if (first > last) {
-      return;
-    }
-    String doubt =
-        "the export has no chain of shard s"
-            + first
-            + (last > first ? " to s" + last : "")
-            + ": history is missing unless that shard has owned no keys since the ledger was turned on";
-    if (since.isPresent()
-        && kept.byShard().tailMap(new ShardId(last)).isEmpty()
-        && !acceptsShards) {
-      throw new InvalidChain(doubt + ". Export again, or specify --accept-shards");
-    }
-    warn(doubt);
   }
 }
