@@ -134,7 +134,7 @@ function authenticate(heads, trusted) {
     check(prefix.length || lastSets.some((set) => knownQuorum >= set.quorum), "a new shard has unknown signers");
     check(prefix.every((old, i) => matches(handovers[i], old)), "the signers differ from the trusted head's");
     check(handovers.slice(prefix.length || 1).every((later) => later.endorsements.size), "unendorsed signers");
-    for (const { next } of handovers.slice(prefix.length)) next.keys.forEach((key) => known.add(key));
+    for (const { next } of handovers.slice(prefix.length)) for (const key of next.keys.values()) known.add(key);
   }
 }
 
@@ -184,7 +184,7 @@ const [trustedFile, directory] = process.argv.slice(2);
 const trusted = readVerifiedHeads(trustedFile), heads = readVerifiedHeads(`${directory}/head`);
 const height = (shard) => heads.get(shard)?.header.height ?? -1;
 authenticate(heads, trusted);
-trusted.forEach(({ header }, shard) => check(header.height <= height(shard), `shard s${shard} lacks the trusted head`));
+for (const [s, { header }] of trusted) check(header.height <= height(s), `shard s${s} lacks the trusted head`);
 for (const folder of readdirSync(directory).filter((name) => /^s[1-9]\d{0,8}$/.test(name))) {
   const shard = Number(folder.slice(1)), isSigned = segments(shard).every((f) => parseInt(f, 10) <= height(shard));
   check(isSigned || existsSync(`${directory}/incomplete`), `shard s${shard} has unsigned blocks`);
