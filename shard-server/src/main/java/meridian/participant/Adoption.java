@@ -23,6 +23,9 @@ import meridian.paxos.PaxosMessage;
 import meridian.state.Floors;
 import meridian.state.ShardState;
 import meridian.storage.Version;
+import meridian.validation.Tail;
+import meridian.validation.Validation;
+import meridian.validation.VoteReads;
 
 /// What a new leader finds beyond the log that it starts from: transactions that may have been
 /// chosen by a fast quorum and are in no log that it was shown (rule B2).

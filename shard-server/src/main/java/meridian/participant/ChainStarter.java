@@ -14,6 +14,7 @@ import meridian.state.ChainRecorder;
 import meridian.state.ShardState;
 import meridian.storage.Feature;
 import meridian.storage.Version;
+import meridian.validation.ScanBudget;
 
 /// Has a leader start the shard's chain, and log the existing rows a page at a time (rule T6). It
 /// lasts for one ballot.

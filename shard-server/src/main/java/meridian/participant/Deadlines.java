@@ -12,6 +12,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.state.ShardState;
+import meridian.validation.ScanBudget;
 
 /// The keys of a shard that expire next, in a leader's memory. It is only a hint: the [Expirer]
 /// checks each key against the log.

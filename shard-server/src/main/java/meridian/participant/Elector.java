@@ -16,6 +16,7 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.validation.ScanBudget;
 
 /// A replica as a member of its group's electorate: it votes on transactions that the log knows
 /// nothing of yet, so that they are prepared without a round from the leader (rules E1 to E5).

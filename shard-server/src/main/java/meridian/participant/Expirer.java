@@ -26,6 +26,7 @@ import meridian.node.Now;
 import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
 import meridian.storage.Version;
+import meridian.validation.ScanBudget;
 
 /// Deletes the keys whose deadline has passed, for one ballot of a leader. Each step is an ordinary
 /// single-shard transaction, so that readers, watches and migrations need not know of expiry (rule

@@ -8,6 +8,8 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.storage.RangeTombstone;
+import meridian.validation.RangeValidation;
+import meridian.validation.Tail;
 
 /// The validations of waiting transactions that took more than one step (rule S12). A finished one
 /// stays up to date while its transaction waits for a lock, so that it need not be repeated.

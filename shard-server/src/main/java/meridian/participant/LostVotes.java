@@ -10,6 +10,7 @@ import meridian.program.Inputs;
 import meridian.state.ProgramEffects;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
+import meridian.validation.Tail;
 
 /// Adapts a decision to the log of a rebuilt shard (rule N12). The shard may have lost the vote
 /// that the decision was based on, and voted again. It may also have lost the decision itself,

@@ -5,6 +5,7 @@ import meridian.log.Configuration;
 import meridian.model.AbortReason;
 import meridian.model.TxnPart;
 import meridian.storage.Feature;
+import meridian.validation.SlotMarks;
 
 /// The slots that pages name, and that clients return with their commits. A rebuilt group fills
 /// slots again, so the upper bits count the rebuilds before the state that was read (rule N14).
@@ -13,23 +14,11 @@ final class ReadSlots {
       AbortReason.of(
           AbortReason.Kind.TOO_OLD, "it read before the shard was rebuilt: run it again");
 
-  private static final int SLOT_BITS = 48;
-
   private ReadSlots() {}
 
   /// What a page names for a slot of a ballot's log.
   static long marked(long slot, Ballot ballot, Group group) {
-    return group.isInUse(Feature.REBUILD_MARKS) ? (rebuilds(ballot) << SLOT_BITS) | slot : slot;
-  }
-
-  /// The slot of the log that a marked one stands for.
-  static long inLog(long marked) {
-    return marked & ((1L << SLOT_BITS) - 1);
-  }
-
-  /// The same mark on a slot that is no later than a limit.
-  static long atMost(long marked, long slotMax) {
-    return marked - Math.max(0, inLog(marked) - slotMax);
+    return group.isInUse(Feature.REBUILD_MARKS) ? SlotMarks.with(rebuilds(ballot), slot) : slot;
   }
 
   /// Whether a part has read another history than that of this replica's log.
@@ -37,7 +26,7 @@ final class ReadSlots {
     long present = rebuilds(group.logBallot());
     return part.reads().stream()
         .filter(read -> !read.isAtVote())
-        .mapToLong(read -> read.slot() >>> SLOT_BITS)
+        .mapToLong(read -> SlotMarks.of(read.slot()))
         // Servers of an earlier release mark nothing.
         .anyMatch(mark -> mark != present && (mark > 0 || group.isInUse(Feature.REBUILD_MARKS)));
   }

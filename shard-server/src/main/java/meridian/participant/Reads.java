@@ -20,6 +20,9 @@ import meridian.state.RangeMaxima;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
+import meridian.validation.PageBuilder;
+import meridian.validation.ScanBudget;
+import meridian.validation.SnapshotReads;
 
 /// Serves reads of one shard (rule S5). Whatever is shown is applied, so chosen: a reply never has
 /// to wait for this node's disk.
@@ -115,7 +118,12 @@ final class Reads {
     this.settings = settings;
     this.group = group;
     this.shardState = shardState;
-    this.snapshots = new SnapshotReads(shard, settings, group, shardState);
+    this.snapshots =
+        new SnapshotReads(
+            shardState,
+            settings.waitersMax(),
+            settings.budgets(),
+            new SnapshotHost(group, shardState));
   }
 
   SnapshotReads snapshots() {

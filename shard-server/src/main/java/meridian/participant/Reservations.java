@@ -13,6 +13,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.storage.Tables;
+import meridian.validation.LockTable;
 
 /// Keys that a leader keeps from changing for a while, for somebody who would read them in vain
 /// otherwise (rule L6): a strict read that waits here, or the next attempt of a transaction that

@@ -1,6 +1,7 @@
 package meridian.participant;
 
 import meridian.model.Limits;
+import meridian.validation.Budgets;
 
 /// How patient a participant is, and how long it remembers.
 ///

@@ -14,6 +14,7 @@ import meridian.model.TxnPart;
 import meridian.node.Effects;
 import meridian.storage.LogWrite;
 import meridian.storage.Tables;
+import meridian.validation.LockTable;
 
 /// The votes on the fast path that this replica has cast as a member of an electorate (rules E3,
 /// E4). A member promises two things only: that it keeps the part, and that no two votes it holds

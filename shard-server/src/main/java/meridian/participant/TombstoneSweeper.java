@@ -14,6 +14,7 @@ import meridian.state.RangeTombstones;
 import meridian.state.ShardState;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
+import meridian.validation.ScanBudget;
 
 /// Has a leader replace range tombstones with stored deletions, a bounded step at a time, so that
 /// garbage collection reclaims the hidden values (rule X13). It lasts for one ballot.

@@ -20,6 +20,7 @@ import meridian.node.Effects;
 import meridian.state.Ownership;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.validation.VoteReads;
 
 /// Answers coordinators who ask for a vote: from the records, by the leader, by a member of the
 /// electorate, or with a reason to come back later, which changes nothing.

@@ -18,7 +18,6 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
-import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.program.Inputs;
 import meridian.state.Floors;
@@ -26,7 +25,12 @@ import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Tables;
-import meridian.storage.Version;
+import meridian.validation.LockTable;
+import meridian.validation.RangeValidation;
+import meridian.validation.Tail;
+import meridian.validation.Validation;
+import meridian.validation.VoteReads;
+import meridian.validation.VoteTimestamps;
 
 /// How a leader votes on transactions (rules L1, L5). Everything here is volatile and lasts for one
 /// ballot: it is made anew from the log by whoever leads next.
@@ -258,24 +262,8 @@ final class Voter {
     votedFast.remove(txn);
   }
 
-  /// The smallest timestamp that is above every floor of what it touches, and no less than
-  /// proposed.
   private Timestamp timestampFor(TxnPart part, Timestamp above) {
-    Timestamp floor = Timestamp.max(above, Timestamp.max(floorBase, tail.closedTimestamp()));
-    floor = Timestamp.max(floor, part.snapshot());
-    if (!part.deletedRanges().isEmpty()) {
-      // Above every version and every read in the ranges, without a scan (rule X12).
-      floor = Timestamp.max(floor, tail.tsMax());
-    }
-    for (Write write : part.writes()) {
-      floor = Timestamp.max(floor, floors.at(write.key()));
-      // What is older than proposed raises nothing.
-      floor =
-          Timestamp.max(
-              floor,
-              tail.latestSince(write.key(), part.ts()).map(Version::ts).orElse(Timestamp.ZERO));
-    }
-    return floor.isBefore(part.ts()) ? part.ts() : floor.next();
+    return VoteTimestamps.of(part, Timestamp.max(above, floorBase), floors, tail);
   }
 
   /// Wait-die: only a transaction older than everything in its way waits, so that no cycle of

@@ -16,6 +16,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.storage.Version;
 import meridian.txn.Reading;
+import meridian.validation.ScanBudget;
 import org.junit.jupiter.api.Test;
 
 /// One read request takes bounded work, whatever its range holds (rule S11).

@@ -24,6 +24,7 @@ import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.storage.Version;
+import meridian.validation.ScanBudget;
 import meridian.wire.ProgramCodec;
 import org.junit.jupiter.api.Test;
 

@@ -18,6 +18,7 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.sim.Exhaustive;
 import meridian.state.Floors;
+import meridian.validation.LockTable;
 import org.junit.jupiter.api.Test;
 
 /// Conflicts against their definition, over all small read and write sets (rule L5).

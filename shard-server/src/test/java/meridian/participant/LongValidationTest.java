@@ -30,6 +30,11 @@ import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.storage.Version;
+import meridian.validation.Budgets;
+import meridian.validation.RangeValidation;
+import meridian.validation.ScanBudget;
+import meridian.validation.Tail;
+import meridian.validation.Validation;
 import meridian.wire.ProgramCodec;
 import org.junit.jupiter.api.Test;
 

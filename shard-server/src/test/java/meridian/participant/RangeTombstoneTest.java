@@ -29,6 +29,9 @@ import meridian.state.VersionStore;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 import meridian.txn.Reading;
+import meridian.validation.Budgets;
+import meridian.validation.PageBuilder;
+import meridian.validation.ScanBudget;
 import org.junit.jupiter.api.Test;
 
 /// Rules X12 to X14.

@@ -18,6 +18,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.validation.Tail;
 import org.junit.jupiter.api.Test;
 
 /// Candidates and new leaders count the copies that they have not applied (rules B2, H2, H3).

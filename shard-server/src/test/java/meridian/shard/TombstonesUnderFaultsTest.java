@@ -31,11 +31,11 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
-import meridian.participant.Budgets;
 import meridian.participant.Settings;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
+import meridian.validation.Budgets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

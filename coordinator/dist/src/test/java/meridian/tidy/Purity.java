@@ -21,6 +21,7 @@ final class Purity {
           "meridian.identity",
           "meridian.paxos",
           "meridian.participant",
+          "meridian.validation",
           "meridian.schedule",
           "meridian.log",
           "meridian.commit",

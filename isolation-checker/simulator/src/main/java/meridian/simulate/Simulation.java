@@ -12,13 +12,13 @@ import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
-import meridian.participant.Budgets;
 import meridian.participant.Settings;
 import meridian.sim.Chance;
 import meridian.sim.FaultPlan;
 import meridian.sim.Trace;
 import meridian.sim.World;
 import meridian.simulate.Stage.Act;
+import meridian.validation.Budgets;
 
 /// One run of the whole system: the production classes of replicas, participants, coordinators and
 /// clients, in one thread and in virtual time, with everything going wrong that a [FaultPlan]

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import meridian.participant.Budgets;
 import meridian.participant.Settings;
 import meridian.paxos.Timing;
 import meridian.shard.Tuning;
 import meridian.sim.Chance;
+import meridian.validation.Budgets;
 
 /// Shrinks a plan to a swarm run: few shards and keys, tiny limits and busy clients, so that
 /// flushes, transfers, collection and forgetting all happen within seconds.

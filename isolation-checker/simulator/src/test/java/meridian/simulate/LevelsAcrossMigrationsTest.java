@@ -32,7 +32,6 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.node.Input;
-import meridian.participant.Budgets;
 import meridian.participant.Settings;
 import meridian.paxos.FastPath;
 import meridian.paxos.PaxosMessage;
@@ -50,6 +49,7 @@ import meridian.txn.Scan;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
+import meridian.validation.Budgets;
 import org.junit.jupiter.api.Test;
 
 /// Snapshot transactions, session reads, paged scans of a kept snapshot, programs and large

@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import meridian.txn.Reading;
 
 /// Gathers one page of what a range holds, or held at a time. A page that has used up the request's
 /// budget ends early, even without rows: it says which keys it covers and which are left.
-final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisitor {
+public final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisitor {
   private final Reading.Range range;
   private final List<Reading.Row> rows = new ArrayList<>();
   private final int rowsMax;
@@ -31,7 +31,7 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
   /// The key at which the page has ended, if it has before the end of the range.
   private Optional<Key> lastKey = Optional.empty();
 
-  PageBuilder(Reading.Range range, ScanBudget budget) {
+  public PageBuilder(Reading.Range range, ScanBudget budget) {
     this.budget = budget;
     this.range = range;
     this.rowsMax =
@@ -78,25 +78,25 @@ final class PageBuilder implements VersionStore.Visitor, VersionStore.PastVisito
   }
 
   /// Bytes of keys and values so far.
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
   /// The largest timestamp of anything seen, deletions included.
-  Timestamp newest() {
+  public Timestamp newest() {
     return newest;
   }
 
   /// The largest timestamp of a deletion that the page shows by leaving a key out.
-  Timestamp newestDeletion() {
+  public Timestamp newestDeletion() {
     return newestDeletion;
   }
 
   /// @param slot that has been applied. Where something has changed since the time that was asked
   ///   for, the page says that it is of an earlier slot, so that its validation finds the change
   ///   (rule S1)
-  Reading.Page page(ShardId shard, int generation, long slot) {
-    long shown = ReadSlots.atMost(slot, slotChanged - 1);
+  public Reading.Page page(ShardId shard, int generation, long slot) {
+    long shown = SlotMarks.atMost(slot, slotChanged - 1);
     KeyRange keys = range.keys();
     if (lastKey.isEmpty() || keys.isPoint()) {
       return new Reading.Page(shard, generation, shown, keys, rows, Optional.empty());

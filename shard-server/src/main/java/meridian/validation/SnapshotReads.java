@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,18 +29,28 @@ import meridian.txn.Reading;
 /// the limit are those that are applied here and those that are undecided here, and a read waits
 /// for the latter. It does not matter who leads, nor whether that is known: what is applied is
 /// never taken back.
-final class SnapshotReads {
+public final class SnapshotReads {
   /// A read held up for this long is given back to its coordinator.
   private static final long WAIT_MICROS = 5_000_000;
 
   /// How often waiting reads are looked at when nothing happens.
   private static final long LOOK_MICROS = 100_000;
 
+  /// What depends on the replication protocol.
+  public interface Host {
+    /// The ballot whose leader can close a timestamp sooner. Empty if reads should wait here.
+    Optional<Ballot> leaderElsewhere();
+
+    /// The slot that a page of the applied state names.
+    long pageSlot();
+  }
+
   private record Waiting(ParticipantMessage.ReadRequest request, NodeId from, long sinceMicros) {}
 
   private final ShardId shard;
-  private final Settings settings;
-  private final Group group;
+  private final int waitersMax;
+  private final Budgets budgets;
+  private final Host host;
   private final ShardState shardState;
 
   private List<Waiting> waiting = new ArrayList<>();
@@ -52,26 +62,28 @@ final class SnapshotReads {
   private long lookedMicros;
   private Optional<Key> damagedKey = Optional.empty();
 
-  SnapshotReads(ShardId shard, Settings settings, Group group, ShardState shardState) {
-    this.shard = shard;
-    this.settings = settings;
-    this.group = group;
+  public SnapshotReads(ShardState shardState, int waitersMax, Budgets budgets, Host host) {
+    this.shard = shardState.shard();
+    this.waitersMax = waitersMax;
+    this.budgets = budgets;
+    this.host = host;
     this.shardState = shardState;
   }
 
   /// Takes a request whose keys are this shard's: answers it, or has it wait.
-  void on(ParticipantMessage.ReadRequest request, NodeId from, Now now, Effects out) {
+  public void on(ParticipantMessage.ReadRequest request, NodeId from, Now now, Effects out) {
     if (answer(request, from, out)) {
       return;
     }
+    Optional<Ballot> leader = host.leaderElsewhere();
     boolean isElsewhere =
-        request.mode() != Reading.Mode.NEAREST && group.leading().isEmpty() && !isClosed(request);
+        request.mode() != Reading.Mode.NEAREST && leader.isPresent() && !isClosed(request);
     if (isElsewhere) {
       out.send(
           from,
           new CoordinatorMessage.NotLeader(
-              shard, group.promised(), Optional.empty(), request.id()));
-    } else if (waiting.size() >= settings.waitersMax()) {
+              shard, leader.orElseThrow(), Optional.empty(), request.id()));
+    } else if (waiting.size() >= waitersMax) {
       refuse(request, from, "too many reads are waiting here", out);
     } else {
       waiting.add(new Waiting(request, from, now.monotonicMicros()));
@@ -84,12 +96,12 @@ final class SnapshotReads {
   }
 
   /// Something was applied.
-  void changed() {
+  public void changed() {
     dirty = true;
   }
 
   /// The largest timestamp that a read waits for to be closed; zero if none does.
-  Timestamp wanted() {
+  public Timestamp wanted() {
     Timestamp wanted = Timestamp.ZERO;
     for (Waiting read : waiting) {
       wanted = Timestamp.max(wanted, isClosed(read.request()) ? wanted : read.request().at());
@@ -98,7 +110,7 @@ final class SnapshotReads {
   }
 
   /// Serves what need not wait any longer.
-  void serveWaiting(Now now, Effects out) {
+  public void serveWaiting(Now now, Effects out) {
     boolean due = dirty || now.monotonicMicros() - lookedMicros >= LOOK_MICROS;
     if (waiting.isEmpty() || !due) {
       return;
@@ -164,7 +176,7 @@ final class SnapshotReads {
     List<Reading.Page> pages = new ArrayList<>();
     Timestamp deletion = Timestamp.ZERO;
     long bytes = 0;
-    ScanBudget budget = new ScanBudget(settings.budgets());
+    ScanBudget budget = new ScanBudget(budgets);
     try {
       for (Reading.Range range : request.ranges()) {
         if (bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
@@ -172,7 +184,7 @@ final class SnapshotReads {
         }
         PageBuilder builder = new PageBuilder(range, budget);
         shardState.scanAsOf(range.keys(), range.reverse(), request.at(), builder);
-        long slot = ReadSlots.marked(shardState.slot(), shardState.barrier(), group);
+        long slot = host.pageSlot();
         pages.add(builder.page(shard, request.generation(), slot));
         deletion = Timestamp.max(deletion, builder.newestDeletion());
         bytes += builder.bytes();
@@ -188,7 +200,7 @@ final class SnapshotReads {
   }
 
   /// A key whose stored copy was found damaged since this was last asked.
-  Optional<Key> takeDamagedKey() {
+  public Optional<Key> takeDamagedKey() {
     Optional<Key> key = damagedKey;
     damagedKey = Optional.empty();
     return key;

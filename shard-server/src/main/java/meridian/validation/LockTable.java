@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import meridian.storage.Tables;
 
 /// Who holds what: every transaction of the table reads its ranges shared and writes its keys
 /// alone. Used twice by a leader, for the transactions that are prepared and for those that wait.
-final class LockTable {
+public final class LockTable {
   /// The parts that are in the table.
   private final NavigableMap<TxnId, TxnPart> parts = new TreeMap<>();
 
@@ -43,7 +43,7 @@ final class LockTable {
   /// two that are undecided have it.
   private final NavigableMap<TxnId, SortedSet<TxnId>> programs = new TreeMap<>();
 
-  void add(TxnPart part) {
+  public void add(TxnPart part) {
     Invariant.check(!parts.containsKey(part.txn()), "%s holds locks already", part.txn());
     parts.put(part.txn(), part);
     bytes += Tables.sizeBytes(part);
@@ -67,7 +67,7 @@ final class LockTable {
     }
   }
 
-  void remove(TxnId txn) {
+  public void remove(TxnId txn) {
     TxnPart part = parts.remove(txn);
     if (part == null) {
       return;
@@ -96,38 +96,38 @@ final class LockTable {
   }
 
   /// Whether a program is among those of a transaction in the table.
-  boolean hasProgram(TxnId program) {
+  public boolean hasProgram(TxnId program) {
     return programs.containsKey(program);
   }
 
-  boolean contains(TxnId txn) {
+  public boolean contains(TxnId txn) {
     return parts.containsKey(txn);
   }
 
-  Optional<TxnPart> part(TxnId txn) {
+  public Optional<TxnPart> part(TxnId txn) {
     return Optional.ofNullable(parts.get(txn));
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return parts.isEmpty();
   }
 
-  int size() {
+  public int size() {
     return parts.size();
   }
 
   /// The most bytes that the parts take in a record or a message.
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
   /// The parts in order of age, oldest first.
-  List<TxnPart> inOrderOfAge() {
+  public List<TxnPart> inOrderOfAge() {
     return List.copyOf(parts.values());
   }
 
   /// Everyone in the table that a part could not hold its locks beside, with a key where they meet.
-  NavigableMap<TxnId, Key> conflicts(TxnPart part) {
+  public NavigableMap<TxnId, Key> conflicts(TxnPart part) {
     NavigableMap<TxnId, Key> found = new TreeMap<>();
     for (Write write : Write.ofSingleKeys(part.writes())) {
       Key key = write.key();
@@ -175,12 +175,12 @@ final class LockTable {
                 .forEach(range -> found.putIfAbsent(deleter, range.start())));
   }
 
-  Stream<KeyRange> deletedRanges() {
+  public Stream<KeyRange> deletedRanges() {
     return deleters.values().stream().flatMap(List::stream);
   }
 
   /// Whether anyone in the table writes within a range.
-  boolean writesIn(KeyRange range) {
+  public boolean writesIn(KeyRange range) {
     NavigableMap<TxnId, Key> found = new TreeMap<>();
     writersIn(range, found);
     return !found.isEmpty() || deletedRanges().anyMatch(range::overlaps);
@@ -204,7 +204,7 @@ final class LockTable {
   }
 
   /// The part of a map whose keys lie in a range.
-  static <V> NavigableMap<Key, V> within(NavigableMap<Key, V> map, KeyRange range) {
+  public static <V> NavigableMap<Key, V> within(NavigableMap<Key, V> map, KeyRange range) {
     if (range.isEmpty()) {
       return new TreeMap<>();
     }

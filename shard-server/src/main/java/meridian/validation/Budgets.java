@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 /// Bounds on a participant's work and memory. The simulator shrinks them, so that short runs reach
 /// them.

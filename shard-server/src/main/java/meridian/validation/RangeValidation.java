@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import meridian.storage.Version;
 
 /// Validates the ranges that a part has read, in steps of bounded work (rule S12). A range may hold
 /// millions of deleted keys. Between steps it must be told of every write that is logged.
-final class RangeValidation {
+public final class RangeValidation {
   private final List<Observed> ranges;
   private final Budgets budgets;
 
@@ -30,19 +30,19 @@ final class RangeValidation {
   private Timestamp above = Timestamp.ZERO;
   private Optional<AbortReason> conflict = Optional.empty();
 
-  RangeValidation(TxnPart part, Budgets budgets) {
+  public RangeValidation(TxnPart part, Budgets budgets) {
     this.budgets = budgets;
     this.ranges = part.reads().stream().filter(read -> !read.range().isPoint()).toList();
   }
 
-  boolean isDone() {
+  public boolean isDone() {
     return conflict.isPresent() || current == ranges.size();
   }
 
   /// Scans as much as one read request may.
   ///
   /// @throws meridian.storage.CorruptRecord if a version on the way is stored damaged
-  void step(Tail tail) {
+  public void step(Tail tail) {
     ScanBudget budget = new ScanBudget(budgets);
     while (!isDone() && !budget.isSpent()) {
       Observed read = ranges.get(current);
@@ -54,7 +54,7 @@ final class RangeValidation {
   }
 
   /// Checks a version that was logged after the first step: the scan may have passed its key.
-  void written(Key key, Version version) {
+  public void written(Key key, Version version) {
     if (covered.isEmpty()) {
       covered = Optional.of(RangeMaxima.union(ranges.stream().map(Observed::range)));
     }
@@ -69,7 +69,7 @@ final class RangeValidation {
   }
 
   /// The same for a range deletion. It counts as a change even if the overlap holds no value.
-  void deleted(RangeTombstone tombstone) {
+  public void deleted(RangeTombstone tombstone) {
     for (Observed read : ranges) {
       KeyRange overlap = read.range().intersect(tombstone.range());
       if (!overlap.isEmpty()) {
@@ -85,7 +85,7 @@ final class RangeValidation {
   }
 
   /// Valid once it is done.
-  Validation.Result result() {
+  public Validation.Result result() {
     return new Validation.Result(above, conflict);
   }
 }

@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import meridian.model.Key;
 import meridian.model.Limits;
@@ -9,8 +9,8 @@ import meridian.storage.Version;
 /// How much work one read request, or one step of a validation, may take of a node's thread (rules
 /// S11, S12). A scan also passes deleted keys and keys that are newer than its snapshot, so the
 /// size of the answer is no bound.
-final class ScanBudget {
-  static final int KEYS_MAX = 10_000;
+public final class ScanBudget {
+  public static final int KEYS_MAX = 10_000;
 
   /// Of values that are read, shown or not.
   private static final long BYTES_MAX = 4L * Limits.PAGE_BYTES_MAX;
@@ -19,29 +19,29 @@ final class ScanBudget {
   private int keys;
   private long bytes;
 
-  ScanBudget(Budgets budgets) {
+  public ScanBudget(Budgets budgets) {
     this(budgets.scanKeysMax());
   }
 
-  ScanBudget(int keysMax) {
+  public ScanBudget(int keysMax) {
     this.keysMax = keysMax;
   }
 
-  void visited(long bytesRead) {
+  public void visited(long bytesRead) {
     keys++;
     bytes += bytesRead;
   }
 
-  void visited(Key key, Version version) {
+  public void visited(Key key, Version version) {
     visited(key.size() + version.value().map(Value::size).orElse(0));
   }
 
-  void readHidden(int hidden) {
+  public void readHidden(int hidden) {
     bytes += hidden;
   }
 
   /// A visitor whose scan pays for the values that range tombstones hide from it.
-  VersionStore.Visitor metering(VersionStore.Visitor visitor) {
+  public VersionStore.Visitor metering(VersionStore.Visitor visitor) {
     return new VersionStore.Visitor() {
       @Override
       public boolean visit(Key key, Version version) {
@@ -55,7 +55,7 @@ final class ScanBudget {
     };
   }
 
-  boolean isSpent() {
+  public boolean isSpent() {
     return keys >= keysMax || bytes >= BYTES_MAX;
   }
 }

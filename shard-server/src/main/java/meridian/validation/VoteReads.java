@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ import meridian.txn.Reading;
 /// Reads what a transaction wants to know together with the vote on it (rule S7): while it is
 /// prepared nobody can change it, so that what all participants say is true at one moment, the one
 /// at which the last of their votes was chosen.
-final class VoteReads {
+public final class VoteReads {
   /// What all participants together may send, in bytes: their coordinator passes it on in one
   /// message.
   private static final long BYTES_MAX = Limits.MESSAGE_BYTES_MAX / 2;
@@ -35,9 +35,9 @@ final class VoteReads {
   private VoteReads() {}
 
   /// What the ranges hold, and the largest timestamp of a deletion among it.
-  record Found(List<Reading.Page> pages, Timestamp deletion) {}
+  public record Found(List<Reading.Page> pages, Timestamp deletion) {}
 
-  static boolean wants(TxnPart part) {
+  public static boolean wants(TxnPart part) {
     return part.reads().stream().anyMatch(Observed::isAtVote);
   }
 
@@ -45,7 +45,7 @@ final class VoteReads {
   /// with a vote.
   ///
   /// @throws meridian.storage.CorruptRecord if some of it is stored damaged here
-  static Optional<Inputs> inputs(TxnPart part, Tail tail) {
+  public static Optional<Inputs> inputs(TxnPart part, Tail tail) {
     if (!part.hasPrograms()) {
       return Optional.of(Inputs.NONE);
     }
@@ -67,7 +67,7 @@ final class VoteReads {
   /// adds them, since a coordinator of an earlier release would drop them.
   ///
   /// @throws meridian.storage.CorruptRecord if one of the keys is stored damaged here
-  static Inputs withLifetimes(Inputs inputs, TxnPart part, Tail tail) {
+  public static Inputs withLifetimes(Inputs inputs, TxnPart part, Tail tail) {
     if (!tail.hasLifetimes() || !part.hasPrograms()) {
       return inputs;
     }
@@ -79,7 +79,7 @@ final class VoteReads {
     return new Inputs(inputs.values(), lifetimes);
   }
 
-  static AbortReason tooMuch(TxnPart part) {
+  public static AbortReason tooMuch(TxnPart part) {
     return AbortReason.of(
         AbortReason.Kind.INVALID,
         "its programs read more than "
@@ -96,7 +96,7 @@ final class VoteReads {
   }
 
   /// What programs have read that were run at once, as their vote would have told it.
-  static Found of(ShardId shard, int generation, long slot, Command.OnePhase done) {
+  public static Found of(ShardId shard, int generation, long slot, Command.OnePhase done) {
     List<Reading.Page> pages = new ArrayList<>();
     done.inputs()
         .values()
@@ -144,7 +144,8 @@ final class VoteReads {
   ///
   /// @return nothing if the part reads nothing with its vote
   /// @throws meridian.storage.CorruptRecord if some of it is stored damaged here
-  static Optional<Found> read(ShardId shard, int generation, long slot, TxnPart part, Tail tail) {
+  public static Optional<Found> read(
+      ShardId shard, int generation, long slot, TxnPart part, Tail tail) {
     List<Reading.Page> pages = new ArrayList<>();
     // A key may be absent because of a deletion that has been collected (rule S10).
     Timestamp deletion = tail.horizon();

@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.Optional;
 import meridian.model.AbortReason;
@@ -16,20 +16,20 @@ import meridian.wire.ProgramCodec;
 /// Whether a part can be prepared at the end of a log, as far as the log itself tells: what was
 /// read is still so, what is added can be added (rules S1, L3, B2). It says nothing of who is in
 /// the way.
-final class Validation {
+public final class Validation {
   private Validation() {}
 
   /// What a look at the log gives.
   ///
   /// @param above of all that was read, the largest timestamp, which the part's own must exceed
   /// @param complaint why the part cannot be prepared, if it cannot
-  record Result(Timestamp above, Optional<AbortReason> complaint) {}
+  public record Result(Timestamp above, Optional<AbortReason> complaint) {}
 
   /// Validates in one step, however long that takes. A candidate needs the exact answer before it
   /// can lead (rule B2), so electors do not vote on long ranges.
   ///
   /// @throws meridian.storage.CorruptRecord if what it read or adds to is stored damaged here
-  static Result of(TxnPart part, Tail tail) {
+  public static Result of(TxnPart part, Tail tail) {
     RangeValidation ranges = new RangeValidation(part, Budgets.DEFAULT);
     Optional<Result> result = Optional.empty();
     while (result.isEmpty()) {
@@ -42,13 +42,13 @@ final class Validation {
   ///
   /// @return nothing while some of the ranges are left
   /// @throws meridian.storage.CorruptRecord if what it read or adds to is stored damaged here
-  static Optional<Result> step(TxnPart part, RangeValidation ranges, Tail tail) {
+  public static Optional<Result> step(TxnPart part, RangeValidation ranges, Tail tail) {
     if (part.isolation().isSnapshot()) {
       return Optional.of(new Result(Timestamp.ZERO, overwritten(part, tail)));
     }
     // At every step: a deletion that the scan has not reached may have been collected meanwhile.
     for (Observed read : part.reads()) {
-      if (ReadSlots.inLog(read.slot()) < tail.horizonSlot()) {
+      if (SlotMarks.inLog(read.slot()) < tail.horizonSlot()) {
         return Optional.of(
             new Result(Timestamp.ZERO, Optional.of(tooOld(read, tail.horizonSlot()))));
       }
@@ -106,15 +106,15 @@ final class Validation {
         AbortReason.Kind.TOO_OLD,
         read.range().start(),
         "it read as of slot "
-            + ReadSlots.inLog(read.slot())
+            + SlotMarks.inLog(read.slot())
             + ", and the shard remembers from slot "
             + horizonSlot
             + " on");
   }
 
   /// Why a read does not hold, if the newest version of one of its keys is later.
-  static Optional<AbortReason> conflict(Observed read, Key key, Version version) {
-    if (version.slot() > ReadSlots.inLog(read.slot())) {
+  public static Optional<AbortReason> conflict(Observed read, Key key, Version version) {
+    if (version.slot() > SlotMarks.inLog(read.slot())) {
       return Optional.of(
           AbortReason.at(
               AbortReason.Kind.READ_CONFLICT, key, "it was overwritten after it was read"));
@@ -123,7 +123,7 @@ final class Validation {
   }
 
   /// Whether every counter can be added to, and every program can be run.
-  static Optional<AbortReason> complaintAboutWrites(TxnPart part, Tail tail) {
+  public static Optional<AbortReason> complaintAboutWrites(TxnPart part, Tail tail) {
     for (BatchedProgram program : part.programs()) {
       try {
         var _ = ProgramCodec.decode(program.code());

@@ -1,4 +1,4 @@
-package meridian.participant;
+package meridian.validation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ import meridian.storage.Version;
 /// What a leader's log says beyond what is applied. A leader votes on the whole of its log: what it
 /// appends can be chosen only together with everything before it (rule P1), so an entry may rely on
 /// earlier ones that are not chosen yet. What others are shown comes from the shard state alone.
-final class Tail {
+public final class Tail {
   /// What the unapplied part of the log says of a transaction, by its last entry there.
   private final NavigableMap<TxnId, LogEntry> entries = new TreeMap<>();
 
@@ -89,12 +89,12 @@ final class Tail {
 
   private boolean hasLifetimes;
 
-  Tail(ShardState shardState) {
+  public Tail(ShardState shardState) {
     this(shardState, false);
   }
 
   /// @param fast whether the ballot has a fast path
-  Tail(ShardState shardState, boolean fast) {
+  public Tail(ShardState shardState, boolean fast) {
     this.shardState = shardState;
     this.ownership = shardState.ownership();
     this.hasLifetimes = shardState.hasLifetimes();
@@ -110,7 +110,7 @@ final class Tail {
   /// Takes note of an entry that was appended.
   ///
   /// @return the part whose locks it released, if it did
-  Optional<TxnPart> appended(LogEntry entry) {
+  public Optional<TxnPart> appended(LogEntry entry) {
     bytes += entry.sizeBytes();
     switch (entry.command()) {
       case Command.Prepare p -> {
@@ -170,7 +170,7 @@ final class Tail {
   /// repair, a replica may lack the deletion that would make it ignore such a row (rule H3).
   ///
   /// @throws CorruptRecord if the newest version of one of its keys is stored damaged
-  Command.Import withoutRepeats(Command.Import piece) {
+  public Command.Import withoutRepeats(Command.Import piece) {
     return new Command.Import(piece.rows().stream().filter(this::isNew).toList(), piece.horizon());
   }
 
@@ -210,7 +210,7 @@ final class Tail {
   }
 
   /// An entry was applied: the shard state speaks for it from now on.
-  void applied(LogEntry entry) {
+  public void applied(LogEntry entry) {
     bytes -= entry.sizeBytes();
     if (entry.command() instanceof Command.OfTxn step) {
       LogEntry last = entries.get(step.txn());
@@ -226,12 +226,12 @@ final class Tail {
   }
 
   /// What the programs came to that an unapplied slot runs, if it does.
-  Optional<ProgramEffects> effects(long slot) {
+  public Optional<ProgramEffects> effects(long slot) {
     return Optional.ofNullable(effects.get(slot));
   }
 
   /// The writes of an applied part are in the shard state.
-  void settled(TxnPart part, long slot) {
+  public void settled(TxnPart part, long slot) {
     effects.remove(slot);
     tombstones.removeIf(tombstone -> tombstone.slot() <= slot);
     floorBytesUnapplied -= Objects.requireNonNullElse(floorBytesBySlot.remove(slot), 0L);
@@ -246,24 +246,24 @@ final class Tail {
   }
 
   /// The last unapplied entry about a transaction.
-  Optional<LogEntry> about(TxnId txn) {
+  public Optional<LogEntry> about(TxnId txn) {
     return Optional.ofNullable(entries.get(txn));
   }
 
   /// The part of a transaction that is prepared in the log and undecided in it.
-  Optional<TxnPart> undecided(TxnId txn) {
+  public Optional<TxnPart> undecided(TxnId txn) {
     return locks.part(txn);
   }
 
   /// The timestamp of the vote on a transaction that is undecided in the log.
-  Timestamp votedAt(TxnId txn) {
+  public Timestamp votedAt(TxnId txn) {
     return about(txn)
         .map(entry -> ((Command.Prepare) entry.command()).ts())
         .orElseGet(() -> Optional.ofNullable(shardState.prepared().get(txn)).orElseThrow().ts());
   }
 
   /// How a transaction was decided in the unapplied part of the log.
-  Optional<Decision> decision(TxnId txn) {
+  public Optional<Decision> decision(TxnId txn) {
     return about(txn)
         .flatMap(
             entry ->
@@ -278,12 +278,12 @@ final class Tail {
 
   /// Whether a program is part of something that the log has, and of which the shard state does not
   /// tell how it ended.
-  boolean isInBatch(TxnId program) {
+  public boolean isInBatch(TxnId program) {
     return locks.hasProgram(program) || ranPrograms.containsKey(program);
   }
 
   /// Whether the log knows how a program ended: it was run with a batch, or refused.
-  boolean isOver(TxnId program) {
+  public boolean isOver(TxnId program) {
     return ranPrograms.containsKey(program)
         || about(program).isPresent()
         || shardState.versions().outcome(program).isPresent();
@@ -292,7 +292,7 @@ final class Tail {
   /// The newest version of a key in the whole log.
   ///
   /// @throws CorruptRecord if it is stored damaged, or adds to one that is
-  Optional<Version> latest(Key key) {
+  public Optional<Version> latest(Key key) {
     ensureTold(key);
     Version pending = writes.get(key);
     return masked(key, pending != null ? Optional.of(pending) : appliedOrCopied(key));
@@ -307,7 +307,7 @@ final class Tail {
   }
 
   /// The bytes of the shard's range tombstones if a part and all undecided ones commit.
-  long tombstoneBytesWith(TxnPart part) {
+  public long tombstoneBytesWith(TxnPart part) {
     Stream<KeyRange> committed =
         Stream.concat(shardState.versions().tombstones().stream(), tombstones.stream())
             .map(RangeTombstone::range);
@@ -325,7 +325,7 @@ final class Tail {
   /// The newest version of a key in the whole log, if it is from this timestamp or later.
   ///
   /// @throws CorruptRecord if it is stored damaged, unless it is older in any case
-  Optional<Version> latestSince(Key key, Timestamp ts) {
+  public Optional<Version> latestSince(Key key, Timestamp ts) {
     if (tombstones.coversSince(key, ts)) {
       return latest(key).filter(version -> !version.ts().isBefore(ts));
     }
@@ -344,12 +344,12 @@ final class Tail {
 
   /// The newest version that the unapplied part of the log gives a key. Of a counter only its slot
   /// and timestamp are certain.
-  Optional<Version> unapplied(Key key) {
+  public Optional<Version> unapplied(Key key) {
     return Optional.ofNullable(writes.get(key));
   }
 
   /// Visits the newest versions in a range, in no order between the applied and the unapplied.
-  void scan(KeyRange range, VersionStore.Visitor reader) {
+  public void scan(KeyRange range, VersionStore.Visitor reader) {
     VersionStore.Visitor visitor = masking(reader);
     if (scanUnapplied(range, visitor)) {
       shardState.scan(
@@ -361,7 +361,7 @@ final class Tail {
   /// the version that a copy replaces.
   ///
   /// @return the key from which to go on, if the budget has ended the scan
-  Optional<Key> scan(KeyRange range, ScanBudget budget, VersionStore.Visitor reader) {
+  public Optional<Key> scan(KeyRange range, ScanBudget budget, VersionStore.Visitor reader) {
     VersionStore.Visitor visitor = masking(reader);
     if (!scanUnapplied(range, visitor) || !scanCopies(range, visitor)) {
       return Optional.empty();
@@ -403,7 +403,7 @@ final class Tail {
 
   /// Whether something undecided or unapplied writes within a range: what is applied may not be the
   /// last word on it.
-  boolean isUnsettled(KeyRange range) {
+  public boolean isUnsettled(KeyRange range) {
     return locks.writesIn(range)
         || !LockTable.within(writes, range).isEmpty()
         || tombstones.stream().anyMatch(tombstone -> tombstone.range().overlaps(range));
@@ -411,12 +411,12 @@ final class Tail {
 
   /// Whether everything in the log that conflicts with a part is over and applied, hence chosen;
   /// beside what holds a lock.
-  boolean isOver(TxnPart part) {
+  public boolean isOver(TxnPart part) {
     return ending.orElseThrow().conflicts(part).isEmpty();
   }
 
   /// No transaction or program that has ended in this log began later.
-  Timestamp beginMax() {
+  public Timestamp beginMax() {
     return Stream.of(
             entries.keySet().stream(),
             ranPrograms.keySet().stream(),
@@ -426,45 +426,45 @@ final class Tail {
   }
 
   /// Whether this log has ever stored a value with a lifetime.
-  boolean hasLifetimes() {
+  public boolean hasLifetimes() {
     return hasLifetimes;
   }
 
-  Ownership ownership() {
+  public Ownership ownership() {
     return ownership;
   }
 
-  long horizonSlot() {
+  public long horizonSlot() {
     return horizonSlot;
   }
 
   /// What is logged, and what this replica has lost beyond that, which others may not have.
-  Timestamp horizon() {
+  public Timestamp horizon() {
     return Timestamp.max(horizon, shardState.horizon());
   }
 
   /// The most bytes that the floors take in the tables of any slot of this log.
-  long floorBytes() {
+  public long floorBytes() {
     return shardState.floorBytes() + floorBytesUnapplied;
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
-  LockTable locks() {
+  public LockTable locks() {
     return locks;
   }
 
-  Timestamp watermark() {
+  public Timestamp watermark() {
     return watermark;
   }
 
-  Timestamp closedTimestamp() {
+  public Timestamp closedTimestamp() {
     return closedTimestamp;
   }
 
-  Timestamp tsMax() {
+  public Timestamp tsMax() {
     return tsMax;
   }
 }
