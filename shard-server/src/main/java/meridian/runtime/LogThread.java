@@ -206,6 +206,7 @@ final class LogThread {
           switch (write) {
             case LogWrite.Append append -> sizeOf(append);
             case LogWrite.Vote vote -> OVERHEAD_BYTES + vote.tentative().part().sizeBytes();
+            case LogWrite.Put put -> put.sizeBytes();
             default -> OVERHEAD_BYTES;
           };
     }
@@ -229,6 +230,8 @@ final class LogThread {
         bytes += vote.tentative().part().sizeBytes();
       } else if (write instanceof LogWrite.Append append) {
         bytes += append.entry().sizeBytes();
+      } else if (write instanceof LogWrite.Put put) {
+        bytes += put.sizeBytes();
       }
     }
     return bytes;

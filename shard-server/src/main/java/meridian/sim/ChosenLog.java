@@ -193,6 +193,7 @@ public final class ChosenLog implements Observer {
               .put(w.tentative().part().txn(), w.tentative());
         }
         case LogWrite.VoteDropped w -> log(w.shard(), machine).apply(w);
+        case LogWrite.Put _ -> {}
         case LogWrite.ClockBound w -> {}
       }
     }

@@ -138,6 +138,7 @@ public final class DurableLog {
       case LogWrite.Repaired repaired -> damaged = false;
       case LogWrite.Vote vote -> votes.put(vote.tentative().part().txn(), vote.tentative());
       case LogWrite.VoteDropped dropped -> votes.remove(dropped.txn());
+      case LogWrite.Put _ -> {}
       case LogWrite.ClockBound bound -> {}
     }
   }

@@ -28,6 +28,7 @@ public final class DurableLogs {
       case LogWrite.Repaired w -> of(w.shard()).apply(w);
       case LogWrite.Vote w -> of(w.shard()).apply(w);
       case LogWrite.VoteDropped w -> of(w.shard()).apply(w);
+      case LogWrite.Put _ -> {}
       case LogWrite.ClockBound w -> {}
     }
   }

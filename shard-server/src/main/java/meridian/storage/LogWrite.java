@@ -1,9 +1,11 @@
 package meridian.storage;
 
+import java.util.Optional;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.log.LogEntry;
 import meridian.log.Tentative;
+import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -52,6 +54,14 @@ public sealed interface LogWrite {
 
   /// A vote on the fast path has done its work (rule P3).
   record VoteDropped(ShardId shard, TxnId txn) implements LogWrite {}
+
+  /// Stores a named record of a federated server, or deletes it if there is no content. Only a
+  /// record store accepts it.
+  record Put(Key name, Optional<byte[]> content) implements LogWrite {
+    public long sizeBytes() {
+      return (long) name.size() + content.map(bytes -> bytes.length).orElse(0);
+    }
+  }
 
   /// No clock reading above this one was ever given out (rule K4).
   record ClockBound(Timestamp bound) implements LogWrite {}

@@ -149,6 +149,7 @@ public final class LogModel {
           putVotes(shard, votes);
         }
       }
+      case LogWrite.Put _ -> throw new IllegalArgumentException("a log has no named records");
       case LogWrite.ClockBound(Timestamp bound) -> clockBound = bound;
     }
   }

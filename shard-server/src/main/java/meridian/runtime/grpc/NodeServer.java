@@ -30,6 +30,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
+import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Stamp;
@@ -118,6 +119,7 @@ public final class NodeServer {
   private final Optional<TlsPort> tls;
   private final HttpServer server;
   private volatile Predicate<HttpServerRequest> operators = request -> false;
+  private volatile Optional<Outbox> envelopes = Optional.empty();
 
   /// The Vert.x that nodes run on: epoll where there is one, and nothing else of what Vert.x can
   /// do.
@@ -310,6 +312,16 @@ public final class NodeServer {
     operators = answers;
   }
 
+  /// Sends each [Envelope] through a transport of its own. Until then envelopes are dropped.
+  public void sendEnvelopesThrough(Outbox transport) {
+    envelopes = Optional.of(transport);
+  }
+
+  /// The event loop that steps the node.
+  public ContextInternal loop() {
+    return loop;
+  }
+
   /// Tells the node where the shards are now.
   public void learn(Input.Mapped map) {
     loop.runOnContext(go -> driver.mapped(map));
@@ -452,6 +464,10 @@ public final class NodeServer {
   private final class Streams implements Outbox {
     @Override
     public void send(NodeId to, Stamp stamp, Message message) {
+      if (message instanceof Envelope) {
+        envelopes.ifPresent(transport -> transport.send(to, stamp, message));
+        return;
+      }
       boolean sent =
           Traced.unwrap(message) instanceof ClientMessage reply
               ? toClient(to, reply, Traced.notesOf(message))
@@ -474,6 +490,7 @@ public final class NodeServer {
     public void flush() {
       peers.flush();
       clients.flush();
+      envelopes.ifPresent(Outbox::flush);
     }
   }
 }

@@ -85,6 +85,7 @@ final class LogBatch {
           change(shard, index.shard(shard).group.withDamage(false));
       case LogWrite.Vote vote -> vote(vote.shard(), vote.tentative());
       case LogWrite.VoteDropped dropped -> drop(dropped.shard(), dropped.txn());
+      case LogWrite.Put _ -> throw new IllegalArgumentException("a log has no named records");
       case LogWrite.ClockBound bound -> clockBound = Optional.of(bound.bound());
     }
   }

@@ -1,0 +1,2 @@
+/// Named records, in which a federated server keeps its agreement state and its chains. Pure.
+package meridian.storage.records;
