@@ -128,6 +128,11 @@
       </dependency>
       <dependency>
         <groupId>dev.meridian</groupId>
+        <artifactId>meridian-federation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.meridian</groupId>
         <artifactId>meridian-server</artifactId>
         <version>${project.version}</version>
       </dependency>

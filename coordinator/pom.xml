@@ -17,6 +17,7 @@
 
   <modules>
     <module>core</module>
+    <module>federation</module>
     <module>server</module>
     <module>gateway</module>
     <module>cli</module>

@@ -21,6 +21,10 @@
       <artifactId>meridian-coordinator</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.meridian</groupId>
+      <artifactId>meridian-federation</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-sql</artifactId>
     </dependency>

@@ -113,6 +113,13 @@
         </dependency>
         <dependency>
           <groupId>dev.meridian</groupId>
+          <artifactId>meridian-federation</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.meridian</groupId>
           <artifactId>meridian-server</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>

@@ -29,14 +29,14 @@ class ProtocolPageTest {
 
   @Test
   void everyTestThatThePageNamesIsThere() throws IOException {
-    ProtocolPage.Names names = ProtocolPage.check(Files.readString(PAGE), sources());
+    ProtocolPage.Names names = ProtocolPage.check(rulePages(), sources());
     assertEquals(List.of(), names.missing());
     assertTrue(names.found() >= NAMES_LEAST, () -> "only " + names.found() + " names were read");
   }
 
   @Test
   void everyRuleThatIsCitedStandsOnThePageOnce() throws IOException {
-    List<String> rules = ProtocolPage.rules(Files.readString(PAGE));
+    List<String> rules = ProtocolPage.rules(rulePages());
     Map<String, List<String>> cited = new TreeMap<>();
     sources()
         .forEach(
@@ -96,6 +96,10 @@ class ProtocolPageTest {
     assertEquals(List.of("C5", "2.1"), cited("C5, 2.1: asked again.", rules));
     assertEquals(List.of(), cited("T2 writes what T1 has read, by \"Paxos\", 2.2.", rules));
     assertEquals(List.of("C2", "L5"), ProtocolPage.banked("=== x\nrule: C2, L5\n"));
+  }
+
+  private static String rulePages() throws IOException {
+    return Files.readString(PAGE) + Files.readString(PAGE.resolveSibling("federation.md"));
   }
 
   private static List<String> cited(String comment, List<String> rules) {

@@ -37,6 +37,7 @@ final class Purity {
           "meridian.rights",
           "meridian.changes",
           "meridian.watch",
+          "meridian.federation",
           "meridian.sequence");
 
   /// The last name of a package that adapts a pure one to a library.

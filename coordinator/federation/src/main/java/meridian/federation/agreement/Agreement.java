@@ -1,0 +1,52 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import meridian.federation.block.ChainHead;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.View;
+import meridian.model.NodeId;
+import meridian.node.Now;
+
+/// One replica's part in ordering the blocks of a shard.
+public interface Agreement {
+  /// Applies the stored blocks that follow the application's state, and resumes voting. Call it
+  /// once, before any other input.
+  ///
+  /// @param records the last `VotingState` and the `Accepted` records that are not superseded
+  void start(List<AgreementRecord> records, Now now);
+
+  /// Handles a decoded message of an authenticated, but possibly Byzantine, server.
+  void receive(NodeId from, AgreementMessage message, Now now);
+
+  /// Runs the timers, and lets a leader propose. Call it after each batch of inputs, and at least
+  /// every 50 ms.
+  void tick(Now now);
+
+  /// Asks for another leader, which takes effect once f + 1 replicas do.
+  void requestViewChange(Now now);
+
+  View view();
+
+  Committee committee();
+
+  default NodeId leader() {
+    return committee().leader(view());
+  }
+
+  /// The end of the applied chain.
+  ChainHead applied();
+
+  /// The height of the highest certificate, or the applied height if that is greater. A strict read
+  /// waits for the heights of a quorum.
+  long certifiedHeight();
+
+  /// A height that at least one honest peer has reported as applied.
+  long peerHeight();
+
+  /// Whether the configuration has this replica's key, and the replica has not lost its log.
+  boolean isVoting();
+
+  /// Whether the replica has seen its own signature beyond its log, and so needs a new key (rule
+  /// D2).
+  boolean hasLostLog();
+}

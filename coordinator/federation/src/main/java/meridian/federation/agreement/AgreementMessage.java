@@ -1,0 +1,170 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.chain.Signature;
+import meridian.chain.Signer;
+import meridian.federation.block.Block;
+import meridian.federation.block.BlockVote;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Evidence;
+import meridian.federation.block.Phase;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.block.SignedVote;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.View;
+import meridian.model.NodeId;
+import meridian.model.Value;
+
+/// The messages between the replicas of one shard. Their envelope names the shard and the sender.
+public sealed interface AgreementMessage {
+  /// The leader's proposal.
+  ///
+  /// @param signature of the leader's prepare vote
+  /// @param viewChanges those of a quorum for the first proposal after a view change, else none
+  record PrePrepare(View view, Block block, Signature signature, List<ViewChange> viewChanges)
+      implements AgreementMessage {
+    public SignedVote vote() {
+      return new SignedVote(BlockVote.of(Phase.PREPARE, view, block.header()), signature);
+    }
+  }
+
+  /// The sender has validated a block.
+  ///
+  /// @param leaderSignature of the same vote, which exposes a leader that equivocates
+  record Prepare(SignedVote vote, Signature leaderSignature) implements AgreementMessage {}
+
+  /// The sender has a prepare certificate for a block.
+  record Commit(SignedVote vote) implements AgreementMessage {}
+
+  /// A periodic report.
+  ///
+  /// @param requested the sender's view, or the later one that it asks for (rule V1)
+  /// @param height of its last applied block
+  record Status(View requested, long height) implements AgreementMessage {}
+
+  /// The sender has left all views before `view`.
+  ///
+  /// @param highest its highest certificate of this configuration
+  /// @param attachment from its application
+  record ViewChange(
+      View view, Optional<QuorumCertificate> highest, Value attachment, Signature signature)
+      implements AgreementMessage {
+    public static final int ATTACHMENT_BYTES_MAX = 384 * 1024;
+    private static final String PURPOSE = "view-change";
+
+    public static ViewChange sign(
+        Committee committee,
+        NodeId replica,
+        Signer signer,
+        View view,
+        Optional<QuorumCertificate> highest,
+        Value attachment) {
+      return new ViewChange(
+          view,
+          highest,
+          attachment,
+          committee.sign(replica, signer, PURPOSE, statement(view, highest, attachment)));
+    }
+
+    boolean isSigned(Committee committee) {
+      return committee.verifies(PURPOSE, statement(view, highest, attachment), signature);
+    }
+
+    private static byte[] statement(
+        View view, Optional<QuorumCertificate> highest, Value attachment) {
+      var out = new Encoder();
+      view.write(out);
+      return out.optional(highest, QuorumCertificate::write).value(attachment).toBytes();
+    }
+
+    private static ViewChange readFields(Decoder in) {
+      return new ViewChange(
+          View.read(in),
+          in.optional(QuorumCertificate::read),
+          Value.wrap(in.bytes(ATTACHMENT_BYTES_MAX)),
+          Signature.read(in));
+    }
+
+    private void writeFields(Encoder out) {
+      signature.write(out.raw(statement(view, highest, attachment)));
+    }
+  }
+
+  /// Asks for the committed blocks from a height on (rule A5).
+  record FetchChain(long height) implements AgreementMessage {}
+
+  /// Consecutive committed blocks.
+  record ChainReply(List<CommittedBlock> blocks) implements AgreementMessage {
+    public static final int BLOCKS_MAX = 64;
+  }
+
+  /// Asks for an uncommitted block that a new view builds on.
+  record FetchBlock(Hash hash) implements AgreementMessage {}
+
+  /// Answers `FetchBlock`.
+  record BlockReply(Block block) implements AgreementMessage {}
+
+  /// Passes on evidence, so that all replicas can depose a leader that equivocates.
+  record Accusation(Evidence evidence) implements AgreementMessage {}
+
+  /// Whether the sender's earlier records must be durable before this message leaves.
+  default boolean waitsForDisk() {
+    return switch (this) {
+      case PrePrepare _, Prepare _, Commit _, ViewChange _ -> true;
+      case Status _, FetchChain _, ChainReply _, FetchBlock _, BlockReply _, Accusation _ -> false;
+    };
+  }
+
+  static AgreementMessage read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 ->
+          new PrePrepare(
+              View.read(in),
+              Block.read(in),
+              Signature.read(in),
+              in.list(Configuration.MEMBERS_MAX, ViewChange::readFields));
+      case 2 -> new Prepare(SignedVote.read(in), Signature.read(in));
+      case 3 -> new Commit(SignedVote.read(in));
+      case 4 -> new Status(View.read(in), in.u63());
+      case 5 -> ViewChange.readFields(in);
+      case 6 -> new FetchChain(in.u63());
+      case 7 -> new ChainReply(in.list(ChainReply.BLOCKS_MAX, CommittedBlock::read));
+      case 8 -> new FetchBlock(Hash.read(in));
+      case 9 -> new BlockReply(Block.read(in));
+      case 10 -> new Accusation(Evidence.read(in));
+      default -> throw new InvalidChain("unknown type of agreement message");
+    };
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case PrePrepare proposal -> {
+        proposal.view().write(out.u8(1));
+        proposal.block().write(out);
+        proposal.signature().write(out);
+        out.list(proposal.viewChanges(), ViewChange::writeFields);
+      }
+      case Prepare(SignedVote vote, Signature leaderSignature) -> {
+        vote.write(out.u8(2));
+        leaderSignature.write(out);
+      }
+      case Commit(SignedVote vote) -> vote.write(out.u8(3));
+      case Status(View requested, long height) -> {
+        requested.write(out.u8(4));
+        out.i64(height);
+      }
+      case ViewChange change -> change.writeFields(out.u8(5));
+      case FetchChain(long height) -> out.u8(6).i64(height);
+      case ChainReply(List<CommittedBlock> blocks) -> out.u8(7).list(blocks, CommittedBlock::write);
+      case FetchBlock(Hash hash) -> out.u8(8).hash(hash);
+      case BlockReply(Block block) -> block.write(out.u8(9));
+      case Accusation(Evidence evidence) -> evidence.write(out.u8(10));
+    }
+  }
+}

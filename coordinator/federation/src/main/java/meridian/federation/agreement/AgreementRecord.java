@@ -1,0 +1,50 @@
+package meridian.federation.agreement;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.InvalidChain;
+import meridian.federation.block.Block;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.membership.View;
+
+/// What a replica keeps on disk (rule A4).
+public sealed interface AgreementRecord {
+  /// Replaces the previous record of this type.
+  ///
+  /// @param lastPrepared the last block that the replica has voted for in `view`
+  /// @param highest its highest certificate of the current configuration
+  record VotingState(View view, Optional<Header> lastPrepared, Optional<QuorumCertificate> highest)
+      implements AgreementRecord {}
+
+  /// A block that may become committed. A height can have several, which differ in their hashes.
+  record Accepted(Block block) implements AgreementRecord {}
+
+  /// The next block of the chain. It supersedes all `Accepted` records up to its height.
+  record Committed(CommittedBlock committed) implements AgreementRecord {}
+
+  static AgreementRecord read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 ->
+          new VotingState(
+              View.read(in), in.optional(Header::read), in.optional(QuorumCertificate::read));
+      case 2 -> new Accepted(Block.read(in));
+      case 3 -> new Committed(CommittedBlock.read(in));
+      default -> throw new InvalidChain("unknown type of agreement record");
+    };
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case VotingState state -> {
+        state.view().write(out.u8(1));
+        out.optional(state.lastPrepared(), Header::write)
+            .optional(state.highest(), QuorumCertificate::write);
+      }
+      case Accepted(Block block) -> block.write(out.u8(2));
+      case Committed(CommittedBlock committed) -> committed.write(out.u8(3));
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package meridian.federation.agreement;
+
+import java.util.Optional;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Evidence;
+import meridian.model.NodeId;
+
+/// The network and the disk of one replica.
+public interface Host {
+  /// Sends to another replica over an authenticated channel. A message that waits for the disk
+  /// leaves only when all earlier records are durable (rule A4).
+  void send(NodeId to, AgreementMessage message);
+
+  /// Makes records durable in the order of the calls, those of one step atomically.
+  void persist(AgreementRecord record);
+
+  /// The committed block at a height, if it is stored.
+  Optional<CommittedBlock> committed(long height);
+
+  /// Reports valid evidence, once per culprit and configuration unless the replica restarts.
+  void report(Evidence evidence);
+}

@@ -1,0 +1,2 @@
+/// PBFT for one shard: orders blocks whose entries it does not interpret. Pure.
+package meridian.federation.agreement;

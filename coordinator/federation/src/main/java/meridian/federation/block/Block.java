@@ -1,0 +1,71 @@
+package meridian.federation.block;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Formats;
+import meridian.model.Value;
+
+/// A header with the contents that it commits to. Decoding checks that they match.
+public record Block(Header header, List<Value> entries, Optional<Configuration> nextConfiguration) {
+  private static final long OVERHEAD_BYTES = 256;
+
+  public Block {
+    entries = List.copyOf(entries);
+  }
+
+  public long height() {
+    return header.height();
+  }
+
+  public Contents contents() {
+    return new Contents(header.settled(), entries, nextConfiguration);
+  }
+
+  /// The leaf hashes of the tree of entries.
+  public List<Hash> leaves() {
+    return leaves(entries);
+  }
+
+  static List<Hash> leaves(List<Value> entries) {
+    return entries.stream().map(entry -> MerkleTree.leaf(entry.unsafeBytes())).toList();
+  }
+
+  /// An upper bound for the length of the encoding.
+  public long sizeBytes() {
+    long bytes = OVERHEAD_BYTES + (nextConfiguration.isPresent() ? Configuration.BYTES_MAX : 0);
+    for (Value entry : entries) {
+      bytes += Integer.BYTES + entry.size();
+    }
+    return bytes;
+  }
+
+  public static Block read(Decoder in) {
+    Header header = Header.read(in);
+    List<Value> entries = new ArrayList<>();
+    int bytesLeft = Contents.BYTES_MAX;
+    while (entries.size() < header.entryCount()) {
+      entries.add(Value.wrap(in.bytes(bytesLeft)));
+      bytesLeft -= entries.getLast().size();
+    }
+    Optional<Configuration> next = in.optional(Configuration::read);
+    Formats.require(
+        MerkleTree.rootOf(leaves(entries)).equals(header.entriesRoot()),
+        "a block's entries do not match its header");
+    Formats.require(
+        next.map(Configuration::hash).equals(header.nextConfiguration()),
+        "a block's configuration does not match its header");
+    return new Block(header, entries, next);
+  }
+
+  public void write(Encoder out) {
+    header.write(out);
+    entries.forEach(out::value);
+    out.optional(nextConfiguration, Configuration::write);
+  }
+}

@@ -1,0 +1,49 @@
+package meridian.federation.block;
+
+import java.util.List;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.Signature;
+import meridian.chain.Signer;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.View;
+import meridian.model.NodeId;
+
+/// What a replica signs about a block (rule A6).
+public record BlockVote(Phase phase, View view, long height, Hash block) {
+  private static final String PURPOSE = "block-vote";
+
+  public static BlockVote of(Phase phase, View view, Header header) {
+    return new BlockVote(phase, view, header.height(), header.hash());
+  }
+
+  public Signature sign(Committee committee, NodeId replica, Signer signer) {
+    return committee.sign(replica, signer, PURPOSE, Encoder.encode(this::write));
+  }
+
+  public boolean isSigned(Committee committee, Signature signature) {
+    return committee.governs(view)
+        && committee.verifies(PURPOSE, Encoder.encode(this::write), signature);
+  }
+
+  boolean isSignedByQuorum(Committee committee, List<Signature> signatures) {
+    return committee.governs(view)
+        && committee.verifiesQuorum(PURPOSE, Encoder.encode(this::write), signatures);
+  }
+
+  /// Whether no honest replica signs both votes.
+  public boolean contradicts(BlockVote other) {
+    return view.equals(other.view) && height == other.height && !block.equals(other.block);
+  }
+
+  public static BlockVote read(Decoder in) {
+    return new BlockVote(Phase.read(in), View.read(in), in.u63(), Hash.read(in));
+  }
+
+  public void write(Encoder out) {
+    phase.write(out);
+    view.write(out);
+    out.i64(height).hash(block);
+  }
+}

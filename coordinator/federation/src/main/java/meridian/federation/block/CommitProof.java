@@ -1,0 +1,46 @@
+package meridian.federation.block;
+
+import java.util.List;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.federation.membership.Committee;
+
+/// Proves that a block is committed, by a commit certificate for it or for a descendant.
+///
+/// @param path of `header` in the history of the certified header; empty if they are the same
+public record CommitProof(Header header, List<Hash> path, QuorumCertificate certificate) {
+  public CommitProof {
+    path = List.copyOf(path);
+  }
+
+  public static CommitProof of(QuorumCertificate certificate) {
+    return new CommitProof(certificate.header(), List.of(), certificate);
+  }
+
+  /// The number of the configuration whose committee can check this proof.
+  public int configuration() {
+    return certificate.view().configuration();
+  }
+
+  public boolean isValid(Committee committee) {
+    return certificate.phase() == Phase.COMMIT
+        && certificate.header().includes(header, path)
+        && certificate.isValid(committee);
+  }
+
+  public static CommitProof read(Decoder in) {
+    QuorumCertificate certificate = QuorumCertificate.read(in);
+    List<Hash> path = in.list(MerkleTree.PATH_MAX, Hash::read);
+    return path.isEmpty() ? of(certificate) : new CommitProof(Header.read(in), path, certificate);
+  }
+
+  public void write(Encoder out) {
+    certificate.write(out);
+    out.list(path, Hash::write);
+    if (!path.isEmpty()) {
+      header.write(out);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package meridian.federation.block;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.federation.membership.Formats;
+import meridian.federation.membership.View;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+
+/// Commits to a block's contents and to all earlier blocks (rule T1).
+///
+/// @param height 0 for the genesis header, which has no block
+/// @param view in which the block was first proposed
+/// @param opensView whether this is the new-view block of a view change (rule V2)
+/// @param historyRoot the root of the tree of all earlier headers
+/// @param nextConfiguration the hash of the configuration that takes over after this block
+public record Header(
+    ShardId shard,
+    long height,
+    View view,
+    boolean opensView,
+    Timestamp time,
+    Timestamp settled,
+    int entryCount,
+    Hash entriesRoot,
+    Hash parent,
+    Hash historyRoot,
+    Optional<Hash> nextConfiguration) {
+  /// Differs from the version of an ordinary cluster's headers.
+  private static final int VERSION = 2;
+
+  /// The block's identity, and its leaf in the tree of headers.
+  public Hash hash() {
+    return MerkleTree.leaf(Encoder.encode(this::write));
+  }
+
+  public boolean endsConfiguration() {
+    return nextConfiguration.isPresent();
+  }
+
+  /// Whether a path proves that a header is this one or one of its ancestors.
+  public boolean includes(Header earlier, List<Hash> path) {
+    return earlier.equals(this)
+        ? path.isEmpty()
+        : MerkleTree.isIncluded(earlier.hash(), earlier.height, height, path, historyRoot);
+  }
+
+  /// Whether a path proves that an entry is in this block.
+  public boolean includes(Value entry, int index, List<Hash> path) {
+    return MerkleTree.isIncluded(
+        MerkleTree.leaf(entry.unsafeBytes()), index, entryCount, path, entriesRoot);
+  }
+
+  public static Header read(Decoder in) {
+    Formats.require(in.u8() == VERSION, "unknown block version: federations use version 2");
+    return new Header(
+        Formats.readShard(in),
+        in.u63(),
+        View.read(in),
+        in.flag(),
+        in.timestamp(),
+        in.timestamp(),
+        in.count(Contents.ENTRIES_MAX),
+        Hash.read(in),
+        Hash.read(in),
+        Hash.read(in),
+        in.optional(Hash::read));
+  }
+
+  public void write(Encoder out) {
+    view.write(out.u8(VERSION).i32(shard.number()).i64(height));
+    out.flag(opensView).timestamp(time).timestamp(settled).i32(entryCount);
+    out.hash(entriesRoot).hash(parent).hash(historyRoot).optional(nextConfiguration, Hash::write);
+  }
+}

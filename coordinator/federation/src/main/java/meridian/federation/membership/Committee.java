@@ -1,0 +1,95 @@
+package meridian.federation.membership;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Encoder;
+import meridian.chain.PublicKey;
+import meridian.chain.Signature;
+import meridian.chain.Signer;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// The replicas of one shard in one configuration: one server of each member.
+public final class Committee {
+  private final SigningDomain domain;
+  private final Configuration configuration;
+  private final ShardId shard;
+  private final List<NodeId> replicas;
+
+  public Committee(SigningDomain domain, Configuration configuration, ShardId shard) {
+    this.domain = domain;
+    this.configuration = configuration;
+    this.shard = shard;
+    this.replicas =
+        configuration.members().stream().map(member -> member.serverOf(shard).id()).toList();
+  }
+
+  public SigningDomain domain() {
+    return domain;
+  }
+
+  public Configuration configuration() {
+    return configuration;
+  }
+
+  public ShardId shard() {
+    return shard;
+  }
+
+  /// In the order of the members.
+  public List<NodeId> replicas() {
+    return replicas;
+  }
+
+  public boolean contains(NodeId server) {
+    return replicas.contains(server);
+  }
+
+  public int quorum() {
+    return configuration.quorum();
+  }
+
+  /// f + 1: so many replicas include an honest one.
+  public int weakQuorum() {
+    return configuration.faultsMax() + 1;
+  }
+
+  /// Whether a view belongs to this configuration.
+  public boolean governs(View view) {
+    return view.configuration() == configuration.number();
+  }
+
+  public NodeId leader(View view) {
+    return replicas.get(Math.floorMod(view.round() + shard.number(), replicas.size()));
+  }
+
+  public Optional<PublicKey> keyOf(NodeId replica) {
+    int index = replicas.indexOf(replica);
+    return index < 0
+        ? Optional.empty()
+        : Optional.of(configuration.members().get(index).serverOf(shard).key());
+  }
+
+  /// Whether one of the replicas has signed a statement about this shard.
+  public boolean verifies(String purpose, byte[] statement, Signature signature) {
+    return keyOf(signature.server())
+        .filter(key -> domain.verifies(key, purpose, scoped(statement), signature.bytes()))
+        .isPresent();
+  }
+
+  /// Whether the signatures are all valid, and those of a quorum of distinct replicas.
+  public boolean verifiesQuorum(String purpose, byte[] statement, List<Signature> signatures) {
+    return signatures.size() >= quorum()
+        && signatures.stream().map(Signature::server).distinct().count() == signatures.size()
+        && signatures.stream().allMatch(signature -> verifies(purpose, statement, signature));
+  }
+
+  /// Signs a statement about this shard.
+  public Signature sign(NodeId replica, Signer signer, String purpose, byte[] statement) {
+    return new Signature(replica, domain.sign(signer, purpose, scoped(statement)));
+  }
+
+  private byte[] scoped(byte[] statement) {
+    return new Encoder().i32(shard.number()).raw(statement).toBytes();
+  }
+}

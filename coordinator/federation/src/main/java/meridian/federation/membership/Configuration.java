@@ -1,0 +1,173 @@
+package meridian.federation.membership;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.PublicKey;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Everything that the members of a federation must agree on. The constructor throws `InvalidChain`
+/// with a message for the operator.
+///
+/// @param number 0 for the first configuration, and one more for each successor
+/// @param rulesVersion the version of the rules that validate entries
+/// @param members in the order in which they lead
+/// @param learners organizations that read and do not vote
+/// @param splits ascending; shard 1 ends at the first key, shard 2 at the second, and so on
+/// @param dispersed whether replicas keep only their shares of old blocks
+public record Configuration(
+    String cluster,
+    int number,
+    int rulesVersion,
+    List<Member> members,
+    List<Member> learners,
+    List<Procedure> procedures,
+    List<Key> splits,
+    boolean dispersed) {
+  public static final int MEMBERS_MIN = 4;
+  public static final int MEMBERS_MAX = 16;
+  public static final int BYTES_MAX = 1024 * 1024;
+  private static final int SHARDS_MAX = 4_096;
+
+  public Configuration {
+    members = List.copyOf(members);
+    learners = List.copyOf(learners);
+    procedures = List.copyOf(procedures);
+    splits = List.copyOf(splits);
+    Formats.require(
+        number >= 0 && number < Integer.MAX_VALUE, "a configuration's number is out of range");
+    Formats.require(
+        members.size() >= MEMBERS_MIN && members.size() <= MEMBERS_MAX,
+        "a federation needs 4 to 16 members, but has " + members.size());
+    Formats.require(
+        procedures.size() <= Limits.PROCEDURES_MAX,
+        "a federation has at most " + Limits.PROCEDURES_MAX + " procedures");
+    Formats.require(
+        splits.size() < SHARDS_MAX, "a federation has at most " + SHARDS_MAX + " shards");
+    for (Member member : members) {
+      Formats.require(!member.servers().isEmpty(), "member " + member.name() + " needs a server");
+    }
+    List<Member> all = Stream.concat(members.stream(), learners.stream()).toList();
+    requireDistinct("name", all.stream().map(Member::name));
+    requireDistinct("member number", all.stream().map(Member::number));
+    requireDistinct(
+        "server", all.stream().flatMap(member -> member.servers().stream()).map(Server::id));
+    requireDistinct("key", all.stream().flatMap(Configuration::keysOf));
+    requireDistinct("procedure", procedures.stream().map(Procedure::name));
+    Key previous = Key.EMPTY;
+    for (Key split : splits) {
+      Formats.require(previous.compareTo(split) < 0, "the split keys must be in ascending order");
+      previous = split;
+    }
+  }
+
+  /// The number of faulty members that the federation tolerates, f.
+  public int faultsMax() {
+    return (members.size() - 1) / 3;
+  }
+
+  /// Any two quorums share an honest member.
+  public int quorum() {
+    return (members.size() + faultsMax()) / 2 + 1;
+  }
+
+  /// The voting member with a number.
+  public Optional<Member> member(int memberNumber) {
+    return members.stream().filter(member -> member.number() == memberNumber).findFirst();
+  }
+
+  /// The voting member that runs a server.
+  public Optional<Member> memberOf(NodeId server) {
+    for (Member member : members) {
+      if (member.server(server).isPresent()) {
+        return Optional.of(member);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// All shards, beginning with shard 0, which owns no keys and orders the configurations.
+  public List<ShardId> shards() {
+    return IntStream.rangeClosed(0, splits.size() + 1).mapToObj(ShardId::new).toList();
+  }
+
+  /// The keys of a shard; none for shard 0 or an unknown shard.
+  public KeyRange range(ShardId shard) {
+    int index = shard.number() - 1;
+    if (index < 0 || index > splits.size()) {
+      return KeyRange.NONE;
+    }
+    Key start = index == 0 ? Key.EMPTY : splits.get(index - 1);
+    return index == splits.size() ? KeyRange.from(start) : KeyRange.of(start, splits.get(index));
+  }
+
+  /// The next configuration, if only its members differ.
+  public Configuration successor(List<Member> nextMembers) {
+    return new Configuration(
+        cluster, number + 1, rulesVersion, nextMembers, learners, procedures, splits, dispersed);
+  }
+
+  /// A key for which the configuration must be rejected. This check is too slow for a constructor.
+  public Optional<PublicKey> weakKey(SignatureScheme scheme) {
+    return Stream.concat(members.stream(), learners.stream())
+        .flatMap(Configuration::keysOf)
+        .filter(scheme::isWeak)
+        .findFirst();
+  }
+
+  /// The hash of the canonical encoding.
+  public Hash hash() {
+    return Hash.of(Encoder.encode(this::write));
+  }
+
+  public static Configuration read(Decoder in) {
+    return Decoder.decode(in.bytes(BYTES_MAX), Configuration::readFields);
+  }
+
+  public void write(Encoder out) {
+    var fields = new Encoder();
+    Formats.writeText(cluster, fields);
+    fields.i32(number).i32(rulesVersion).list(members, Member::write).list(learners, Member::write);
+    fields
+        .list(procedures, Procedure::write)
+        .list(splits, (key, to) -> to.key(key))
+        .flag(dispersed);
+    byte[] bytes = fields.toBytes();
+    Formats.require(
+        bytes.length <= BYTES_MAX, "a configuration with its procedures must fit in 1 MiB");
+    out.bytes(bytes);
+  }
+
+  private static Configuration readFields(Decoder in) {
+    return new Configuration(
+        Formats.readText(in),
+        in.i32(),
+        in.i32(),
+        in.list(MEMBERS_MAX, Member::read),
+        in.list(Member.NUMBER_MAX, Member::read),
+        in.list(Limits.PROCEDURES_MAX, Procedure::read),
+        in.list(SHARDS_MAX, Decoder::key),
+        in.flag());
+  }
+
+  private static Stream<PublicKey> keysOf(Member member) {
+    return Stream.concat(Stream.of(member.key()), member.servers().stream().map(Server::key));
+  }
+
+  private static void requireDistinct(String what, Stream<?> items) {
+    var seen = new TreeSet<String>();
+    items.forEach(
+        item ->
+            Formats.require(
+                seen.add(item.toString()), "the " + what + " " + item + " occurs twice"));
+  }
+}

@@ -1,0 +1,77 @@
+package meridian.federation.membership;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.PublicKey;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Value;
+
+/// An organization in a federation.
+///
+/// @param number from 1 to 127; it is part of transaction ids, so later configurations keep it
+/// @param key signs approvals and key changes, and stays off the servers
+/// @param authority the certificate of its TLS authority; empty without TLS
+/// @param writable the prefixes of the keys that it may write
+public record Member(
+    int number,
+    String name,
+    PublicKey key,
+    Value authority,
+    List<Key> writable,
+    List<Server> servers) {
+  public static final int NUMBER_MAX = 127;
+  static final int PREFIXES_MAX = 1_000;
+  private static final int SERVERS_MAX = 256;
+
+  public Member {
+    writable = List.copyOf(writable);
+    servers = List.copyOf(servers);
+    Formats.require(
+        number >= 1 && number <= NUMBER_MAX, "a member's number must be from 1 to " + NUMBER_MAX);
+    Formats.require(!name.isEmpty(), "a member needs a name");
+    Formats.require(
+        writable.size() <= PREFIXES_MAX, name + " has more than " + PREFIXES_MAX + " prefixes");
+    Formats.require(
+        servers.size() <= SERVERS_MAX, name + " has more than " + SERVERS_MAX + " servers");
+  }
+
+  /// The server that holds this member's replica of a shard.
+  public Server serverOf(ShardId shard) {
+    return servers.get(Math.floorMod(shard.number(), servers.size()));
+  }
+
+  public Optional<Server> server(NodeId id) {
+    for (Server server : servers) {
+      if (server.id().equals(id)) {
+        return Optional.of(server);
+      }
+    }
+    return Optional.empty();
+  }
+
+  public Member withServers(List<Server> replacements) {
+    return new Member(number, name, key, authority, writable, replacements);
+  }
+
+  public static Member read(Decoder in) {
+    return new Member(
+        in.u8(),
+        Formats.readText(in),
+        PublicKey.read(in),
+        in.value(),
+        in.list(PREFIXES_MAX, Decoder::key),
+        in.list(SERVERS_MAX, Server::read));
+  }
+
+  public void write(Encoder out) {
+    Formats.writeText(name, out.u8(number));
+    key.write(out);
+    out.value(authority)
+        .list(writable, (prefix, to) -> to.key(prefix))
+        .list(servers, Server::write);
+  }
+}

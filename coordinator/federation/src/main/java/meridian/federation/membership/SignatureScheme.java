@@ -1,0 +1,45 @@
+package meridian.federation.membership;
+
+import java.util.Arrays;
+import meridian.chain.Ed25519Signer;
+import meridian.chain.Hash;
+import meridian.chain.PublicKey;
+import meridian.chain.Signer;
+import meridian.model.Value;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+
+/// Creates signers and verifies their signatures (rule A6).
+public enum SignatureScheme {
+  ED25519,
+
+  /// A hash of public key and message, which anybody can forge. For simulations only.
+  SIMULATED;
+
+  private record SimulatedSigner(PublicKey publicKey) implements Signer {
+    @Override
+    public Value sign(byte[] message) {
+      Hash hash = Hash.of(publicKey.bytes().unsafeBytes(), message);
+      return Value.wrap(Arrays.copyOf(hash.bytes(), Ed25519.SIGNATURE_SIZE));
+    }
+  }
+
+  /// The signer for a secret of 32 bytes.
+  public Signer signer(byte[] secret) {
+    return switch (this) {
+      case ED25519 -> new Ed25519Signer(secret);
+      case SIMULATED -> new SimulatedSigner(new PublicKey(Value.wrap(Hash.of(secret).bytes())));
+    };
+  }
+
+  public boolean verifies(PublicKey key, byte[] message, Value signature) {
+    return switch (this) {
+      case ED25519 -> key.hasSigned(message, signature);
+      case SIMULATED -> new SimulatedSigner(key).sign(message).equals(signature);
+    };
+  }
+
+  /// Whether a key lies outside the subgroup of prime order, so that its signatures prove nothing.
+  public boolean isWeak(PublicKey key) {
+    return this == ED25519 && !Ed25519.validatePublicKeyFull(key.bytes().unsafeBytes(), 0);
+  }
+}
