@@ -8,7 +8,6 @@ import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -20,8 +19,7 @@ import meridian.state.RangeMaxima;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
-import meridian.validation.PageBuilder;
-import meridian.validation.ScanBudget;
+import meridian.validation.LatestPages;
 import meridian.validation.SnapshotReads;
 
 /// Serves reads of one shard (rule S5). Whatever is shown is applied, so chosen: a reply never has
@@ -328,30 +326,16 @@ final class Reads {
       boolean strong,
       boolean atOnce,
       Effects out) {
-    List<Reading.Page> pages = new ArrayList<>();
-    Timestamp newest = Timestamp.ZERO;
-    // A key may be absent because of a deletion that has been collected (rule S10).
-    Timestamp deletion = shardState.horizon();
+    LatestPages found;
     try {
-      long bytes = 0;
-      ScanBudget budget = new ScanBudget(settings.budgets());
-      for (Reading.Range range : request.ranges()) {
-        if (bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
-          break; // What has no page is asked for again.
-        }
-        PageBuilder builder = new PageBuilder(range, budget);
-        shardState.scan(range.keys(), range.reverse(), builder);
-        long slot = ReadSlots.marked(shardState.slot(), shardState.barrier(), group);
-        pages.add(builder.page(shard, request.generation(), slot));
-        newest = Timestamp.max(newest, builder.newest());
-        deletion = Timestamp.max(deletion, builder.newestDeletion());
-        bytes += builder.bytes();
-      }
+      long slot = ReadSlots.marked(shardState.slot(), shardState.barrier(), group);
+      found = LatestPages.read(shardState, request, settings.budgets(), slot);
     } catch (CorruptRecord damaged) {
       damagedKey = damaged.key();
       refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
       return Timestamp.ZERO;
     }
+    Timestamp newest = found.newest();
     boolean covered = isOfOneKey(request) || !newest.isAfter(shardState.closedTimestamp());
     if (strong && !covered && !atOnce) {
       return newest;
@@ -361,7 +345,7 @@ final class Reads {
     out.send(
         from,
         new CoordinatorMessage.ReadReply(
-            shard, request.id(), pages, strong && covered, unconfirmed, deletion));
+            shard, request.id(), found.pages(), strong && covered, unconfirmed, found.deletion()));
     return Timestamp.ZERO;
   }
 

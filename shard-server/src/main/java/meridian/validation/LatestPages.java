@@ -1,0 +1,40 @@
+package meridian.validation;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.commit.ParticipantMessage;
+import meridian.model.Limits;
+import meridian.model.Timestamp;
+import meridian.state.ShardState;
+import meridian.txn.Reading;
+
+/// The newest applied versions that a read asks for. Ranges beyond its budget get no page, and the
+/// coordinator asks for them again.
+///
+/// @param newest the largest timestamp that the pages show, deletions included
+/// @param deletion the largest timestamp of a deletion that they may show by omitting a key
+public record LatestPages(List<Reading.Page> pages, Timestamp newest, Timestamp deletion) {
+  /// @param slot the slot that each page names
+  /// @throws meridian.storage.CorruptRecord if a version is damaged
+  public static LatestPages read(
+      ShardState shardState, ParticipantMessage.ReadRequest request, Budgets budgets, long slot) {
+    List<Reading.Page> pages = new ArrayList<>();
+    Timestamp newest = Timestamp.ZERO;
+    // A key may be absent because of a deletion that has been collected (rule S10).
+    Timestamp deletion = shardState.horizon();
+    long bytes = 0;
+    ScanBudget budget = new ScanBudget(budgets);
+    for (Reading.Range range : request.ranges()) {
+      if (bytes >= Limits.PAGE_BYTES_MAX || budget.isSpent()) {
+        break;
+      }
+      PageBuilder builder = new PageBuilder(range, budget);
+      shardState.scan(range.keys(), range.reverse(), builder);
+      pages.add(builder.page(shardState.shard(), request.generation(), slot));
+      newest = Timestamp.max(newest, builder.newest());
+      deletion = Timestamp.max(deletion, builder.newestDeletion());
+      bytes += builder.bytes();
+    }
+    return new LatestPages(pages, newest, deletion);
+  }
+}
