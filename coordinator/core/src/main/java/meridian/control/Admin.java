@@ -20,6 +20,7 @@ import meridian.directory.Planner;
 import meridian.directory.Rebuilds;
 import meridian.directory.Refused;
 import meridian.directory.Reports;
+import meridian.directory.Siblings;
 import meridian.directory.SplitPlanner;
 import meridian.directory.Succession;
 import meridian.directory.Survivors;
@@ -186,6 +187,7 @@ public final class Admin {
     local.refresh();
     Reports reports = local.reports();
     checkEmpty(id, local.map(), reports);
+    retireSiblings(id, isReplaced, reports);
     new UnrecordedMembers(host, local).checkAbsent(id);
     if (hasJoined && local.map().node(id).isEmpty()) {
       retireUnlisted(id);
@@ -200,7 +202,7 @@ public final class Admin {
         });
     local.change(
         map -> {
-          if (isReplaced && !Succession.finished(map).contains(id)) {
+          if (isReplaced && !Succession.finished(map).contains(map.serverOf(id))) {
             throw Refused.temporary(id + " is no longer ready to be retired");
           }
           checkEmpty(id, map, reports);
@@ -213,6 +215,17 @@ public final class Admin {
           }
           return in(State.RETIRED, id, map);
         });
+  }
+
+  /// They go before their server, whose retirement stops the process.
+  private void retireSiblings(NodeId server, boolean isReplaced, Reports reports) throws Refused {
+    List<Node> siblings = Siblings.of(local.map(), server);
+    for (Node sibling : siblings) {
+      checkEmpty(sibling.id(), local.map(), reports);
+    }
+    for (Node sibling : siblings) {
+      retire(sibling.id(), isReplaced);
+    }
   }
 
   /// A rebuild has lost the join. Every new feature would wait for that server's greeting.
@@ -245,7 +258,16 @@ public final class Admin {
       throw new Refused(
           "%s is retired, which is final: start a new server with --join".formatted(id));
     }
-    return state == State.IN ? Succession.undrained(map, node) : map.with(node.in(state));
+    if (state == State.RETIRED && !Siblings.of(map, id).isEmpty()) {
+      throw Refused.temporary(id + " has just added a node: drain it, and repeat this command");
+    }
+    if (state == State.IN && node.isSibling() && known(node.server(), map).state() != State.IN) {
+      throw new Refused(
+          "%s runs on %s, which is draining: undrain that".formatted(id, node.server()));
+    }
+    return state == State.IN
+        ? Succession.undrained(map, node)
+        : Siblings.withState(map, node, state);
   }
 
   private static Node known(NodeId id, ClusterMap map) throws Refused {

@@ -94,6 +94,11 @@ public final class LocalMap {
         .toList();
   }
 
+  /// See [ClusterMap#serverOf]. Cheap enough for every message.
+  public NodeId serverOf(NodeId node) {
+    return map.serverOf(node);
+  }
+
   /// The running servers that a map lacks.
   Stream<NodeId> unlisted(ClusterMap read) {
     return host.roundTripMicros().keySet().stream()

@@ -41,18 +41,34 @@ public record ClusterMap(
 
   /// @param disk drawn at random by a node that has joined; 0 for those of the cluster file
   /// @param replaces the server whose place it has taken, or `NodeId.NONE`; see [Succession]
+  /// @param server the first node of its process: itself, unless it is one of the [Siblings]
   public record Node(
-      NodeId id, RegionId region, HostPort address, long disk, State state, NodeId replaces) {
+      NodeId id,
+      RegionId region,
+      HostPort address,
+      long disk,
+      State state,
+      NodeId replaces,
+      NodeId server) {
+    public Node(
+        NodeId id, RegionId region, HostPort address, long disk, State state, NodeId replaces) {
+      this(id, region, address, disk, state, replaces, id);
+    }
+
     public Node(NodeId id, RegionId region, HostPort address, long disk, State state) {
       this(id, region, address, disk, state, NodeId.NONE);
     }
 
+    public boolean isSibling() {
+      return !server.equals(id);
+    }
+
     public Node in(State other) {
-      return new Node(id, region, address, disk, other, replaces);
+      return new Node(id, region, address, disk, other, replaces, server);
     }
 
     public Node at(HostPort other) {
-      return new Node(id, region, other, disk, state, replaces);
+      return new Node(id, region, other, disk, state, replaces, server);
     }
   }
 
@@ -65,7 +81,7 @@ public record ClusterMap(
   }
 
   public ClusterMap {
-    nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+    nodes = Collections.unmodifiableSortedMap(Siblings.atTheirServers(nodes));
     shards = Collections.unmodifiableSortedMap(new TreeMap<>(shards));
   }
 
@@ -116,6 +132,12 @@ public record ClusterMap(
 
   public Optional<Shard> shard(ShardId id) {
     return Optional.ofNullable(shards.get(id));
+  }
+
+  /// The server that runs a node. An unknown node counts as a server of its own.
+  public NodeId serverOf(NodeId id) {
+    Node node = nodes.get(id);
+    return node == null ? id : node.server();
   }
 
   /// How many replicas a node has.
@@ -223,11 +245,17 @@ public record ClusterMap(
       throw new Refused(
           "the number of %s is taken permanently: give the new server another".formatted(wanted));
     }
-    long number = wanted.isServer() ? wanted.number() : Rebuilds.nextServerNumber(this);
+    return with(
+        new Node(
+            wanted.isServer() ? wanted : nextNode(), region, address, disk, State.IN, replaces));
+  }
+
+  NodeId nextNode() throws Refused {
+    long number = Rebuilds.nextServerNumber(this);
     if (number > NodeId.SERVER_MAX) {
       throw new Refused("the cluster has used all " + NodeId.SERVER_MAX + " node numbers");
     }
-    return with(new Node(new NodeId(number), region, address, disk, State.IN, replaces));
+    return new NodeId(number);
   }
 
   /// The node that has joined with a disk.

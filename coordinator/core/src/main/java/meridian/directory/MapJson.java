@@ -37,9 +37,16 @@ public final class MapJson {
     return Optional.ofNullable(json.getString(field)).map(MapJson::key);
   }
 
-  /// Adds to a server's JSON which server it replaces, if any.
-  public static JsonObject putReplaces(JsonObject json, ClusterMap.Node node) {
+  /// Adds to a node's JSON which server it replaces or is a sibling on, if any.
+  public static JsonObject putRelations(JsonObject json, ClusterMap.Node node) {
+    if (node.isSibling()) {
+      json.put("server", node.server().number());
+    }
     return node.replaces().isServer() ? json.put("replaces", node.replaces().number()) : json;
+  }
+
+  public static NodeId server(JsonObject node, NodeId id) {
+    return new NodeId(node.getLong("server", id.number()));
   }
 
   public static NodeId replaces(JsonObject node) {

@@ -145,7 +145,7 @@ public final class MapRows implements Watched.Rows<ClusterMap> {
 
   private static Value encode(ClusterMap.Node node) {
     return Value.utf8(
-        MapJson.putReplaces(new JsonObject(), node)
+        MapJson.putRelations(new JsonObject(), node)
             .put("id", node.id().number())
             .put("region", node.region().name())
             .put("host", node.address().host())
@@ -157,13 +157,15 @@ public final class MapRows implements Watched.Rows<ClusterMap> {
 
   private static ClusterMap.Node node(Value row) {
     JsonObject json = new JsonObject(row.toUtf8());
+    NodeId id = new NodeId(json.getLong("id"));
     return new ClusterMap.Node(
-        new NodeId(json.getLong("id")),
+        id,
         new RegionId(json.getString("region")),
         new HostPort(json.getString("host"), json.getInteger("port")),
         json.getLong("disk"),
         ClusterMap.State.valueOf(json.getString("state").toUpperCase(Locale.ROOT)),
-        MapJson.replaces(json));
+        MapJson.replaces(json),
+        MapJson.server(json, id));
   }
 
   private static Value encode(ClusterMap.Shard shard) {

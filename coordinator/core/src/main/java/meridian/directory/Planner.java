@@ -1,6 +1,7 @@
 package meridian.directory;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -67,8 +68,9 @@ public final class Planner {
   }
 
   /// One node's replica of a shard goes to another.
-  public List<Order> move(ShardId id, NodeId from, NodeId to) throws Refused {
+  public List<Order> move(ShardId id, NodeId source, NodeId to) throws Refused {
     Shard shard = shard(id);
+    NodeId from = Siblings.among(map, shard.members(), source);
     checkExists(from);
     if (!shard.members().contains(from)) {
       throw new Refused(
@@ -82,15 +84,18 @@ public final class Planner {
     checkExists(gone);
     List<Order> orders = new ArrayList<>();
     for (Shard shard : map.shards().values()) {
-      if (shard.members().contains(gone)) {
-        orders.add(checked(shard, replaced(shard.members(), gone, newcomer(shard, by))));
+      NodeId member = Siblings.among(map, shard.members(), gone);
+      if (shard.members().contains(member)) {
+        orders.add(checked(shard, replaced(shard.members(), member, newcomer(shard, by))));
       }
     }
     return orders;
   }
 
   /// Some nodes get rid of all that they have, each replica to where there are fewest.
-  public List<Order> drain(List<NodeId> nodes) throws Refused {
+  public List<Order> drain(List<NodeId> named) throws Refused {
+    List<NodeId> nodes =
+        named.stream().flatMap(name -> Siblings.namedBy(map, name).stream()).distinct().toList();
     for (NodeId node : nodes) {
       checkExists(node);
     }
@@ -132,7 +137,8 @@ public final class Planner {
   /// it.
   Optional<Order> relieve(Shard shard, NodeId node) {
     Predicate<NodeId> other = allowed(shard).and(any -> !any.equals(node));
-    return Stream.of(other.and(Succession.holder(map, node)::equals), other)
+    NodeId holder = Succession.holder(map, map.serverOf(node));
+    return Stream.of(other.and(any -> map.serverOf(any).equals(holder)), other)
         .flatMap(may -> best(map, others(shard, node), may).stream())
         .flatMap(next -> possible(shard, replaced(shard.members(), node, next)).stream())
         .findFirst();
@@ -175,6 +181,16 @@ public final class Planner {
         .flatMap(next -> possible(shard, replaced(shard.members(), node.id(), next)));
   }
 
+  /// A replica goes to another node of its server, if the disk has space for both copies.
+  Optional<Order> shift(Shard shard, NodeId from, NodeId to) {
+    boolean isPossible =
+        !shard.members().contains(to)
+            && isUp.test(to)
+            && allowed(shard).test(to)
+            && spareBytes(to) > bytesFrom(shard.shard(), shard.shard().range().start());
+    return isPossible ? possible(shard, replaced(shard.members(), from, to)) : Optional.empty();
+  }
+
   private static List<NodeId> others(Shard shard, NodeId node) {
     return shard.members().stream().filter(any -> !any.equals(node)).toList();
   }
@@ -194,7 +210,7 @@ public final class Planner {
     List<NodeId> members = new ArrayList<>(shard.members());
     while (members.size() < count) {
       members.add(
-          best(map, members, any -> true)
+          best(map, members, any -> mayHold(shard, any))
               .orElseThrow(
                   () ->
                       Refused.temporary(
@@ -222,7 +238,7 @@ public final class Planner {
 
   /// What is left of a shard, by the servers' answers to a census.
   public Survivors survivors(ShardId id, Map<NodeId, Holding> answers) throws Refused {
-    return new Survivors(shard(id), isUp, answers);
+    return new Survivors(shard(id), isUp, answers, map::serverOf);
   }
 
   // ---- policies
@@ -393,7 +409,13 @@ public final class Planner {
   private Predicate<NodeId> allowed(Shard shard) {
     return node ->
         !isAvoided.test(shard.shard().id(), node)
+            && mayHold(shard, node)
             && policy(shard).map(policy -> policy.allows(region(node))).orElse(true);
+  }
+
+  /// Nodes learn of siblings from the directory, so they must reach it without one.
+  private boolean mayHold(Shard shard, NodeId node) {
+    return !shard.shard().id().equals(ShardId.DIRECTORY) || map.serverOf(node).equals(node);
   }
 
   private Optional<String> complaint(Policy policy, List<NodeId> members) {
@@ -425,6 +447,24 @@ public final class Planner {
         checkIn(known(id));
       }
     }
+    checkServers(shard, order.members());
+  }
+
+  /// Rule N24.
+  private void checkServers(Shard shard, List<NodeId> next) throws Refused {
+    for (NodeId node : next) {
+      Optional<NodeId> rival = Siblings.colocated(map, next, node);
+      if (rival.isPresent()) {
+        throw new Refused(
+            "%s and %s run on the same server, which may have only one replica of %s: name a node of another server"
+                .formatted(node, rival.get(), shard.shard().id()));
+      }
+      if (!mayHold(shard, node)) {
+        throw new Refused(
+            "the directory shard stays on the first node of a server: name %s instead of %s"
+                .formatted(map.serverOf(node), node));
+      }
+    }
   }
 
   private static void checkIn(Node node) throws Refused {
@@ -442,14 +482,17 @@ public final class Planner {
   /// The server for a new replica. It prefers a region that has none, then free space, then a short
   /// distance to the other members, then a low load.
   private Optional<NodeId> best(ClusterMap planned, List<NodeId> others, Predicate<NodeId> may) {
+    SiblingBalancer siblings = new SiblingBalancer(map, this, reports);
     return map.nodes().values().stream()
         .filter(node -> node.state() == State.IN && isUp.test(node.id()) && may.test(node.id()))
         .filter(node -> !others.contains(node.id()))
+        .filter(node -> Siblings.colocated(map, others, node.id()).isEmpty())
         .min(
             Comparator.<Node>comparingLong(node -> inRegion(others, node.region()))
                 .thenComparing(node -> spareBytes(node.id()) <= 0)
                 .thenComparingLong(node -> farness(node.region(), others))
-                .thenComparingDouble(node -> weight(planned, node.id())))
+                .thenComparingDouble(node -> weight(planned, node.id()))
+                .thenComparing(node -> !siblings.isAligned(node.id(), others)))
         .map(Node::id);
   }
 
@@ -465,12 +508,20 @@ public final class Planner {
         .orElse(Long.MAX_VALUE);
   }
 
-  /// How much a node has to bear.
+  /// The load of a node's whole server.
   double weight(ClusterMap planned, NodeId node) {
+    return weight(planned, Siblings.namedBy(map, map.serverOf(node)));
+  }
+
+  private double weight(ClusterMap planned, List<NodeId> nodes) {
     return planned.shards().values().stream()
-        .filter(shard -> shard.members().contains(node))
+        .filter(shard -> !Collections.disjoint(shard.members(), nodes))
         .mapToDouble(shard -> reports.weight(shard.shard()))
         .sum();
+  }
+
+  double nodeWeight(NodeId node) {
+    return weight(map, List.of(node));
   }
 
   /// The member to remove: a dead one, then one of the most crowded region, then a full one.
@@ -537,6 +588,7 @@ public final class Planner {
     ShardId id = shard.shard().id();
     checkMajority(id, shard.members());
     checkMajority(id, next);
+    checkServers(shard, next);
     Optional<String> broken = policy(shard).flatMap(policy -> complaint(policy, next));
     if (broken.isPresent() && unmet(shard).isEmpty()) {
       throw new Refused(

@@ -62,7 +62,10 @@ public final class Rebalancer {
             case REPLACEMENT -> replaced(map, planner, nowMillis);
             case DRAIN -> drained(map, planner);
             case POLICY -> conformed(map, planner);
-            case BALANCE -> map.automation().balances() ? balanced(map, planner) : Optional.empty();
+            case BALANCE ->
+                map.automation().balances()
+                    ? balanced(map, planner).or(() -> shifted(map, planner, reports))
+                    : Optional.empty();
           };
       if (step.isPresent()) {
         return step;
@@ -115,6 +118,12 @@ public final class Rebalancer {
         .flatMap(shard -> planner.relieve(shard, node).stream())
         .map(order -> new Step(order, cause, node + " " + why))
         .findFirst();
+  }
+
+  private static Optional<Step> shifted(ClusterMap map, Planner planner, Reports reports) {
+    return new SiblingBalancer(map, planner, reports)
+        .next()
+        .map(order -> new Step(order, Cause.BALANCE, "a server can use its nodes better"));
   }
 
   /// Spreads a shard over more regions, or else evens out what nodes of one region have to bear.

@@ -39,7 +39,7 @@ public final class Succession {
       return map; // the answer to an earlier request was lost
     }
     Node last =
-        map.node(holder(map, lost))
+        map.node(holder(map, map.serverOf(lost)))
             .orElseThrow(
                 () ->
                     new Refused(
@@ -51,7 +51,8 @@ public final class Succession {
               .formatted(
                   last.id(), last.id().equals(lost) ? "" : ", which has replaced " + lost + ","));
     }
-    ClusterMap drained = last.state() == State.IN ? map.with(last.in(State.DRAINING)) : map;
+    ClusterMap drained =
+        last.state() == State.IN ? Siblings.withState(map, last, State.DRAINING) : map;
     return drained.joined(
         candidate.region(), candidate.address(), candidate.disk(), candidate.number(), last.id());
   }
@@ -60,6 +61,7 @@ public final class Succession {
   public static Optional<NodeId> at(ClusterMap map, HostPort address) {
     return map.nodes().values().stream()
         .filter(node -> node.state() != State.RETIRED && node.address().equals(address))
+        .filter(node -> !node.isSibling())
         .map(Node::id)
         .filter(id -> successor(map, id).isEmpty())
         .findFirst();
@@ -73,7 +75,7 @@ public final class Succession {
   /// The map in which a server is back in service. That ends its replacement, so that a later drain
   /// does not retire it.
   public static ClusterMap undrained(ClusterMap map, Node server) {
-    ClusterMap after = map.with(server.in(State.IN));
+    ClusterMap after = Siblings.withState(map, server, State.IN);
     for (Node next : map.nodes().values()) {
       if (next.replaces().equals(server.id())) {
         after =
@@ -102,6 +104,8 @@ public final class Succession {
         .filter(node -> node.state() == State.DRAINING)
         .map(Node::id)
         .filter(id -> successor(map, id).isPresent() && map.replicasOf(id) == 0)
+        .filter(
+            id -> Siblings.of(map, id).stream().allMatch(node -> map.replicasOf(node.id()) == 0))
         .toList();
   }
 }

@@ -2,12 +2,15 @@ package meridian.directory;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.log.Ballot;
 import meridian.log.Configuration;
@@ -26,6 +29,7 @@ public final class Survivors {
   private final ShardId id;
   private final Predicate<NodeId> isUp;
   private final SortedMap<NodeId, Holding> answers;
+  private final UnaryOperator<NodeId> serverOf;
 
   /// The latest configuration that the map or a server knows. It has members before only if the map
   /// lacks it.
@@ -33,6 +37,15 @@ public final class Survivors {
 
   public Survivors(
       ClusterMap.Shard recorded, Predicate<NodeId> isUp, Map<NodeId, Holding> answers) {
+    this(recorded, isUp, answers, UnaryOperator.identity());
+  }
+
+  Survivors(
+      ClusterMap.Shard recorded,
+      Predicate<NodeId> isUp,
+      Map<NodeId, Holding> answers,
+      UnaryOperator<NodeId> serverOf) {
+    this.serverOf = serverOf;
     this.recorded = recorded;
     this.id = recorded.shard().id();
     this.isUp = isUp;
@@ -68,7 +81,7 @@ public final class Survivors {
     List<NodeId> left = candidates.isEmpty() ? copies() : candidates;
     // Of three survivors, two could elect a leader that lacks what the third has applied. The
     // others erase their replicas (rule N13).
-    List<NodeId> best = left.stream().sorted(byLog().reversed()).limit(2).toList();
+    List<NodeId> best = onePerServer(left).sorted(byLog().reversed()).limit(2).toList();
     checkAnswered(servers, best);
     if (left.isEmpty()) {
       throw new Refused(noReplica());
@@ -78,6 +91,14 @@ public final class Survivors {
         newest.number() + (limit - candidates.size()) * Configuration.REBUILD_STEP,
         left.stream().filter(best::contains).toList(),
         List.of());
+  }
+
+  /// During a move within a server, two of its nodes have a replica. The better one counts (rule
+  /// N24).
+  private Stream<NodeId> onePerServer(List<NodeId> nodes) {
+    Map<NodeId, NodeId> best = new LinkedHashMap<>();
+    nodes.forEach(node -> best.merge(serverOf.apply(node), node, BinaryOperator.maxBy(byLog())));
+    return best.values().stream();
   }
 
   /// A silent server may have the newest replica, which the rebuild would erase. A silent survivor

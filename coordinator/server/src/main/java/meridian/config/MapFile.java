@@ -26,7 +26,7 @@ public final class MapFile {
     JsonArray nodes = new JsonArray();
     for (ClusterMap.Node node : map.nodes().values()) {
       nodes.add(
-          MapJson.putReplaces(new JsonObject(), node)
+          MapJson.putRelations(new JsonObject(), node)
               .put("node", node.id().toString())
               .put("region", node.region().name())
               .put("host", node.address().host())
@@ -77,15 +77,17 @@ public final class MapFile {
     }
     for (Object each : json.getJsonArray("nodes")) {
       JsonObject node = (JsonObject) each;
+      NodeId id = node(node.getString("node"));
       map =
           map.withKept(
               new ClusterMap.Node(
-                  node(node.getString("node")),
+                  id,
                   new RegionId(node.getString("region")),
                   new HostPort(node.getString("host"), node.getInteger("port")),
                   node.getLong("disk"),
                   ClusterMap.State.valueOf(node.getString("state").toUpperCase(Locale.ROOT)),
-                  MapJson.replaces(node)));
+                  MapJson.replaces(node),
+                  MapJson.server(node, id)));
     }
     for (Object each : json.getJsonArray("shards")) {
       JsonObject shard = (JsonObject) each;

@@ -1,0 +1,93 @@
+package meridian.directory;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.directory.ClusterMap.Shard;
+import meridian.directory.Planner.Order;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+
+/// Distributes each server's replicas over its nodes, so that shards use few sets of nodes and
+/// their messages share frames.
+///
+/// A shard's *anchor* is its member on the server with the most nodes. Only anchors move by load.
+/// The other members follow, to the node with the same position on their own server. Servers are
+/// totally ordered for this, so the moves end.
+
+final class SiblingBalancer {
+  private final ClusterMap map;
+  private final Planner planner;
+  private final Reports reports;
+
+  /// Each server's nodes that are in service, the first node first.
+  private final Map<NodeId, List<NodeId>> byServer = new HashMap<>();
+
+  SiblingBalancer(ClusterMap map, Planner planner, Reports reports) {
+    this.map = map;
+    this.planner = planner;
+    this.reports = reports;
+    for (ClusterMap.Node node : map.nodes().values()) {
+      if (node.state() == ClusterMap.State.IN) {
+        byServer.computeIfAbsent(node.server(), _ -> new ArrayList<>()).add(node.id());
+      }
+    }
+  }
+
+  /// The next move within a server, if one is needed.
+  Optional<Order> next() {
+    List<Shard> shards =
+        map.shards().values().stream()
+            .filter(shard -> !shard.shard().id().equals(ShardId.DIRECTORY))
+            .filter(shard -> beside(anchor(shard.members())).size() > 1)
+            .toList();
+    return shards.stream()
+        .flatMap(this::alignments)
+        .findFirst()
+        .or(() -> shards.stream().flatMap(this::reliefs).findFirst());
+  }
+
+  /// Whether a new member would be where the others want it.
+  boolean isAligned(NodeId node, List<NodeId> others) {
+    return others.isEmpty() || counterpart(anchor(others), node).equals(node);
+  }
+
+  private Stream<Order> alignments(Shard shard) {
+    NodeId anchor = anchor(shard.members());
+    return shard.members().stream()
+        .flatMap(member -> planner.shift(shard, member, counterpart(anchor, member)).stream());
+  }
+
+  private Stream<Order> reliefs(Shard shard) {
+    NodeId anchor = anchor(shard.members());
+    double less = planner.nodeWeight(anchor) - 2 * reports.weight(shard.shard());
+    return beside(anchor).stream()
+        .filter(node -> planner.nodeWeight(node) <= less)
+        .sorted(Comparator.comparingDouble(planner::nodeWeight))
+        .flatMap(node -> planner.shift(shard, anchor, node).stream());
+  }
+
+  private NodeId anchor(List<NodeId> members) {
+    return members.stream()
+        .min(
+            Comparator.<NodeId>comparingInt(node -> -beside(node).size())
+                .thenComparing(map::serverOf))
+        .orElseThrow();
+  }
+
+  /// The node with the anchor's position on a member's server.
+  private NodeId counterpart(NodeId anchor, NodeId member) {
+    List<NodeId> nodes = beside(member);
+    return nodes.get(beside(anchor).indexOf(anchor) % nodes.size());
+  }
+
+  /// The nodes of a node's server; only itself if it is not in service.
+  private List<NodeId> beside(NodeId node) {
+    List<NodeId> nodes = byServer.getOrDefault(map.serverOf(node), List.of());
+    return nodes.contains(node) ? nodes : List.of(node);
+  }
+}

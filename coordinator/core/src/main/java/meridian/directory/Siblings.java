@@ -1,0 +1,75 @@
+package meridian.directory;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.directory.ClusterMap.Node;
+import meridian.directory.ClusterMap.State;
+import meridian.model.NodeId;
+
+/// The nodes that a server runs beside its first, to use more cores (rule N24). A sibling is a full
+/// member of the cluster, but shares its server's process, address and certificate, and fails with
+/// it.
+
+public final class Siblings {
+  private Siblings() {}
+
+  /// The map with one more node on a server. A disk that asks again keeps its number.
+  public static ClusterMap joined(ClusterMap map, NodeId server, long disk) throws Refused {
+    if (map.ofDisk(disk).isPresent()) {
+      return map;
+    }
+    Node first =
+        map.node(server)
+            .filter(node -> node.state() == State.IN)
+            .orElseThrow(
+                () -> Refused.temporary(server + " is not in service, so it adds no node"));
+    return map.with(
+        new Node(
+            map.nextNode(), first.region(), first.address(), disk, State.IN, NodeId.NONE, server));
+  }
+
+  /// A server's siblings that are not retired.
+  public static List<Node> of(ClusterMap map, NodeId server) {
+    return map.nodes().values().stream()
+        .filter(
+            node ->
+                node.isSibling() && node.server().equals(server) && node.state() != State.RETIRED)
+        .toList();
+  }
+
+  /// The nodes that a name stands for in a command: a server with its siblings, or one sibling.
+  public static List<NodeId> namedBy(ClusterMap map, NodeId id) {
+    return Stream.concat(Stream.of(id), of(map, id).stream().map(Node::id)).toList();
+  }
+
+  /// The member that a name stands for, or else the name itself.
+  public static NodeId among(ClusterMap map, List<NodeId> members, NodeId name) {
+    return namedBy(map, name).stream().filter(members::contains).findFirst().orElse(name);
+  }
+
+  /// The map with a node, and with its siblings if it is a server, in another state.
+  public static ClusterMap withState(ClusterMap map, Node node, State state) {
+    ClusterMap after = map.with(node.in(state));
+    for (Node sibling : of(map, node.id())) {
+      after = after.with(sibling.in(state));
+    }
+    return after;
+  }
+
+  /// Another member on the same server as a node.
+  static Optional<NodeId> colocated(ClusterMap map, List<NodeId> members, NodeId node) {
+    return members.stream()
+        .filter(other -> !other.equals(node) && map.serverOf(other).equals(map.serverOf(node)))
+        .findFirst();
+  }
+
+  /// A copy in which each sibling has its server's current address.
+  static SortedMap<NodeId, Node> atTheirServers(SortedMap<NodeId, Node> nodes) {
+    SortedMap<NodeId, Node> copy = new TreeMap<>(nodes);
+    copy.replaceAll((_, node) -> node.at(nodes.getOrDefault(node.server(), node).address()));
+    return copy;
+  }
+}

@@ -1,0 +1,133 @@
+package meridian.directory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import meridian.directory.ClusterMap.Node;
+import meridian.directory.ClusterMap.Shard;
+import meridian.directory.ClusterMap.State;
+import meridian.log.Configuration;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.net.HostPort;
+import org.junit.jupiter.api.Test;
+
+class SiblingsTest {
+  private static final RegionId REGION = new RegionId("oregon");
+  private static final ShardId FIRST = new ShardId(1);
+
+  private static NodeId n(int number) {
+    return new NodeId(number);
+  }
+
+  /// All shards are on n1 to n3. Siblings get their numbers server by server.
+  private static ClusterMap cluster(int shardCount, int... nodesPerServer) throws Refused {
+    SortedMap<NodeId, Node> nodes = new TreeMap<>();
+    for (int i = 1; i <= nodesPerServer.length; i++) {
+      nodes.put(n(i), new Node(n(i), REGION, new HostPort("machine" + i, 7101), 0, State.IN));
+    }
+    SortedMap<ShardId, Shard> shards = new TreeMap<>();
+    for (int i = 0; i <= shardCount; i++) {
+      var shard =
+          new ShardMap.Shard(
+              new ShardId(i), KeyRange.prefix(Key.tuple((long) i)), 1, List.of(n(1), n(2), n(3)));
+      shards.put(shard.id(), new Shard(shard, 0));
+    }
+    ClusterMap map = new ClusterMap(1, nodes, shards).with(Automation.USUAL);
+    for (int i = 0; i < nodesPerServer.length; i++) {
+      for (int added = 1; added < nodesPerServer[i]; added++) {
+        map = Siblings.joined(map, n(i + 1), map.nodes().size());
+      }
+    }
+    return map;
+  }
+
+  private static ClusterMap settled(ClusterMap start, Predicate<NodeId> isUp) {
+    Rebalancer rebalancer = new Rebalancer();
+    ClusterMap map = start;
+    for (int hour = 0; hour < 500; hour++) {
+      var step = rebalancer.next(map, isUp, Reports.NONE, Duration.ofHours(hour).toMillis());
+      if (step.isPresent()) {
+        Planner.Order order = step.get().order();
+        assertEquals(3, order.members().stream().map(map::serverOf).distinct().count());
+        map =
+            map.with(
+                order.shard(), new Configuration(order.present() + 1, order.members(), List.of()));
+      } else if (hour > 0) {
+        return map;
+      }
+    }
+    throw new AssertionError("the moves do not end");
+  }
+
+  private static long replicasOn(ClusterMap map, NodeId server) {
+    return Siblings.namedBy(map, server).stream().mapToLong(map::replicasOf).sum();
+  }
+
+  @Test
+  void nodesShareTheReplicasInAsManySetsAsAServerHasNodes() throws Refused {
+    for (int nodes : List.of(1, 2, 4, 8)) {
+      ClusterMap map = settled(cluster(15, nodes, nodes, nodes), _ -> true);
+      map.nodes().keySet().forEach(node -> assertEquals(16 / nodes, map.replicasOf(node)));
+      assertEquals(nodes, map.shards().values().stream().map(Shard::members).distinct().count());
+      assertEquals(List.of(n(1), n(2), n(3)), map.directory());
+    }
+  }
+
+  @Test
+  void unequalServersSettleAndRepairALoss() throws Refused {
+    ClusterMap map = settled(cluster(15, 2, 4, 1, 3), _ -> true);
+    assertEquals(12, replicasOn(map, n(4)));
+    assertEquals(0, replicasOn(settled(map, node -> !map.serverOf(node).equals(n(2))), n(2)));
+  }
+
+  @Test
+  void twoReplicasNeverShareAServer() throws Refused {
+    ClusterMap map = cluster(1, 2, 2, 2);
+    Planner planner = new Planner(map, _ -> true);
+    assertTrue(
+        String.valueOf(
+                assertThrows(Refused.class, () -> planner.move(FIRST, n(2), n(4))).getMessage())
+            .contains("n1 and n4 run on the same server"));
+    assertThrows(Refused.class, () -> planner.replicas(FIRST, 5));
+    assertThrows(Refused.class, () -> planner.drain(List.of(n(1))));
+    assertThrows(Refused.class, () -> planner.replace(n(2), n(4)));
+    assertThrows(Refused.class, () -> planner.check(new Policy(Key.EMPTY, List.of(), 5, false)));
+    assertThrows(Refused.class, () -> planner.move(ShardId.DIRECTORY, n(1), n(4)));
+    assertThrows(
+        Refused.class,
+        () -> OpenOrders.with(map, new Planner.Order(FIRST, 0, List.of(n(1), n(4), n(3)))));
+    assertEquals(List.of(n(4), n(2), n(3)), planner.move(FIRST, n(1), n(4)).getFirst().members());
+  }
+
+  @Test
+  void aReplacementTakesOverAllNodesOfAServer() throws Refused {
+    ClusterMap map = settled(cluster(3, 2, 2, 2), _ -> true);
+    Predicate<NodeId> isUp = node -> !map.serverOf(node).equals(n(1));
+    HostPort address = map.node(n(1)).orElseThrow().address();
+    var candidate = new Succession.Candidate(REGION, address, 99, NodeId.NONE);
+    ClusterMap after = settled(Succession.replacing(map, n(1), candidate, isUp), isUp);
+    assertEquals(4, after.replicasOf(n(7)));
+    assertEquals(List.of(n(1)), Succession.finished(after));
+    assertEquals(Optional.of(n(7)), Succession.at(after, address));
+  }
+
+  @Test
+  void siblingsFollowTheAddressOfTheirServer() throws Refused {
+    ClusterMap map = cluster(1, 2, 1, 1);
+    HostPort moved = new HostPort("elsewhere", 1);
+    assertEquals(
+        moved, map.with(map.node(n(1)).orElseThrow().at(moved)).node(n(4)).orElseThrow().address());
+  }
+}
