@@ -16,7 +16,12 @@ public sealed interface AgreementRecord {
   ///
   /// @param lastPrepared the last block that the replica has voted for in `view`
   /// @param highest its highest certificate of the current configuration
-  record VotingState(View view, Optional<Header> lastPrepared, Optional<QuorumCertificate> highest)
+  /// @param hasLostLog whether it must never sign with its key again (rule D2)
+  record VotingState(
+      View view,
+      Optional<Header> lastPrepared,
+      Optional<QuorumCertificate> highest,
+      boolean hasLostLog)
       implements AgreementRecord {}
 
   /// A block that may become committed. A height can have several, which differ in their hashes.
@@ -29,7 +34,10 @@ public sealed interface AgreementRecord {
     return switch (in.u8()) {
       case 1 ->
           new VotingState(
-              View.read(in), in.optional(Header::read), in.optional(QuorumCertificate::read));
+              View.read(in),
+              in.optional(Header::read),
+              in.optional(QuorumCertificate::read),
+              in.flag());
       case 2 -> new Accepted(Block.read(in));
       case 3 -> new Committed(CommittedBlock.read(in));
       default -> throw new InvalidChain("unknown type of agreement record");
@@ -41,7 +49,8 @@ public sealed interface AgreementRecord {
       case VotingState state -> {
         state.view().write(out.u8(1));
         out.optional(state.lastPrepared(), Header::write)
-            .optional(state.highest(), QuorumCertificate::write);
+            .optional(state.highest(), QuorumCertificate::write)
+            .flag(state.hasLostLog());
       }
       case Accepted(Block block) -> block.write(out.u8(2));
       case Committed(CommittedBlock committed) -> committed.write(out.u8(3));

@@ -7,8 +7,8 @@ import meridian.model.NodeId;
 
 /// The network and the disk of one replica.
 public interface Host {
-  /// Sends to another replica over an authenticated channel. A message that waits for the disk
-  /// leaves only when all earlier records are durable (rule A4).
+  /// Sends to a replica, possibly this one, over an authenticated channel. A message that waits for
+  /// the disk leaves only when all earlier records are durable (rule A4).
   void send(NodeId to, AgreementMessage message);
 
   /// Makes records durable in the order of the calls, those of one step atomically.

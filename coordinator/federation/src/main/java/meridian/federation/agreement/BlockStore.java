@@ -1,0 +1,68 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.agreement.AgreementRecord.Accepted;
+import meridian.federation.agreement.AgreementRecord.Committed;
+import meridian.federation.agreement.AgreementRecord.VotingState;
+import meridian.federation.block.Block;
+import meridian.federation.block.CommittedBlock;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// Stores the agreement records of one shard.
+public final class BlockStore {
+  private final Table voting;
+
+  /// By height and hash.
+  private final Table accepted;
+
+  /// By height.
+  private final Table chain;
+
+  public BlockStore(Records records, ShardId shard) {
+    voting = records.table(shard, 'v');
+    accepted = records.table(shard, 'a');
+    chain = records.table(shard, 'c');
+  }
+
+  public void persist(AgreementRecord record) {
+    byte[] bytes = Encoder.encode(record::write);
+    switch (record) {
+      case VotingState _ -> voting.put(Key.EMPTY, bytes);
+      case Accepted(Block block) ->
+          accepted.put(
+              Key.wrap(new Encoder().i64(block.height()).hash(block.header().hash()).toBytes()),
+              bytes);
+      case Committed(CommittedBlock committed) -> {
+        long height = committed.block().height();
+        chain.put(height, bytes);
+        accepted.names().stream()
+            .filter(name -> Table.number(name) <= height)
+            .forEach(accepted::delete);
+      }
+    }
+  }
+
+  public Optional<CommittedBlock> committed(long height) {
+    return chain.get(height).map(bytes -> ((Committed) decode(bytes)).committed());
+  }
+
+  /// The records that [Agreement#start] needs.
+  public List<AgreementRecord> recover() {
+    return Stream.concat(
+            voting.get(Key.EMPTY).stream(),
+            accepted.names().stream().flatMap(name -> accepted.get(name).stream()))
+        .map(BlockStore::decode)
+        .toList();
+  }
+
+  private static AgreementRecord decode(byte[] bytes) {
+    return Decoder.decode(bytes, AgreementRecord::read);
+  }
+}

@@ -1,0 +1,156 @@
+package meridian.federation.agreement;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.federation.agreement.AgreementRecord.Accepted;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
+import meridian.federation.block.QuorumCertificate;
+
+/// The applied chain and the uncommitted blocks above it. Keeps the application's speculative state
+/// on one branch.
+final class BlockTree {
+  private record Link(Block block, ChainHead head) {}
+
+  private final Application application;
+  private final Host host;
+  private final Map<Hash, Block> uncommitted = new LinkedHashMap<>();
+  private final Deque<Link> speculative = new ArrayDeque<>();
+  private ChainHead applied;
+
+  BlockTree(ChainHead applied, Application application, Host host) {
+    this.applied = applied;
+    this.application = application;
+    this.host = host;
+  }
+
+  ChainHead applied() {
+    return applied;
+  }
+
+  ChainHead tip() {
+    return speculative.isEmpty() ? applied : speculative.getLast().head();
+  }
+
+  long speculativeBytes() {
+    long bytes = 0;
+    for (Link link : speculative) {
+      bytes += link.block().sizeBytes();
+    }
+    return bytes;
+  }
+
+  Optional<Block> find(Hash hash) {
+    return Optional.ofNullable(uncommitted.get(hash));
+  }
+
+  /// Keeps a block until its height is applied, since a later view may build on it (rule A4).
+  void store(Block block) {
+    if (restore(block)) {
+      host.persist(new Accepted(block));
+    }
+  }
+
+  /// Adds a block without writing it, and returns whether it is new.
+  boolean restore(Block block) {
+    return block.height() > applied.height()
+        && uncommitted.putIfAbsent(block.header().hash(), block) == null;
+  }
+
+  /// The blocks after the applied one up to a header, if all are here and extend the applied chain.
+  Optional<List<Block>> branch(Header last) {
+    List<Block> blocks = knownSuffix(last);
+    Hash root = blocks.isEmpty() ? last.hash() : blocks.getFirst().header().parent();
+    return root.equals(applied.header().hash()) ? Optional.of(blocks) : Optional.empty();
+  }
+
+  /// The highest block that the branch up to a header lacks.
+  Optional<Hash> missing(Header last) {
+    List<Block> blocks = knownSuffix(last);
+    if (last.height() - blocks.size() <= applied.height()) {
+      return Optional.empty();
+    }
+    return Optional.of(blocks.isEmpty() ? last.hash() : blocks.getFirst().header().parent());
+  }
+
+  private List<Block> knownSuffix(Header last) {
+    List<Block> blocks = new ArrayList<>();
+    for (Block block = uncommitted.get(last.hash());
+        block != null;
+        block = uncommitted.get(block.header().parent())) {
+      blocks.add(block);
+    }
+    return blocks.reversed();
+  }
+
+  /// Makes a validated block the tip, and returns whether its branch is complete.
+  boolean moveTo(Header header) {
+    if (tip().header().equals(header)) {
+      return true;
+    }
+    Optional<List<Block>> branch = branch(header);
+    if (branch.isPresent()) {
+      rewind();
+      for (Block block : branch.get()) {
+        application.extend(block);
+        push(block);
+      }
+    }
+    return branch.isPresent();
+  }
+
+  /// Records that the application has made a block its tip.
+  void push(Block block) {
+    store(block);
+    speculative.add(new Link(block, tip().append(block)));
+  }
+
+  void rewind() {
+    speculative.clear();
+    application.rewind();
+  }
+
+  /// Applies the child of the applied block.
+  void apply(CommittedBlock committed) {
+    Block block = committed.block();
+    if (!speculative.isEmpty() && !speculative.getFirst().block().header().equals(block.header())) {
+      rewind();
+    }
+    if (speculative.isEmpty()) {
+      application.extend(block);
+      applied = applied.append(block);
+    } else {
+      applied = speculative.removeFirst().head();
+    }
+    uncommitted.values().removeIf(other -> other.height() <= block.height());
+    application.apply(committed, applied);
+  }
+
+  /// Proves the first block of a branch by the certificate of its last.
+  CommittedBlock proveFirst(List<Block> branch, QuorumCertificate certificate) {
+    Block block = branch.getFirst();
+    if (branch.size() == 1) {
+      return new CommittedBlock(block, CommitProof.of(certificate));
+    }
+    long index = block.height();
+    MerkleTree later = MerkleTree.of(branch.stream().map(next -> next.header().hash()).toList());
+    // The left siblings on a leaf's path are the peaks of the tree before that leaf.
+    MerkleTree history =
+        (from, to) ->
+            from < index
+                ? applied.history().peaks().get(Long.bitCount(from))
+                : later.root(from - index, to - index);
+    List<Hash> path = history.inclusionProof(index, certificate.header().height());
+    return new CommittedBlock(block, new CommitProof(block.header(), path, certificate));
+  }
+}

@@ -1,0 +1,99 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import meridian.federation.agreement.AgreementMessage.PrePrepare;
+import meridian.federation.block.Block;
+import meridian.model.NodeId;
+import meridian.node.Now;
+
+/// Validates the ordinary proposals of the current view in the order of their heights.
+final class Follower {
+  /// Neither a leader nor a follower extends an uncommitted branch that has reached these limits.
+  static final int PIPELINE_BLOCKS_MAX = 16;
+
+  static final long PIPELINE_BYTES_MAX = 8L * 1024 * 1024;
+
+  /// A new leader may have to send such a block together with a quorum's view changes.
+  private static final long LAST_BLOCK_BYTES_MAX = 10L * 1024 * 1024;
+
+  private static final long AHEAD_MILLIS_MAX = 1_000;
+
+  private final ReplicaState state;
+  private final Application application;
+  private final Voter voter;
+  private final Pacemaker pacemaker;
+  private final NavigableMap<Long, Block> waiting = new TreeMap<>();
+
+  Follower(ReplicaState state, Application application, Voter voter, Pacemaker pacemaker) {
+    this.state = state;
+    this.application = application;
+    this.voter = voter;
+    this.pacemaker = pacemaker;
+  }
+
+  /// Whether a block must wait for the local clock, so that no leader can move the chain's time.
+  static boolean isEarly(Block block, Now now) {
+    return block.header().time().millis() > now.wallMicros() / 1_000 + AHEAD_MILLIS_MAX;
+  }
+
+  void onProposal(NodeId from, PrePrepare proposal, Now now) {
+    Block block = proposal.block();
+    if (!proposal.view().equals(state.view())
+        || !from.equals(state.leader())
+        || block.header().opensView()
+        || !voter.isInWindow(block.height())
+        || !voter.acceptLeaderVote(from, proposal.vote(), now)) {
+      return;
+    }
+    dropObsolete();
+    if (!isObsolete(block)) {
+      waiting.putIfAbsent(block.height(), block);
+    }
+    while (waiting.size() > 1
+        && waiting.values().stream().mapToLong(Block::sizeBytes).sum() > PIPELINE_BYTES_MAX) {
+      waiting.pollLastEntry();
+    }
+  }
+
+  /// Votes for the waiting blocks whose turn has come.
+  void advance(Now now) {
+    dropObsolete();
+    while (!waiting.isEmpty() && isReady(waiting.firstEntry().getValue(), now)) {
+      Block block = waiting.pollFirstEntry().getValue();
+      if (isWellFormed(block) && application.validate(block)) {
+        state.blocks().push(block);
+        voter.prepare(block, List.of(), now);
+      } else {
+        state.blocks().rewind();
+        pacemaker.rejectLeader(now);
+      }
+      dropObsolete();
+    }
+  }
+
+  private boolean isReady(Block block, Now now) {
+    return state.isVoting()
+        && state.isEstablished()
+        && block.height() == state.votingTip().height() + 1
+        && block.height() <= state.height() + PIPELINE_BLOCKS_MAX
+        && !isEarly(block, now)
+        && state.blocks().moveTo(state.votingTip())
+        && state.blocks().speculativeBytes() < PIPELINE_BYTES_MAX;
+  }
+
+  private boolean isWellFormed(Block block) {
+    return state.blocks().tip().isParentOf(block)
+        && (!block.header().endsConfiguration() || block.sizeBytes() <= LAST_BLOCK_BYTES_MAX);
+  }
+
+  private void dropObsolete() {
+    waiting.values().removeIf(this::isObsolete);
+  }
+
+  private boolean isObsolete(Block block) {
+    return !block.header().view().equals(state.view())
+        || block.height() <= state.votingTip().height();
+  }
+}

@@ -1,0 +1,211 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Signature;
+import meridian.chain.Signer;
+import meridian.federation.agreement.AgreementMessage.ViewChange;
+import meridian.federation.agreement.AgreementRecord.Accepted;
+import meridian.federation.agreement.AgreementRecord.Committed;
+import meridian.federation.agreement.AgreementRecord.VotingState;
+import meridian.federation.block.Block;
+import meridian.federation.block.BlockVote;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Header;
+import meridian.federation.block.Phase;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.block.SignedVote;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.SigningDomain;
+import meridian.federation.membership.View;
+import meridian.model.NodeId;
+
+/// The durable state of a replica: its chain, its view and its votes. Every change is written
+/// before the message that reveals it is sent (rule A4).
+final class ReplicaState {
+  private final NodeId self;
+  private final Signer signer;
+  private final Host host;
+  private final Application application;
+  private final BlockTree blocks;
+  private Committee committee;
+  private View view;
+  private Optional<Header> lastPrepared = Optional.empty();
+  private Optional<QuorumCertificate> highest = Optional.empty();
+  private boolean hasLostLog;
+
+  ReplicaState(
+      SigningDomain domain,
+      NodeId self,
+      Signer signer,
+      ChainHead applied,
+      Application application,
+      Host host) {
+    this.self = self;
+    this.signer = signer;
+    this.host = host;
+    this.application = application;
+    this.blocks = new BlockTree(applied, application, host);
+    this.committee = new Committee(domain, applied.configuration(), applied.header().shard());
+    this.view = View.first(applied.configuration());
+  }
+
+  void recover(List<AgreementRecord> records) {
+    for (AgreementRecord record : records) {
+      if (record instanceof Accepted(Block block)) {
+        blocks.restore(block);
+      } else if (record instanceof VotingState stored) {
+        view = stored.view();
+        lastPrepared = stored.lastPrepared();
+        highest = stored.highest();
+        hasLostLog = stored.hasLostLog();
+      }
+    }
+    for (var next = host.committed(height() + 1);
+        next.isPresent();
+        next = host.committed(height() + 1)) {
+      apply(next.get());
+    }
+    // A state transfer may have moved the chain beyond the stored view.
+    enter(View.first(committee.configuration()));
+    enter(blocks.applied().header().view());
+  }
+
+  NodeId self() {
+    return self;
+  }
+
+  BlockTree blocks() {
+    return blocks;
+  }
+
+  Committee committee() {
+    return committee;
+  }
+
+  View view() {
+    return view;
+  }
+
+  NodeId leader() {
+    return committee.leader(view);
+  }
+
+  /// The height of the last applied block.
+  long height() {
+    return blocks.applied().height();
+  }
+
+  Optional<Header> lastPrepared() {
+    return lastPrepared;
+  }
+
+  long certifiedHeight() {
+    return Math.max(height(), highest.map(certificate -> certificate.header().height()).orElse(0L));
+  }
+
+  boolean hasLostLog() {
+    return hasLostLog;
+  }
+
+  boolean isVoting() {
+    return !hasLostLog && committee.keyOf(self).equals(Optional.of(signer.publicKey()));
+  }
+
+  /// Whether the view takes ordinary blocks. They wait until the new-view block is applied, so that
+  /// a view without a commit leaves only one block behind.
+  boolean isEstablished() {
+    return view.round() == 0 || blocks.applied().header().view().equals(view);
+  }
+
+  /// Whether the replica may still vote for the first proposal of its view.
+  boolean awaitsNewView() {
+    return lastPrepared.isEmpty()
+        && !isEstablished()
+        && highest.map(certificate -> view.isAfter(certificate.view())).orElse(true);
+  }
+
+  /// The only block whose child the replica may prepare in an established view (rule A1).
+  Header votingTip() {
+    return lastPrepared
+        .filter(header -> header.height() > height())
+        .orElse(blocks.applied().header());
+  }
+
+  /// Leaves the current view for good, if the given one is later (rule A3).
+  void enter(View next) {
+    if (!next.isAfter(view)) {
+      return;
+    }
+    view = next;
+    lastPrepared = Optional.empty();
+    highest = highest.filter(certificate -> committee.governs(certificate.view()));
+    save();
+    blocks.rewind();
+    application.viewEntered(next);
+  }
+
+  SignedVote prepare(Header header) {
+    lastPrepared = Optional.of(header);
+    save();
+    return sign(BlockVote.of(Phase.PREPARE, view, header));
+  }
+
+  SignedVote sign(BlockVote vote) {
+    return new SignedVote(vote, vote.sign(committee, self, signer));
+  }
+
+  ViewChange viewChange() {
+    return ViewChange.sign(
+        committee, self, signer, view, highest, application.viewChangeAttachment());
+  }
+
+  /// Remembers a valid certificate if it is the highest.
+  void raise(QuorumCertificate certificate) {
+    if (highest.map(certificate::outranks).orElse(true)) {
+      highest = Optional.of(certificate);
+      save();
+    }
+  }
+
+  /// Stops voting if valid signatures include one of this replica that its log lacks (rule D2).
+  void checkLogCovers(BlockVote vote, List<Signature> signatures) {
+    boolean isBeyondLog =
+        vote.view().equals(view)
+            ? vote.height() > lastPrepared.map(Header::height).orElse(0L)
+            : vote.view().isAfter(view);
+    if (isBeyondLog
+        && isVoting()
+        && signatures.stream().anyMatch(signature -> signature.server().equals(self))) {
+      hasLostLog = true;
+      save();
+    }
+  }
+
+  /// Stores and applies the next block, whose proof is valid.
+  void commit(CommittedBlock committed) {
+    QuorumCertificate certificate = committed.proof().certificate();
+    checkLogCovers(certificate.vote(), certificate.signatures());
+    raise(certificate);
+    enter(certificate.view());
+    host.persist(new Committed(committed));
+    apply(committed);
+  }
+
+  private void apply(CommittedBlock committed) {
+    blocks.apply(committed);
+    committed.block().nextConfiguration().ifPresent(this::reconfigure);
+  }
+
+  /// Only the new keys continue the chain (rule D1).
+  private void reconfigure(Configuration next) {
+    committee = new Committee(committee.domain(), next, committee.shard());
+    enter(View.first(next));
+  }
+
+  private void save() {
+    host.persist(new VotingState(view, lastPrepared, highest, hasLostLog));
+  }
+}

@@ -1,0 +1,201 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.federation.agreement.AgreementMessage.PrePrepare;
+import meridian.federation.agreement.AgreementMessage.ViewChange;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.Header;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.View;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.Now;
+
+/// Opens a view: the leader derives the new-view block from a quorum's view changes, and every
+/// follower derives it again (rule V2).
+final class ViewChanger {
+  private final ReplicaState state;
+  private final Application application;
+  private final Peers peers;
+  private final Voter voter;
+  private final Pacemaker pacemaker;
+  private final CatchUp catchUp;
+
+  /// Each replica's latest valid view change for a view that this replica leads.
+  private final Map<NodeId, ViewChange> received = new TreeMap<>();
+
+  /// A justified proposal that waits for missing blocks or for the clock.
+  private Optional<PrePrepare> waiting = Optional.empty();
+
+  private Optional<View> announced = Optional.empty();
+  private long announcedAtMicros;
+
+  ViewChanger(
+      ReplicaState state,
+      Application application,
+      Peers peers,
+      Voter voter,
+      Pacemaker pacemaker,
+      CatchUp catchUp) {
+    this.state = state;
+    this.application = application;
+    this.peers = peers;
+    this.voter = voter;
+    this.pacemaker = pacemaker;
+    this.catchUp = catchUp;
+  }
+
+  void onViewChange(NodeId from, ViewChange change, Now now) {
+    ViewChange old = received.get(from);
+    if (!isUnopened(change.view())
+        || !state.committee().leader(change.view()).equals(state.self())
+        || (old != null && !change.view().isAfter(old.view()))) {
+      return;
+    }
+    if (change.signature().server().equals(from) && isValid(List.of(change), change.view())) {
+      received.put(from, change);
+    } else {
+      peers.penalize(from, now);
+    }
+  }
+
+  void onNewView(NodeId from, PrePrepare proposal, Now now) {
+    View view = proposal.view();
+    if (!state.committee().governs(view) || !from.equals(state.committee().leader(view))) {
+      return;
+    }
+    if (isUnopened(view) && waiting.filter(other -> other.view().equals(view)).isEmpty()) {
+      List<ViewChange> changes = proposal.viewChanges();
+      long signers = changes.stream().map(change -> change.signature().server()).distinct().count();
+      if (signers < state.committee().quorum()
+          || signers != changes.size()
+          || !isValid(changes, view)) {
+        peers.penalize(from, now);
+        return;
+      }
+      state.enter(view);
+      if (voter.acceptLeaderVote(from, proposal.vote(), now)) {
+        waiting = Optional.of(proposal);
+      }
+    } else if (view.equals(state.view())) {
+      voter.acceptLeaderVote(from, proposal.vote(), now);
+    }
+  }
+
+  void advance(Now now) {
+    received.values().removeIf(change -> !isUnopened(change.view()));
+    waiting = waiting.filter(proposal -> isUnopened(proposal.view()));
+    if (!state.awaitsNewView() || !state.isVoting()) {
+      return;
+    }
+    announce(now);
+    if (state.leader().equals(state.self())) {
+      propose(now);
+    } else {
+      waiting.ifPresent(proposal -> follow(proposal, now));
+    }
+  }
+
+  private boolean isUnopened(View view) {
+    return state.committee().governs(view)
+        && (view.equals(state.view()) ? state.awaitsNewView() : view.isAfter(state.view()));
+  }
+
+  /// Only the highest certificate is verified, since the others have no effect.
+  private boolean isValid(List<ViewChange> changes, View view) {
+    Committee committee = state.committee();
+    return changes.stream()
+            .allMatch(change -> change.view().equals(view) && change.isSigned(committee))
+        && highest(changes)
+            .map(base -> view.isAfter(base.view()) && base.isValid(committee))
+            .orElse(true);
+  }
+
+  private static Optional<QuorumCertificate> highest(List<ViewChange> changes) {
+    return changes.stream()
+        .flatMap(change -> change.highest().stream())
+        .reduce((best, next) -> next.outranks(best) ? next : best);
+  }
+
+  private void announce(Now now) {
+    if (announced.equals(Optional.of(state.view()))
+        && now.monotonicMicros() - announcedAtMicros < Voter.RESEND_MICROS) {
+      return;
+    }
+    announced = Optional.of(state.view());
+    announcedAtMicros = now.monotonicMicros();
+    if (state.leader().equals(state.self())) {
+      received.put(state.self(), state.viewChange());
+    } else {
+      peers.send(state.leader(), state.viewChange());
+    }
+  }
+
+  private void propose(Now now) {
+    int quorum = state.committee().quorum();
+    List<ViewChange> changes =
+        received.values().stream()
+            .filter(change -> change.view().equals(state.view()))
+            .limit(quorum)
+            .toList();
+    if (changes.size() == quorum && moveToBase(changes, now)) {
+      vote(derive(changes, Proposer.timeAfter(state.blocks().tip().header(), now)), changes, now);
+    }
+  }
+
+  private void follow(PrePrepare proposal, Now now) {
+    Block block = proposal.block();
+    if (Follower.isEarly(block, now) || !moveToBase(proposal.viewChanges(), now)) {
+      return;
+    }
+    waiting = Optional.empty();
+    Timestamp time = Timestamp.max(block.header().time(), state.blocks().tip().header().time());
+    if (derive(proposal.viewChanges(), time).header().equals(block.header())) {
+      vote(block, List.of(), now);
+    } else {
+      state.blocks().rewind();
+      pacemaker.rejectLeader(now);
+    }
+  }
+
+  /// Makes the block of the highest certificate the tip, or asks for the blocks that this needs.
+  /// Without a certificate the view starts where the configuration did.
+  private boolean moveToBase(List<ViewChange> changes, Now now) {
+    BlockTree blocks = state.blocks();
+    Optional<Header> base =
+        highest(changes)
+            .map(QuorumCertificate::header)
+            .or(() -> Optional.of(blocks.applied().header()).filter(Header::endsConfiguration));
+    base.flatMap(blocks::missing).ifPresent(hash -> catchUp.fetch(hash, now));
+    return base.isPresent() && blocks.moveTo(base.get());
+  }
+
+  private Block derive(List<ViewChange> changes, Timestamp time) {
+    ChainHead base = state.blocks().tip();
+    if (base.height() > state.height() && base.header().endsConfiguration()) {
+      // It may have no child in this configuration, so it is proposed again (rule D1).
+      return state.blocks().find(base.header().hash()).orElseThrow();
+    }
+    View certifiedIn =
+        highest(changes).map(QuorumCertificate::view).orElse(View.first(base.configuration()));
+    List<Value> attachments = changes.stream().map(ViewChange::attachment).toList();
+    return base.child(
+        state.view(),
+        true,
+        time,
+        application.openView(base.header(), time, certifiedIn, attachments));
+  }
+
+  private void vote(Block block, List<ViewChange> changes, Now now) {
+    if (block.header().view().equals(state.view())) {
+      state.blocks().push(block);
+    }
+    voter.prepare(block, changes, now);
+  }
+}

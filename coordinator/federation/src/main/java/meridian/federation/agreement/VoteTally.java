@@ -1,0 +1,101 @@
+package meridian.federation.agreement;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.chain.Signature;
+import meridian.federation.block.BlockVote;
+import meridian.federation.block.Evidence;
+import meridian.federation.block.SignedVote;
+import meridian.model.NodeId;
+import meridian.node.Now;
+
+/// The votes of one phase: for each height near the tip, each replica's vote of its latest view.
+/// Channels are authenticated, so a signature is verified only when a certificate needs it.
+final class VoteTally {
+  /// How far beyond its tip a replica keeps votes and proposals.
+  static final int WINDOW_BLOCKS = 32;
+
+  private record Entry(SignedVote signed, boolean isVerified) {}
+
+  private final ReplicaState state;
+  private final Peers peers;
+  private final NavigableMap<Long, Map<NodeId, Entry>> heights = new TreeMap<>();
+
+  VoteTally(ReplicaState state, Peers peers) {
+    this.state = state;
+    this.peers = peers;
+  }
+
+  boolean isInWindow(long height) {
+    return height > state.height() && height <= state.votingTip().height() + WINDOW_BLOCKS;
+  }
+
+  /// Adds a vote that is verified, or that came directly from its signer.
+  void add(SignedVote signed, boolean isVerified, Now now) {
+    heights.headMap(state.height(), true).clear();
+    BlockVote vote = signed.vote();
+    if (!isInWindow(vote.height())) {
+      return;
+    }
+    Map<NodeId, Entry> votes = heights.computeIfAbsent(vote.height(), _ -> new TreeMap<>());
+    Entry old = votes.get(signed.signer());
+    if (old != null && old.signed().vote().contradicts(vote)) {
+      peers.examine(
+          signed.signer(), new Evidence(state.committee().shard(), old.signed(), signed), now);
+    } else if (old == null
+        || vote.view().isAfter(old.signed().vote().view())
+        || (isVerified && vote.equals(old.signed().vote()))) {
+      votes.put(signed.signer(), new Entry(signed, isVerified));
+    }
+  }
+
+  boolean has(NodeId replica, BlockVote vote) {
+    return find(replica, vote).isPresent();
+  }
+
+  Optional<Signature> verifiedSignature(NodeId replica, BlockVote vote) {
+    return find(replica, vote).filter(Entry::isVerified).map(entry -> entry.signed().signature());
+  }
+
+  private Optional<Entry> find(NodeId replica, BlockVote vote) {
+    return Optional.ofNullable(heights.get(vote.height()))
+        .map(votes -> votes.get(replica))
+        .filter(entry -> entry.signed().vote().equals(vote));
+  }
+
+  /// The valid signatures of exactly a quorum, if there are that many (rule A2).
+  Optional<List<Signature>> quorumFor(BlockVote vote, Now now) {
+    int quorum = state.committee().quorum();
+    List<Signature> valid = new ArrayList<>();
+    Deque<SignedVote> unverified = new ArrayDeque<>();
+    Map<NodeId, Entry> votes = heights.getOrDefault(vote.height(), Collections.emptySortedMap());
+    for (Entry entry : votes.values()) {
+      if (!entry.signed().vote().equals(vote)) {
+        continue;
+      }
+      if (entry.isVerified()) {
+        valid.add(entry.signed().signature());
+      } else {
+        unverified.add(entry.signed());
+      }
+    }
+    while (valid.size() < quorum && valid.size() + unverified.size() >= quorum) {
+      SignedVote next = unverified.removeFirst();
+      if (next.isValid(state.committee())) {
+        votes.put(next.signer(), new Entry(next, true));
+        valid.add(next.signature());
+      } else {
+        votes.remove(next.signer());
+        peers.penalize(next.signer(), now);
+      }
+    }
+    return valid.size() < quorum ? Optional.empty() : Optional.of(valid.subList(0, quorum));
+  }
+}

@@ -1,0 +1,211 @@
+package meridian.federation.agreement;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.chain.Signature;
+import meridian.federation.agreement.AgreementMessage.Commit;
+import meridian.federation.agreement.AgreementMessage.PrePrepare;
+import meridian.federation.agreement.AgreementMessage.Prepare;
+import meridian.federation.agreement.AgreementMessage.ViewChange;
+import meridian.federation.block.Block;
+import meridian.federation.block.BlockVote;
+import meridian.federation.block.Header;
+import meridian.federation.block.Phase;
+import meridian.federation.block.QuorumCertificate;
+import meridian.federation.block.SignedVote;
+import meridian.model.NodeId;
+import meridian.node.Now;
+
+/// The prepare and commit phases of the blocks that this replica has accepted (rule A2).
+final class Voter {
+  static final long RESEND_MICROS = 500_000;
+
+  /// An unapplied block that this replica has prepared.
+  private static final class Slot {
+    final Block block;
+    final SignedVote prepare;
+    final List<ViewChange> viewChanges;
+    Optional<Commit> commit = Optional.empty();
+    long resendAtMicros;
+    long resendDelayMicros = RESEND_MICROS;
+
+    Slot(Block block, SignedVote prepare, List<ViewChange> viewChanges) {
+      this.block = block;
+      this.prepare = prepare;
+      this.viewChanges = viewChanges;
+    }
+  }
+
+  private final ReplicaState state;
+  private final Peers peers;
+  private final VoteTally prepares;
+  private final VoteTally commits;
+  private final NavigableMap<Long, Slot> slots = new TreeMap<>();
+
+  Voter(ReplicaState state, Peers peers) {
+    this.state = state;
+    this.peers = peers;
+    this.prepares = new VoteTally(state, peers);
+    this.commits = new VoteTally(state, peers);
+  }
+
+  /// Repeats the prepare votes of the current view after a restart.
+  void resume(Now now) {
+    if (!state.isVoting()) {
+      return;
+    }
+    for (Block block : state.lastPrepared().flatMap(state.blocks()::branch).orElse(List.of())) {
+      if (block.header().view().equals(state.view())) {
+        open(
+            new Slot(
+                block,
+                state.sign(BlockVote.of(Phase.PREPARE, state.view(), block.header())),
+                List.of()),
+            now);
+      }
+    }
+  }
+
+  /// Votes for a valid block. The leader's vote is its proposal.
+  void prepare(Block block, List<ViewChange> viewChanges, Now now) {
+    var slot = new Slot(block, state.prepare(block.header()), viewChanges);
+    open(slot, now);
+    sendCommitIfPrepared(slot, now);
+    applyIfCommitted(inCommitPhase(slot.prepare.vote()), now);
+  }
+
+  private void open(Slot slot, Now now) {
+    slots.put(slot.block.height(), slot);
+    prepares.add(slot.prepare, true, now);
+    sendVotes(slot, now);
+  }
+
+  /// Verifies and counts the leader's vote, which a pre-prepare or a prepare has carried.
+  boolean acceptLeaderVote(NodeId sender, SignedVote signed, Now now) {
+    if (prepares.verifiedSignature(state.leader(), signed.vote()).isPresent()) {
+      return true;
+    }
+    if (!signed.signer().equals(state.leader()) || !signed.isValid(state.committee())) {
+      peers.penalize(sender, now);
+      return false;
+    }
+    state.checkLogCovers(signed.vote(), List.of(signed.signature()));
+    prepares.add(signed, true, now);
+    return true;
+  }
+
+  boolean isInWindow(long height) {
+    return prepares.isInWindow(height);
+  }
+
+  void onPrepare(NodeId from, Prepare message, Now now) {
+    BlockVote vote = message.vote().vote();
+    if (vote.phase() != Phase.PREPARE
+        || !message.vote().signer().equals(from)
+        || !isInWindow(vote.height())) {
+      return;
+    }
+    if (vote.view().equals(state.view())
+        && !acceptLeaderVote(from, new SignedVote(vote, message.leaderSignature()), now)) {
+      return;
+    }
+    prepares.add(message.vote(), false, now);
+    Slot slot = slots.get(vote.height());
+    if (slot != null) {
+      sendCommitIfPrepared(slot, now);
+    }
+  }
+
+  void onCommit(NodeId from, SignedVote signed, Now now) {
+    if (signed.vote().phase() == Phase.COMMIT && signed.signer().equals(from)) {
+      commits.add(signed, from.equals(state.self()), now);
+      applyIfCommitted(signed.vote(), now);
+    }
+  }
+
+  void tick(Now now) {
+    slots.values().removeIf(slot -> !isLive(slot));
+    for (Slot slot : slots.values()) {
+      if (now.monotonicMicros() >= slot.resendAtMicros) {
+        // A slow link must not fill up with copies of a large block.
+        slot.resendDelayMicros = Math.min(2 * slot.resendDelayMicros, 8 * RESEND_MICROS);
+        sendVotes(slot, now);
+      }
+    }
+  }
+
+  /// A replica signs nothing in a view that it has left (rule A3).
+  private boolean isLive(Slot slot) {
+    return slot.prepare.vote().view().equals(state.view())
+        && slot.block.height() > state.height()
+        && state.isVoting();
+  }
+
+  private void sendVotes(Slot slot, Now now) {
+    slot.resendAtMicros = now.monotonicMicros() + slot.resendDelayMicros;
+    BlockVote vote = slot.prepare.vote();
+    if (state.leader().equals(state.self())) {
+      var proposal =
+          new PrePrepare(vote.view(), slot.block, slot.prepare.signature(), slot.viewChanges);
+      for (NodeId replica : state.committee().replicas()) {
+        if (!replica.equals(state.self())) {
+          peers.send(
+              replica,
+              prepares.has(replica, vote)
+                  ? new Prepare(slot.prepare, proposal.signature())
+                  : proposal);
+        }
+      }
+    } else {
+      prepares
+          .verifiedSignature(state.leader(), vote)
+          .ifPresent(signature -> peers.broadcast(new Prepare(slot.prepare, signature)));
+    }
+    slot.commit.ifPresent(this::sendCommit);
+  }
+
+  private void sendCommitIfPrepared(Slot slot, Now now) {
+    if (slot.commit.isPresent() || !isLive(slot)) {
+      return;
+    }
+    BlockVote vote = slot.prepare.vote();
+    Optional<List<Signature>> quorum = prepares.quorumFor(vote, now);
+    if (quorum.isPresent()) {
+      state.raise(
+          new QuorumCertificate(Phase.PREPARE, vote.view(), slot.block.header(), quorum.get()));
+      var commit = new Commit(state.sign(inCommitPhase(vote)));
+      slot.commit = Optional.of(commit);
+      sendCommit(commit);
+    }
+  }
+
+  /// The replica's own vote also waits for the disk. If it counted at once, a client could see a
+  /// block that a crash and a view change then undo (rule A4).
+  private void sendCommit(Commit commit) {
+    peers.broadcast(commit);
+    peers.send(state.self(), commit);
+  }
+
+  private void applyIfCommitted(BlockVote vote, Now now) {
+    BlockTree blocks = state.blocks();
+    Optional<Header> header = blocks.find(vote.block()).map(Block::header);
+    if (header.isEmpty() || !state.committee().governs(vote.view())) {
+      return;
+    }
+    Optional<List<Signature>> quorum = commits.quorumFor(vote, now);
+    if (quorum.isPresent()) {
+      var certificate =
+          new QuorumCertificate(Phase.COMMIT, vote.view(), header.get(), quorum.get());
+      List<Block> branch = blocks.branch(header.get()).orElse(List.of());
+      for (int first = 0; first < branch.size(); first++) {
+        state.commit(blocks.proveFirst(branch.subList(first, branch.size()), certificate));
+      }
+    }
+  }
+
+  private static BlockVote inCommitPhase(BlockVote vote) {
+    return new BlockVote(Phase.COMMIT, vote.view(), vote.height(), vote.block());
+  }
+}
