@@ -53,6 +53,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <tink.version>1.24.0</tink.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <ycsb.version>0.17.0</ycsb.version>
     <clojure.version>1.12.6</clojure.version>
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.53.0</selenium.version>
@@ -344,6 +345,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>site.ycsb</groupId>
+        <artifactId>core</artifactId>
+        <version>${ycsb.version}</version>
       </dependency>
       <dependency>
         <groupId>org.clojure</groupId>

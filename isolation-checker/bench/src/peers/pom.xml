@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Not a module, and without our parent: what a peer's client library stands on has to be in the versions
-     that it wants, not in ours. `meridian bench` builds it for a peer: classes and libraries end up in
-     isolation-checker/bench/target/peers. -->
+     that it wants, not in ours. `meridian bench` builds it with -Dpeer=etcd, ignite or ycsb: classes and
+     libraries end up in isolation-checker/bench/target/peers. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -20,9 +20,9 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>0.8.5</version>
+      <groupId>site.ycsb</groupId>
+      <artifactId>core</artifactId>
+      <version>0.17.0</version>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -34,15 +34,55 @@
       <artifactId>jspecify</artifactId>
       <version>1.0.0</version>
     </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>2.0.17</version>
-    </dependency>
   </dependencies>
 
+  <profiles>
+    <profile>
+      <id>etcd</id>
+      <activation>
+        <property>
+          <name>peer</name>
+          <value>etcd</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.etcd</groupId>
+          <artifactId>jetcd-core</artifactId>
+          <version>0.8.5</version>
+        </dependency>
+        <dependency>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-nop</artifactId>
+          <version>2.0.17</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>ignite</id>
+      <activation>
+        <property>
+          <name>peer</name>
+          <value>ignite</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.ignite</groupId>
+          <artifactId>ignite-runner</artifactId>
+          <version>3.1.0</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.ignite</groupId>
+          <artifactId>ignite-client</artifactId>
+          <version>3.1.0</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+
   <build>
-    <directory>${project.basedir}/../../target/peers</directory>
+    <directory>${project.basedir}/../../target/peers/${peer}</directory>
     <sourceDirectory>${project.basedir}/java</sourceDirectory>
     <plugins>
       <plugin>
@@ -68,11 +108,12 @@
         <version>3.14.1</version>
         <configuration>
           <includes>
-            <include>meridian/peers/**</include>
+            <include>meridian/peers/${peer}/**</include>
+            <include>meridian/bench/ycsb/RecordBinding.java</include>
             <include>meridian/bench/load/**</include>
           </includes>
           <compilerArgs>
-            <arg>-Xlint:all,-processing</arg>
+            <arg>-Xlint:all,-processing,-classfile,-path</arg>
             <arg>-Werror</arg>
             <!-- Nothing but what is included, even where an import names more. -->
             <arg>-implicit:none</arg>

@@ -1,26 +1,23 @@
 package meridian.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
-import meridian.bench.load.Plan;
-import meridian.bench.load.Tally;
+import java.util.stream.Stream;
 import meridian.bench.load.Workload;
 import meridian.paxos.FastPath;
 
-/// Measures round after round, each in the opposite order of the one before, so that whatever gets
-/// slower or faster meanwhile does so for all. Only one cluster is asked at a time. Those of
-/// Meridian stay from round to round, unless etcd takes turns, which is to have the machine for
-/// itself.
+/// Measures the clusters in turns, one at a time, while the others are suspended. Each round
+/// reverses the order (A, B, B, A), so that a drift in the machine's speed affects all alike.
 final class Bench {
-  static final String PEER_MAIN = "meridian.peers.EtcdPeer";
+  private interface Starter {
+    Contender start() throws CannotMeasure, IOException, InterruptedException;
+  }
 
   /// What the number of round trips depends on.
   private record Kind(FastPath fastPath, Workload workload, Access access) {
@@ -51,22 +48,30 @@ final class Bench {
         }
       }
     }
-    if (settings.peer().isPresent() && settings.peer().get() instanceof Peer.Etcd etcd) {
-      Path log = Files.createTempFile(settings.data(), "peer-", ".log");
-      try (PeerProcess peer = PeerProcess.start(PEER_MAIN, log)) {
-        for (int round = 1; round <= settings.rounds(); round++) {
-          measureOurs(round, round);
-          measurePeer(etcd, peer, round);
+    List<Starter> starters = starters();
+    List<Measurer> started = new ArrayList<>();
+    try {
+      // A cluster starts just before its first turn, so that a cold start is really cold.
+      for (Starter starter : starters) {
+        for (Measurer idle : started) {
+          idle.suspend();
         }
-      } finally {
-        Files.deleteIfExists(log);
+        progress.say("starting cluster %d of %d".formatted(started.size() + 1, starters.size()));
+        started.add(new Measurer(starter.start(), settings, progress));
+        takeTurn(started.getLast(), started, 1);
       }
-    } else {
-      measureOurs(1, settings.rounds());
+      for (int round = 2; round <= settings.rounds(); round++) {
+        for (Measurer measurer : inOrder(started, round)) {
+          takeTurn(measurer, started, round);
+        }
+      }
+    } finally {
+      started.forEach(Measurer::close);
     }
-    List<Run> all = new ArrayList<>(ours);
-    all.addAll(theirs);
-    return new Report(title(), all, theirs.isEmpty() ? Ratio.among(ours) : Ratio.of(ours, theirs));
+    return new Report(
+        title(),
+        Stream.concat(ours.stream(), theirs.stream()).toList(),
+        Stream.concat(Ratio.of(ours, theirs).stream(), Ratio.among(ours).stream()).toList());
   }
 
   private void countRoundTrips(Kind kind) throws CannotMeasure, IOException, InterruptedException {
@@ -84,72 +89,74 @@ final class Bench {
     }
   }
 
-  /// Some rounds with the same clusters.
-  private void measureOurs(int first, int last)
+  /// Also builds what the peers need, so that a missing tool fails before any measurement.
+  private List<Starter> starters() throws CannotMeasure, IOException, InterruptedException {
+    List<Starter> starters = new ArrayList<>();
+    settings
+        .variants()
+        .forEach(variant -> starters.add(() -> MeridianContender.start(settings, variant)));
+    for (Peer peer : settings.peers()) {
+      progress.say(peer.name() + ": preparing");
+      switch (peer) {
+        case Peer.Release release ->
+            settings
+                .variants()
+                .forEach(
+                    variant ->
+                        starters.add(() -> MeridianContender.start(settings, variant, release)));
+        case Peer.Etcd etcd -> {
+          Path program = etcd.file();
+          PeerBuild build = PeerBuild.of("etcd");
+          starters.add(
+              () ->
+                  PeerContender.start(
+                      peer, EtcdCluster.start(program, settings.data()), build, settings));
+        }
+        case Peer.Ignite _ -> {
+          PeerBuild build = PeerBuild.of("ignite");
+          int partitions = settings.layout().shards();
+          starters.add(
+              () ->
+                  PeerContender.start(
+                      peer,
+                      IgniteCluster.start(build, partitions, settings.data()),
+                      build,
+                      settings));
+        }
+      }
+    }
+    return starters;
+  }
+
+  private void takeTurn(Measurer measurer, List<Measurer> all, int round)
       throws CannotMeasure, IOException, InterruptedException {
-    List<Contender> contenders = new ArrayList<>();
-    try {
-      for (Variant variant : settings.variants()) {
-        progress.say(Contender.NAME + ": starting");
-        contenders.add(Contender.start(settings, variant));
-        if (settings.peer().isPresent() && settings.peer().get() instanceof Peer.Release release) {
-          progress.say(release.name() + ": starting");
-          contenders.add(Contender.start(settings, variant, release));
-        }
+    for (Measurer other : all) {
+      if (!other.equals(measurer)) {
+        other.suspend();
       }
-      for (int round = first; round <= last; round++) {
-        for (Job job : round % 2 == 1 ? settings.jobs() : settings.jobs().reversed()) {
-          Job next = round == first ? job : job.warmedUp();
-          for (Contender contender : round % 2 == 1 ? contenders : contenders.reversed()) {
-            Run run = contender.measure(next, round, wideRoundTrips(contender, job), progress);
-            (contender.isOurs() ? ours : theirs).add(run);
-          }
-        }
+    }
+    Contender contender = measurer.contender();
+    List<Job> jobs =
+        settings.jobs().stream()
+            .map(job -> new Job(job.plan(), contender.access(job).orElse(Access.USUAL)))
+            .distinct()
+            .toList();
+    for (Job job : inOrder(jobs, round)) {
+      if (contender.name().equals(MeridianContender.NAME)) {
+        OptionalDouble roundTrips =
+            contender
+                .variant()
+                .map(variant -> wideRoundTrips.get(Kind.of(variant, job)))
+                .orElse(OptionalDouble.empty());
+        ours.add(measurer.measure(job, round, roundTrips));
+      } else {
+        theirs.add(measurer.measure(job, round, OptionalDouble.empty()));
       }
-    } finally {
-      contenders.forEach(Contender::close);
     }
   }
 
-  /// They are counted in this process, and so of this release alone.
-  private OptionalDouble wideRoundTrips(Contender contender, Job job) {
-    return contender.isOurs()
-        ? wideRoundTrips.getOrDefault(Kind.of(contender.variant(), job), OptionalDouble.empty())
-        : OptionalDouble.empty();
-  }
-
-  private void measurePeer(Peer.Etcd etcd, PeerProcess peer, int round)
-      throws CannotMeasure, IOException, InterruptedException {
-    String name = etcd.name();
-    progress.say(name + ": starting");
-    try (EtcdCluster cluster = EtcdCluster.start(etcd, settings.data())) {
-      peer.open(cluster.endpoints(), settings.records());
-      for (Plan plan : settings.jobs().stream().map(Job::plan).distinct().toList()) {
-        progress.say(name + ": loading " + settings.keys() + " keys");
-        peer.load();
-        String what =
-            "%s %s, round %d/%d".formatted(name, plan.workload(), round, settings.rounds());
-        List<Usage> looks = new ArrayList<>();
-        Runnable look = () -> looks.add(Usage.at(List.of(), cluster.processes(), peer.process()));
-        Tally tally = peer.run(plan, progress.watch(what, look, look));
-        if (plan.workload().isTransfer()) {
-          peer.check();
-        }
-        Costs costs = Costs.between(looks.getFirst(), looks.getLast(), tally.committed());
-        theirs.add(
-            new Run(
-                name,
-                round,
-                Optional.empty(),
-                plan,
-                Optional.empty(),
-                tally,
-                costs,
-                OptionalDouble.empty(),
-                OptionalDouble.empty()));
-      }
-      peer.disconnect();
-    }
+  private static <T> List<T> inOrder(List<T> items, int round) {
+    return round % 2 == 1 ? items : items.reversed();
   }
 
   private String title() {
@@ -165,8 +172,13 @@ final class Bench {
             .map(job -> job.plan().workload().title())
             .distinct()
             .collect(Collectors.joining(", "));
-    return "%s on %s; %d keys with values of %d bytes"
-        .formatted(what, where, settings.keys(), settings.valueBytes());
+    String keys =
+        settings.variants().stream()
+            .map(variant -> Long.toString(variant.shape().keys().orElse(settings.keys())))
+            .distinct()
+            .collect(Collectors.joining(" or "));
+    return "%s on %s; %s keys with values of %d bytes"
+        .formatted(what, where, keys, settings.valueBytes());
   }
 
   private String shards() {

@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
 /// `meridian bench`: measures a cluster, and a peer in turn with it.
 @Command(
     name = "bench",
-    subcommands = {BackupBenchCommand.class, ChangesBenchCommand.class},
+    subcommands = {BackupBenchCommand.class, ChangesBenchCommand.class, YcsbCommand.class},
     mixinStandardHelpOptions = true,
     description = {
       "Measures a cluster's throughput, latency and cost per transaction.",
@@ -47,7 +48,10 @@ import picocli.CommandLine.Spec;
     exitCodeOnInvalidInput = ExitCode.USAGE)
 public final class BenchCommand implements Callable<Integer> {
   private static final int PROCESSES = 3;
-  private static final int ROUNDS_IN_TURN = 3;
+  private static final int SUITE_ROUNDS = 3;
+  private static final int ABBA_ROUNDS = 2;
+  private static final double WARM_UP_SECONDS_MAX = 60;
+  private static final double FIXED_WARM_UP_SECONDS = 5;
   private static final int SCALE = 32;
   private static final int VALUE_BYTES = 100;
   private static final double MILLIS_PER_SECOND = 1e3;
@@ -203,22 +207,46 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--seconds",
       paramLabel = "S",
       defaultValue = "10",
-      description = "Duration of each measurement (default: 10)")
+      description =
+          "Duration of each measurement, best a multiple of the flush period (default: 10)")
   private double seconds;
 
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      defaultValue = "5",
-      description = "Warm-up seconds per measurement (default: 5); at most 3 when it is repeated")
-  private double warmUp;
+      description =
+          "Longest warm-up per cluster and workload; it ends when the JIT compilers are quiet"
+              + " (default: 60). With --connect, --postgres or watch, its exact length (default: 5)")
+  private Optional<Double> warmUp = Optional.empty();
 
   @Option(
       names = "--keys",
       paramLabel = "N",
+      split = ",",
       defaultValue = "100000",
-      description = "Keys to preload (default: 100000)")
-  private long keys;
+      description = "Keys to preload (default: 100000); each value gets its own cluster")
+  private List<Long> keys = List.of();
+
+  @Option(
+      names = "--spread",
+      paramLabel = "MODE",
+      arity = "0..1",
+      split = ",",
+      fallbackValue = "on",
+      defaultValue = "off",
+      description =
+          "Keep leaders spread over the servers: on or off (default); each value gets its own cluster")
+  private List<String> spreads = List.of();
+
+  @Option(
+      names = "--retention",
+      paramLabel = "S",
+      split = ",",
+      defaultValue = "default",
+      description =
+          "Seconds for which Meridian retains old versions and outcomes, so that collection runs"
+              + " during the measurement: 10 to 600, or default; each value gets its own cluster")
+  private List<String> retentions = List.of();
 
   @Option(
       names = "--value-bytes",
@@ -244,15 +272,15 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--peer",
       paramLabel = "PEER",
       description =
-          "Compare with another store: etcd (the newest installed), or the directory of an etcd or"
-              + " of an earlier Meridian release, which is driven by this release's clients")
-  private Optional<String> peer = Optional.empty();
+          "Compare with another store: etcd (the newest installed), ignite, or the directory of an etcd or"
+              + " of an earlier Meridian release, which is driven by this release's clients; repeatable")
+  private List<String> peers = List.of();
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
       description =
-          "Rounds, alternating clusters and modes (default: 3 with a peer, several modes, --postgres or watch,"
+          "Rounds, alternating clusters and modes (default: 2 with several clusters or modes, 3 with --postgres or watch,"
               + " otherwise 1); ratios are medians over the rounds")
   private Optional<Integer> rounds = Optional.empty();
 
@@ -267,6 +295,12 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Plot throughput against warehouses or clients, as SVG")
   private Optional<Path> chart = Optional.empty();
+
+  @Option(
+      names = "--latency-chart",
+      paramLabel = "FILE",
+      description = "Plot latency against throughput for each store and value of --clients, as SVG")
+  private Optional<Path> latencyChart = Optional.empty();
 
   @Option(
       names = "--data",
@@ -307,6 +341,9 @@ public final class BenchCommand implements Callable<Integer> {
         report = new Bench(settings, progress).run();
       }
       report.print(printed, spec.commandLine().getOut());
+      if (latencyChart.isPresent()) {
+        Files.writeString(latencyChart.get(), LatencyChart.svg(report.runs()));
+      }
       if (chart.isPresent()) {
         Files.writeString(chart.get(), Curves.svg(report.runs()));
       }
@@ -322,19 +359,19 @@ public final class BenchCommand implements Callable<Integer> {
 
   private int runSuite() throws InterruptedException {
     var printed = FigureFormat.valueOf(printed().name().toLowerCase(Locale.ROOT));
-    int count = rounds.orElse(ROUNDS_IN_TURN);
+    int count = rounds.orElse(SUITE_ROUNDS);
     require(count > 0 && millis(seconds) > 0, "--rounds and --seconds must be positive");
-    require(warmUp >= 0, "--warm-up must not be negative");
+    long warmUpMillis = millis(warmUp.orElse(FIXED_WARM_UP_SECONDS));
+    require(
+        peers.size() < 2 && keys.size() < 2, "--peer and --keys take one value in this comparison");
+    require(warmUpMillis >= 0, "--warm-up must not be negative");
     require(Files.isDirectory(data), "--data is not a directory: " + data);
     try (Progress progress = Progress.inLines(spec.commandLine().getErr())) {
       Suite suite = suite();
       var size = new ClusterSize(PROCESSES, shards);
       var results =
           new Comparisons(
-              Duration.ofMillis(millis(warmUp)),
-              Duration.ofMillis(millis(seconds)),
-              count,
-              progress);
+              Duration.ofMillis(warmUpMillis), Duration.ofMillis(millis(seconds)), count, progress);
       progress.say("starting a cluster");
       try (var servers =
           ServerProcesses.start(ServerProcesses.thisRelease(), size, Variant.USUAL, data)) {
@@ -360,7 +397,7 @@ public final class BenchCommand implements Callable<Integer> {
                 scale.orElse(SCALE),
                 given.hasMatchedOption("--clients") ? clients : List.of(1, SCALE),
                 data)
-            : new Suite.Watches(peer.map(Peer::named), keys);
+            : new Suite.Watches(peers.stream().findAny().map(Peer::named), keys.getFirst());
     String conflict =
         (comparesGateway ? "--postgres" : "--workload watch") + " cannot be combined with ";
     require(workloads.size() == 1, conflict + "other workloads");
@@ -412,10 +449,11 @@ public final class BenchCommand implements Callable<Integer> {
           jobs(),
           variants(),
           new ClusterSize(where.processes.orElse(PROCESSES), shards),
-          new Records(keys, valueBytes()).loaded(),
+          new Records(Collections.min(keys), valueBytes()).loaded(),
           valueBytes(),
-          peer.map(Peer::named),
-          rounds.orElse(peer.isPresent() || modes.size() > 1 ? ROUNDS_IN_TURN : 1),
+          peers.stream().map(Peer::named).toList(),
+          rounds.orElse(
+              !peers.isEmpty() || modes.size() > 1 || variants().size() > 1 ? ABBA_ROUNDS : 1),
           record,
           data,
           !noWideArea && where.connect.isEmpty());
@@ -449,12 +487,16 @@ public final class BenchCommand implements Callable<Integer> {
                     users || isOn("--secure", isSecure),
                     users,
                     isOn("--ledger", ledger),
-                    List.of()));
+                    List.of(),
+                    Shape.USUAL));
           }
         }
       }
     }
-    return variants;
+    List<Shape> shapes =
+        Shape.combine(
+            spreads.stream().map(mode -> isOn("--spread", mode)).toList(), retentions, keys);
+    return variants.stream().flatMap(variant -> shapes.stream().map(variant::with)).toList();
   }
 
   private static boolean isOn(String option, String whether) {
@@ -465,11 +507,14 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private List<Job> jobs() {
+    long warmUpMillis =
+        millis(
+            warmUp.orElse(where.connect.isPresent() ? FIXED_WARM_UP_SECONDS : WARM_UP_SECONDS_MAX));
     List<Job> jobs = new ArrayList<>();
     for (Workload workload : workloads.stream().map(Workload::titled).toList()) {
       for (Warehouses some : workload == Workload.TPCC ? warehouses() : List.of(Plan.ONE)) {
         for (int count : clients) {
-          Plan plan = new Plan(workload, count, some, millis(warmUp), millis(seconds), seed);
+          Plan plan = new Plan(workload, count, some, warmUpMillis, millis(seconds), seed);
           accesses().forEach(access -> jobs.add(new Job(plan, access)));
         }
       }

@@ -53,7 +53,8 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, Progress prog
               "belgium-taiwan=120ms",
               "iowa-oregon=100ms",
               "iowa-belgium=100ms",
-              "iowa-taiwan=100ms"));
+              "iowa-taiwan=100ms"),
+          Shape.USUAL);
 
   /// A sixteenth of the records is less than this, and an eighth is more.
   private static final String SPLIT_AT = "1MiB";
@@ -143,6 +144,7 @@ record ChangesBench(Duration warmUp, Duration period, Path parent, Progress prog
       figures.put("processorsWith" + FEW_SHARDS + "Shards", ofFew);
       figures.put("processorsWith" + MANY_SHARDS + "Shards", ofMany);
       figures.put("processorsMore", ofMany - ofFew);
+      figures.put("percentOfCorePerServer", 100 * ofMany / NODES);
       return figures;
     }
   }

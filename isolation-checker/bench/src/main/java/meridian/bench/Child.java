@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// A process that a measurement has started, and that ends with it.
@@ -35,6 +37,19 @@ final class Child implements AutoCloseable {
       builder.redirectOutput(to);
     }
     return new Child(builder.start(), log);
+  }
+
+  /// Starts a command whose output and errors are read with [#readLine].
+  static Child piped(List<String> command, Path log) throws IOException {
+    Files.writeString(log, "");
+    return new Child(new ProcessBuilder(command).redirectErrorStream(true).start(), log);
+  }
+
+  /// Waits for the next line of output, and copies it to the log.
+  Optional<String> readLine() throws IOException {
+    Optional<String> line = Optional.ofNullable(process.inputReader().readLine());
+    Files.write(log, line.stream().toList(), StandardOpenOption.APPEND);
+    return line;
   }
 
   /// Runs a command to its end, and returns its output.
@@ -79,6 +94,12 @@ final class Child implements AutoCloseable {
     } catch (IOException unreadable) {
       return "its log cannot be read: " + unreadable;
     }
+  }
+
+  /// Ends it without an orderly shutdown, which takes the last members of a cluster long.
+  void kill() {
+    process.destroyForcibly();
+    close();
   }
 
   /// Asks it to end, and makes it if it does not.

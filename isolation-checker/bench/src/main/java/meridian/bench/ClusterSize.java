@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 
-/// The clusters that we start ourselves: each node in a region of its own, and shards that split
-/// the alphabet, over which records spread evenly.
+/// The clusters that we start ourselves: nodes on loopback, and shards that split the alphabet,
+/// over which records spread evenly.
 ///
 /// @param nodes 1 to 6, as many as there are regions whose distances are known
 /// @param shards 1 to 200
@@ -52,13 +52,15 @@ record ClusterSize(int nodes, int shards) {
   /// Writes the cluster file.
   ///
   /// @param ports one for each node
+  /// @param isWideArea whether each node has its own region; otherwise all share one
   /// @return what it says
-  ClusterFile write(Path folder, List<Integer> ports) throws CannotMeasure, IOException {
+  ClusterFile write(Path folder, List<Integer> ports, boolean isWideArea)
+      throws CannotMeasure, IOException {
     StringBuilder text = new StringBuilder("cluster: bench\nnodes:\n");
     for (int node = 0; node < nodes; node++) {
       text.append(
           "  - {id: %d, region: %s, host: 127.0.0.1, port: %d}\n"
-              .formatted(node + 1, REGIONS.get(node), ports.get(node)));
+              .formatted(node + 1, REGIONS.get(isWideArea ? node : 0), ports.get(node)));
     }
     String splits =
         IntStream.range(1, shards).mapToObj(this::firstKey).collect(Collectors.joining(", "));

@@ -1,66 +1,88 @@
 package meridian.bench;
 
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import meridian.bench.KernelCounters.OfThread;
 import meridian.runtime.Meter;
 
-/// What a committed transaction cost, on average over a run: all that was done meanwhile, divided
-/// by what was committed.
+/// The average costs of a committed transaction: all work during a run, divided by its commits.
 ///
-/// Processor time is what a machine has only so much of: it says how fast a store can be where
-/// nothing else is short, and is much the same whether or not others use the machine.
-///
-/// @param messages that nodes sent, to each other and to clients
-/// @param bytes of them, as frames, before gRPC and HTTP/2 wrap them
-/// @param syncsPerNode durable commits of the log, of an average node
-/// @param logRecords that were added to the logs of all nodes
-/// @param fast the share of those that were proven on the fast path, of what coordinators committed
-/// @param serverMicros processor time of all servers, where these are processes of their own
-/// @param clientMicros processor time of the process that asked
-record Costs(
-    OptionalDouble messages,
-    OptionalDouble bytes,
-    OptionalDouble syncsPerNode,
-    OptionalDouble logRecords,
-    OptionalDouble fast,
-    OptionalDouble serverMicros,
-    double clientMicros) {
+/// @param known the costs that could be observed
+record Costs(Map<Cost, Double> known) {
   private static final double NANOS_PER_MICRO = 1e3;
 
-  /// What it cost between two looks at the same nodes.
+  OptionalDouble get(Cost cost) {
+    Double value = known.get(cost);
+    return value == null ? OptionalDouble.empty() : OptionalDouble.of(value);
+  }
+
   static Costs between(Usage before, Usage after, long committed) {
-    long share = Math.max(1, committed);
-    return new Costs(
-        grown(Meter.MESSAGES_SENT, before, after, share),
-        grown(Meter.BYTES_SENT, before, after, share),
-        grown(Meter.SYNCS, before, after, share * after.meters().size()),
-        grown(Meter.LOG_RECORDS, before, after, share),
-        fast(before, after),
-        after.servers().stream()
-            .mapToDouble(all -> micros(all.minus(before.servers().orElseThrow())) / share)
-            .findFirst(),
-        micros(after.clients().minus(before.clients())) / share);
-  }
-
-  private static OptionalDouble fast(Usage before, Usage after) {
-    OptionalDouble all = grown(Meter.COMMITS, before, after, 1);
-    return all.isEmpty() || all.getAsDouble() == 0
-        ? OptionalDouble.empty()
-        : grown(Meter.COMMITS_FAST, before, after, all.getAsDouble());
-  }
-
-  private static OptionalDouble grown(Meter meter, Usage before, Usage after, double share) {
-    if (after.meters().isEmpty()) {
-      return OptionalDouble.empty();
+    var interval = new Interval(before, after);
+    Map<Cost, Double> known = new EnumMap<>(Cost.class);
+    for (Cost cost : Cost.values()) {
+      double divisor = interval.divisor(cost, Math.max(1, committed));
+      if (divisor > 0) {
+        interval.total(cost).ifPresent(total -> known.put(cost, total / divisor));
+      }
     }
-    double grown = 0;
-    for (int node = 0; node < after.meters().size(); node++) {
-      grown += after.meters().get(node).since(before.meters().get(node)).get(meter);
-    }
-    return OptionalDouble.of(grown / share);
+    return new Costs(known);
   }
 
-  private static double micros(Duration time) {
-    return time.toNanos() / NANOS_PER_MICRO;
+  private record Interval(Usage before, Usage after) {
+    OptionalLong total(Cost cost) {
+      return switch (cost) {
+        case MESSAGES -> counted(Meter.MESSAGES_SENT);
+        case BYTES -> counted(Meter.BYTES_SENT);
+        case SYNCS_PER_NODE -> counted(Meter.SYNCS);
+        case LOG_RECORDS -> counted(Meter.LOG_RECORDS);
+        case FAST -> counted(Meter.COMMITS_FAST);
+        case FRAMES -> counted(Meter.FRAMES_RECEIVED);
+        case SERVER_MICROS ->
+            growth(usage -> usage.servers().stream().mapToLong(Duration::toNanos).findAny());
+        case CLIENT_MICROS -> growth(usage -> OptionalLong.of(usage.clients().toNanos()));
+        case COMPILER_MICROS -> ofThreads(OfThread::compilerNanos);
+        case WAITS -> ofThreads(OfThread::waits);
+        case SWITCHES -> ofThreads(thread -> thread.waits() + thread.preemptions());
+        case WRITTEN_BYTES -> growth(usage -> usage.kernel().writtenBytes());
+        case ALLOCATED_BYTES -> growth(Usage::allocatedBytes);
+      };
+    }
+
+    double divisor(Cost cost, long committed) {
+      return switch (cost) {
+        case FAST -> (double) counted(Meter.COMMITS).orElse(0);
+        case SYNCS_PER_NODE -> (double) committed * after.meters().size();
+        case SERVER_MICROS, CLIENT_MICROS, COMPILER_MICROS -> committed * NANOS_PER_MICRO;
+        case MESSAGES,
+            BYTES,
+            LOG_RECORDS,
+            FRAMES,
+            WAITS,
+            SWITCHES,
+            WRITTEN_BYTES,
+            ALLOCATED_BYTES ->
+            (double) committed;
+      };
+    }
+
+    private OptionalLong counted(Meter meter) {
+      return growth(
+          usage -> usage.meters().stream().mapToLong(node -> node.get(meter)).reduce(Long::sum));
+    }
+
+    private OptionalLong ofThreads(ToLongFunction<OfThread> counter) {
+      return after.kernel().since(before.kernel(), counter);
+    }
+
+    private OptionalLong growth(Function<Usage, OptionalLong> counter) {
+      return counter.apply(before).stream()
+          .flatMap(first -> counter.apply(after).stream().map(last -> last - first))
+          .findAny();
+    }
   }
 }

@@ -2,7 +2,6 @@ package meridian.bench;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import meridian.bench.load.Workload;
 
@@ -15,8 +14,6 @@ final class Curves {
   private static final int TOP = 50;
   private static final int BOTTOM = 46;
   private static final int INSET = 20;
-  private static final List<String> COLOURS =
-      List.of("#555555", "#1f77b4", "#d95f02", "#2ca02c", "#9467bd");
 
   private record Panel(Workload workload, Optional<Variant> variant) {
     static Panel of(Run run) {
@@ -41,40 +38,34 @@ final class Curves {
   private Curves() {}
 
   static String svg(List<Run> runs) {
-    StringBuilder out = new StringBuilder();
+    Svg out = new Svg();
     List<Panel> panels = runs.stream().map(Panel::of).distinct().toList();
     for (int i = 0; i < panels.size(); i++) {
       Panel panel = panels.get(i);
       List<Run> own = runs.stream().filter(run -> Panel.of(run).equals(panel)).toList();
       draw(out, panel, own, i * (TOP + HEIGHT + BOTTOM) + TOP);
     }
-    return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\""
-            .formatted(LEFT + WIDTH + INSET, panels.size() * (TOP + HEIGHT + BOTTOM))
-        + " font-family=\"sans-serif\" font-size=\"12\">\n"
-        + out
-        + "</svg>\n";
+    return out.document(LEFT + WIDTH + INSET, panels.size() * (TOP + HEIGHT + BOTTOM));
   }
 
-  private static void draw(StringBuilder out, Panel panel, List<Run> runs, int top) {
+  private static void draw(Svg out, Panel panel, List<Run> runs, int top) {
     List<Integer> places = runs.stream().map(panel::at).distinct().sorted().toList();
     List<String> names = runs.stream().map(Curves::name).distinct().toList();
     double most = runs.stream().mapToDouble(run -> run.tally().perSecond()).max().orElse(0);
-    text(out, LEFT, top - 30, "start", "#000", panel.title());
-    out.append(
-        "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"none\" stroke=\"#ccc\"/>%n"
-            .formatted(LEFT, top, WIDTH, HEIGHT));
-    text(out, LEFT - 6, top + 12, "end", "#000", "%,.0f".formatted(most));
-    text(out, LEFT - 6, top + HEIGHT, "end", "#000", "0");
+    out.text(LEFT, top - 30, "start", "#000", panel.title());
+    out.frame(LEFT, top, WIDTH, HEIGHT);
+    out.text(LEFT - 6, top + 12, "end", "#000", "%,.0f".formatted(most));
+    out.text(LEFT - 6, top + HEIGHT, "end", "#000", "0");
     for (int place : places) {
       int x = x(places.indexOf(place), places.size());
-      text(out, x, top + HEIGHT + 16, "middle", "#000", Integer.toString(place));
+      out.text(x, top + HEIGHT + 16, "middle", "#000", Integer.toString(place));
     }
-    text(out, LEFT + WIDTH / 2, top + HEIGHT + 32, "middle", "#000", panel.axis());
+    out.text(LEFT + WIDTH / 2, top + HEIGHT + 32, "middle", "#000", panel.axis());
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
-      String colour = COLOURS.get(i % COLOURS.size());
-      text(out, LEFT + 120 * i, top - 10, "start", colour, name);
-      List<String> points = new ArrayList<>();
+      String colour = Svg.colour(i);
+      out.text(LEFT + 120 * i, top - 10, "start", colour, name);
+      List<Svg.Point> points = new ArrayList<>();
       for (int place : places) {
         List<Double> rounds =
             runs.stream()
@@ -84,20 +75,10 @@ final class Curves {
         if (!rounds.isEmpty()) {
           int x = x(places.indexOf(place), places.size());
           double y = top + HEIGHT * (1 - Ratio.median(rounds) / Math.max(1, most));
-          points.add(String.format(Locale.ROOT, "%d,%.1f", x, y));
-          out.append(
-              String.format(
-                  Locale.ROOT,
-                  "<circle cx=\"%d\" cy=\"%.1f\" r=\"3\" fill=\"%s\"><title>%.0f</title></circle>%n",
-                  x,
-                  y,
-                  colour,
-                  Ratio.median(rounds)));
+          points.add(new Svg.Point(x, y, "%.0f".formatted(Ratio.median(rounds))));
         }
       }
-      out.append(
-          "<polyline fill=\"none\" stroke=\"%s\" points=\"%s\"/>%n"
-              .formatted(colour, String.join(" ", points)));
+      out.curve(points, colour, false);
     }
   }
 
@@ -107,7 +88,7 @@ final class Curves {
   }
 
   /// Whose line a run is on.
-  private static String name(Run run) {
+  static String name(Run run) {
     return run.access()
         .map(
             access ->
@@ -115,12 +96,5 @@ final class Curves {
                     ? access.mode().title()
                     : access.isolation().label() + " " + access.reads().title())
         .orElse(run.store());
-  }
-
-  private static void text(
-      StringBuilder out, int x, int y, String anchor, String colour, String text) {
-    out.append(
-        "<text x=\"%d\" y=\"%d\" text-anchor=\"%s\" fill=\"%s\">%s</text>%n"
-            .formatted(x, y, anchor, colour, text));
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.config.ClusterFile;
@@ -42,7 +43,8 @@ final class Embedded implements Target {
     Path folder = Folders.create(parent, "meridian-");
     Optional<DevCluster> started = Optional.empty();
     try {
-      ClusterFile file = layout.write(folder, Folders.freePorts(layout.nodes()));
+      ClusterFile file =
+          layout.write(folder, Folders.freePorts(layout.nodes()), delays.isPresent());
       DevCluster cluster =
           DevCluster.start(new DevPlan(file, folder, delays, fastPath), NodeDriver.HALT);
       started = Optional.of(cluster);
@@ -80,6 +82,11 @@ final class Embedded implements Target {
       cluster.leader(shard.id()).ifPresent(leader -> leaders.put(shard.id(), leader));
     }
     return Optional.of(new Geography(file, leaders));
+  }
+
+  @Override
+  public OptionalLong allocatedBytes() {
+    return OptionalLong.of(0);
   }
 
   @Override

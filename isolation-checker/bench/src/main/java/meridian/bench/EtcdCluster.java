@@ -14,14 +14,15 @@ import java.util.stream.IntStream;
 
 /// Three processes of etcd on loopback, with what etcd does by default, their files in a folder
 /// that is gone afterwards.
-final class EtcdCluster implements AutoCloseable {
+final class EtcdCluster implements Servers {
   private static final int NODES = 3;
-  private static final long START_SECONDS = 30;
   private static final Duration ASK = Duration.ofSeconds(2);
 
   private final Path folder;
   private final List<Child> children = new ArrayList<>();
   private final List<String> endpoints;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private EtcdCluster(Path folder, List<String> endpoints) {
     this.folder = folder;
@@ -31,17 +32,8 @@ final class EtcdCluster implements AutoCloseable {
   /// Starts them and waits until they take requests.
   ///
   /// @param parent where the folder is made
-  static EtcdCluster start(Peer.Etcd etcd, Path parent)
+  static EtcdCluster start(Path program, Path parent)
       throws CannotMeasure, IOException, InterruptedException {
-    String program =
-        etcd.program()
-            .orElseThrow(
-                () ->
-                    new CannotMeasure(
-                        "etcd not found: install it, for example apt-get install"
-                            + " etcd-server, or specify its directory with --peer DIR"))
-            .file()
-            .toString();
     List<String> urls =
         Folders.freePorts(2 * NODES).stream().map(port -> "http://127.0.0.1:" + port).toList();
     List<String> clients = urls.subList(0, NODES);
@@ -49,11 +41,9 @@ final class EtcdCluster implements AutoCloseable {
     EtcdCluster cluster = new EtcdCluster(Folders.create(parent, "etcd-"), List.copyOf(clients));
     try {
       for (int node = 0; node < NODES; node++) {
-        cluster.start(program, node, clients.get(node), peers);
+        cluster.start(program.toString(), node, clients.get(node), peers);
       }
-      for (int node = 0; node < NODES; node++) {
-        cluster.awaitHealth(node);
-      }
+      cluster.awaitReady();
       return cluster;
     } catch (CannotMeasure | IOException | InterruptedException | RuntimeException failure) {
       cluster.close();
@@ -78,42 +68,54 @@ final class EtcdCluster implements AutoCloseable {
     children.add(Child.start(command, folder.resolve(name + ".log"), false));
   }
 
-  private void awaitHealth(int node) throws CannotMeasure, InterruptedException {
-    long end = System.nanoTime() + Duration.ofSeconds(START_SECONDS).toNanos();
-    URI health = URI.create(endpoints.get(node) + "/health");
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      while (!isHealthy(http, health)) {
-        Child child = children.get(node);
-        if (!child.isAlive() || System.nanoTime() > end) {
-          throw new CannotMeasure("etcd failed to start:\n" + child.lastWords());
-        }
-        Thread.sleep(100);
-      }
+  @Override
+  public void awaitReady() throws CannotMeasure, InterruptedException {
+    for (int node = 0; node < NODES; node++) {
+      String health = endpoints.get(node) + "/health";
+      ServerProcesses.await(children.get(node), () -> answers(health, "\"health\":\"true\""));
     }
   }
 
-  private static boolean isHealthy(HttpClient http, URI health) throws InterruptedException {
-    try {
-      HttpRequest ask = HttpRequest.newBuilder(health).timeout(ASK).build();
-      String answer = http.send(ask, HttpResponse.BodyHandlers.ofString()).body();
-      return answer.contains("\"health\":\"true\"");
-    } catch (IOException notYet) {
-      return false;
-    }
+  /// The leader, as `http://host:port`, because followers would forward each request. During an
+  /// election, all members.
+  @Override
+  public List<String> endpoints() {
+    return endpoints.stream().filter(this::leads).findFirst().map(List::of).orElse(endpoints);
   }
 
-  /// Where they take clients, as `http://host:port`.
-  List<String> endpoints() {
+  /// All members, as `http://host:port`.
+  List<String> members() {
     return endpoints;
   }
 
-  List<ProcessHandle> processes() {
+  @Override
+  public String leaders() {
+    return endpoints.stream()
+        .map(member -> leads(member) ? "1" : "0")
+        .collect(Collectors.joining("/"));
+  }
+
+  private boolean leads(String member) {
+    return answers(member + "/metrics", "\netcd_server_is_leader 1");
+  }
+
+  private boolean answers(String url, String expected) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(url)).timeout(ASK).build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+        .thenApply(response -> response.body().contains(expected))
+        .exceptionally(_ -> false)
+        .join();
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
     return children.stream().map(child -> child.process().toHandle()).toList();
   }
 
   @Override
   public void close() {
-    children.forEach(Child::close);
+    http.close();
+    children.forEach(Child::kill);
     Folders.delete(folder);
   }
 }

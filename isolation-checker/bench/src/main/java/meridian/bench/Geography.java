@@ -1,9 +1,11 @@
 package meridian.bench;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.bench.load.Op;
 import meridian.bench.load.Ops;
@@ -28,6 +30,15 @@ record Geography(ClusterFile cluster, SortedMap<ShardId, NodeId> leaders) {
 
   Geography {
     leaders = new TreeMap<>(leaders);
+  }
+
+  /// The number of data shards that each node leads, such as `2/1/1`.
+  String leaderCounts() {
+    var ofData = new TreeMap<>(leaders);
+    ofData.remove(ShardId.DIRECTORY);
+    return cluster.nodes().stream()
+        .map(node -> Integer.toString(Collections.frequency(ofData.values(), node.id())))
+        .collect(Collectors.joining("/"));
   }
 
   /// The least time that an operation can take, on average over a job's operations and all

@@ -18,15 +18,23 @@ record Job(Plan plan, Access access) {
     }
   }
 
-  /// After a measurement code is compiled; what is left is to get going.
-  private static final long GET_GOING_MILLIS = 3_000;
-
-  /// The same on a cluster that has done it before.
-  Job warmedUp() {
-    long warmUp = Math.min(plan.warmUpMillis(), GET_GOING_MILLIS);
+  Job lasting(long warmUpMillis, long millis) {
     return new Job(
         new Plan(
-            plan.workload(), plan.clients(), plan.warehouses(), warmUp, plan.millis(), plan.seed()),
+            plan.workload(), plan.clients(), plan.warehouses(), warmUpMillis, millis, plan.seed()),
+        access);
+  }
+
+  /// The same job with another random sequence of operations.
+  Job reseeded(long offset) {
+    return new Job(
+        new Plan(
+            plan.workload(),
+            plan.clients(),
+            plan.warehouses(),
+            plan.warmUpMillis(),
+            plan.millis(),
+            plan.seed() + offset),
         access);
   }
 }

@@ -38,6 +38,7 @@ import meridian.txn.Moment;
 /// Meridian through its client library, as an application uses it.
 final class MeridianStore implements Store {
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
+  private static final int LOAD_ROWS_MAX = 1_000;
 
   private final List<Database> connections;
   private final Access access;
@@ -67,16 +68,21 @@ final class MeridianStore implements Store {
     return new MeridianStore(List.copyOf(connections), Access.USUAL);
   }
 
+  /// Opens one connection for all clients, as an application in one region does.
+  static MeridianStore shared(List<String> endpoints, Options options) {
+    return new MeridianStore(
+        List.of(Meridian.connect(String.join(",", endpoints), options)), Access.USUAL);
+  }
+
   /// The same store asked in another way. The connections stay this one's to close.
   MeridianStore in(Access how) {
-    return new MeridianStore(connections, how);
+    return new MeridianStore(connections.stream().map(db -> db.at(how.isolation())).toList(), how);
   }
 
   @Override
   public Done run(Op op) {
     try {
-      return new Done(
-          Ending.COMMITTED, attempt(connection().at(access.isolation()), op).attempts());
+      return new Done(Ending.COMMITTED, attempt(connection(), op).attempts());
     } catch (RetriableException refused) {
       return new Done(Ending.ABORTED, 1);
     } catch (UnknownOutcomeException unknown) {
@@ -173,6 +179,11 @@ final class MeridianStore implements Store {
       watch.close();
       ended.join(); // A watch that failed invalidates the measurement.
     };
+  }
+
+  @Override
+  public int loadMax() {
+    return LOAD_ROWS_MAX;
   }
 
   @Override

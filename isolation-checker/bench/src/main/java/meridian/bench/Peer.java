@@ -4,18 +4,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import meridian.bench.load.Workload;
 
 /// A store that takes turns with ours.
 sealed interface Peer {
   String name();
 
-  /// @param wanted `etcd`, where an etcd is, or the folder of a release of Meridian
+  boolean supports(Workload workload);
+
+  /// @param wanted `etcd`, `ignite`, where an etcd is, or the folder of a release of Meridian
   /// @throws IllegalArgumentException if it is none of them
   static Peer named(String wanted) {
     if (wanted.equals(EtcdProgram.NAME)) {
       return new Etcd(EtcdProgram.newest(System.getenv().getOrDefault("PATH", "")));
+    }
+    if (wanted.equals("ignite")) {
+      return new Ignite();
     }
     Release release = new Release(Path.of(wanted).toAbsolutePath().normalize());
     if (!Files.isExecutable(release.launcher())) {
@@ -26,7 +33,7 @@ sealed interface Peer {
       throw new IllegalArgumentException(
           "unknown peer '"
               + wanted
-              + "': expected etcd, the path of an etcd, or a Meridian release directory with the"
+              + "': expected etcd, ignite, the path of an etcd, or a Meridian release directory with the"
               + " launcher '"
               + Release.LAUNCHER
               + "'");
@@ -40,6 +47,34 @@ sealed interface Peer {
     public String name() {
       return EtcdProgram.NAME + program.map(one -> " " + one.version()).orElse("");
     }
+
+    @Override
+    public boolean supports(Workload workload) {
+      return workload != Workload.TPCC;
+    }
+
+    Path file() throws CannotMeasure {
+      if (program.isEmpty()) {
+        throw new CannotMeasure(
+            "etcd not found: install it, for example apt-get install etcd-server,"
+                + " or specify its directory with --peer DIR");
+      }
+      return program.get().file();
+    }
+  }
+
+  /// Apache Ignite, in the version that the peers' pom names.
+  record Ignite() implements Peer {
+    @Override
+    public String name() {
+      return "ignite 3.1.0";
+    }
+
+    /// Its key-value API has no ordered scans.
+    @Override
+    public boolean supports(Workload workload) {
+      return !EnumSet.of(Workload.TPCC, Workload.SCAN, Workload.YCSB_E).contains(workload);
+    }
   }
 
   /// Another release of Meridian. Its servers take turns with those of this one, and the same
@@ -51,6 +86,11 @@ sealed interface Peer {
     @Override
     public String name() {
       return "release " + folder.getFileName();
+    }
+
+    @Override
+    public boolean supports(Workload workload) {
+      return true;
     }
 
     private Path launcher() {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import meridian.bench.load.Workload;
@@ -14,6 +13,7 @@ import meridian.bench.load.Workload;
 ///
 /// @param throughput how many times the other's transactions a second it does
 /// @param latency how many times its median latency the other's is, both as measured
+/// @param p99 its 99th percentile divided by the other's, both as measured
 /// @param serverCpu how many times the other's processor time its servers take for a transaction,
 ///   where that is known of both
 /// @param logRecords how many more a transaction takes, where that is known of both
@@ -22,6 +22,7 @@ record Ratio(
     Kind other,
     double throughput,
     double latency,
+    double p99,
     OptionalDouble serverCpu,
     OptionalDouble logRecords) {
   private static final double MEDIAN = 50;
@@ -120,13 +121,14 @@ record Ratio(
             kind,
             other,
             median(pairs, p -> p.one.tally().perSecond() / p.other.tally().perSecond()),
-            median(pairs, p -> latency(p.other) / latency(p.one)),
-            median(pairs, Costs::serverMicros, (a, b) -> a / b),
-            median(pairs, Costs::logRecords, (a, b) -> a - b)));
+            median(pairs, p -> latency(p.other, MEDIAN) / latency(p.one, MEDIAN)),
+            median(pairs, p -> latency(p.one, 99) / latency(p.other, 99)),
+            median(pairs, Cost.SERVER_MICROS, (a, b) -> a / b),
+            median(pairs, Cost.LOG_RECORDS, (a, b) -> a - b)));
   }
 
-  private static double latency(Run run) {
-    return run.tally().latencies().getValueAtPercentile(MEDIAN);
+  private static double latency(Run run, double percentile) {
+    return run.tally().latencies().getValueAtPercentile(percentile);
   }
 
   private static double median(List<Pair> pairs, ToDoubleFunction<Pair> of) {
@@ -134,20 +136,19 @@ record Ratio(
   }
 
   /// Of a cost, nothing unless it is known of all.
-  private static OptionalDouble median(
-      List<Pair> pairs, Function<Costs, OptionalDouble> cost, DoubleBinaryOperator compared) {
+  private static OptionalDouble median(List<Pair> pairs, Cost cost, DoubleBinaryOperator compared) {
     boolean isKnown =
         pairs.stream()
             .flatMap(pair -> Stream.of(pair.one, pair.other))
-            .allMatch(run -> cost.apply(run.costs()).isPresent());
+            .allMatch(run -> run.costs().get(cost).isPresent());
     return isKnown
         ? OptionalDouble.of(
             median(
                 pairs,
                 pair ->
                     compared.applyAsDouble(
-                        cost.apply(pair.one.costs()).orElseThrow(),
-                        cost.apply(pair.other.costs()).orElseThrow())))
+                        pair.one.costs().get(cost).orElseThrow(),
+                        pair.other.costs().get(cost).orElseThrow())))
         : OptionalDouble.empty();
   }
 

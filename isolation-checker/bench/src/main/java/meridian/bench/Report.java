@@ -4,16 +4,21 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.bench.load.Tally;
 import meridian.bench.load.Workload;
 import meridian.config.Electorates;
+import meridian.shard.Tuning;
 import meridian.table.TableLayout;
 import org.HdrHistogram.Histogram;
 
@@ -37,6 +42,8 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
           "off",
           "secure",
           "off",
+          "spread",
+          "off",
           "ledger",
           "off",
           "isolation",
@@ -52,6 +59,10 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
           + " mean request interval also counts for the requests that it delayed\n"
           + "costs per committed transaction: messages, bytes and log records of all nodes, syncs of one node,"
           + " CPU microseconds of all servers and of the clients\n"
+          + "compilerCpu: the JIT compilers' part of that; frames received by nodes; context switches (waits: voluntary),"
+          + " bytes written to disk and bytes allocated, of servers and clients\n"
+          + "leaders: shards led by each server; versionGc, outcomeGc: the fraction of the time in which old versions"
+          + " and outcomes became due for collection\n"
           + "wideRoundTrips: latency of a single client with equidistant regions, in round trips;"
           + " fast: the fraction of votes proven on the fast path\n"
           + "leastMillis: mean lower bound on latency from network distance; ofBound: throughput as a fraction"
@@ -83,10 +94,30 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
             rows.add(names.stream().map(name -> cell(fields.getOrDefault(name, ""))).toList()));
     TableLayout.print(rows, out);
     out.println(CORRECTED);
+    notes().forEach(note -> out.println("note: " + note));
     if (!ratios.isEmpty()) {
       out.println("medians of the rounds:");
       ratios.forEach(ratio -> out.println(line(ratio)));
     }
+  }
+
+  /// Reasons why the figures may differ from those of a long-running cluster.
+  private List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    long young = runs.stream().filter(run -> run.conditions().lacksCollection()).count();
+    if (young > 0) {
+      notes.add(
+          "collection of versions and outcomes was not running steadily in %d of the measurements: see --retention"
+              .formatted(young));
+    }
+    long flushMillis = Tuning.DEFAULT.flushMicros() / 1_000;
+    if (runs.stream()
+        .map(Run::plan)
+        .anyMatch(plan -> plan.workload().writes() && plan.millis() % flushMillis != 0)) {
+      notes.add(
+          "--seconds is not a multiple of the flush period, %d s".formatted(flushMillis / 1_000));
+    }
+    return notes;
   }
 
   /// Whether people need to see it: something is known there, and not just that all was as usual.
@@ -117,13 +148,14 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
     return what.toString();
   }
 
-  private static String where(Variant variant) {
-    return ", electorate %s, delays %s%s%s"
+  static String where(Variant variant) {
+    return ", electorate %s, delays %s%s%s%s"
         .formatted(
             variant.electorate(),
             onOrOff(variant.delays()),
             variant.secure() ? ", secured by TLS" + (variant.users() ? " and users" : "") : "",
-            variant.ledger() ? ", with the ledger" : "");
+            variant.ledger() ? ", with the ledger" : "",
+            variant.shape().describe());
   }
 
   private static String onOrOff(boolean is) {
@@ -139,11 +171,12 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
         ratio.logRecords().isPresent()
             ? " and %+.1f log records per transaction".formatted(ratio.logRecords().getAsDouble())
             : "";
-    return "%s: %.2f times the throughput at 1/%.1f of the median latency%s%s, against %s"
+    return "%s: %.2f times the throughput at 1/%.1f of the median latency, %.2f times the p99%s%s, against %s"
         .formatted(
             what(ratio.kind()),
             ratio.throughput(),
             ratio.latency(),
+            ratio.p99(),
             servers,
             records,
             other(ratio));
@@ -173,6 +206,7 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
     fields.put("warehouses", warehouses(ratio.kind().workload(), ratio.kind().warehouses()));
     fields.put("throughput", rounded(ratio.throughput()));
     fields.put("latency", rounded(ratio.latency()));
+    fields.put("p99", rounded(ratio.p99()));
     fields.put("serverCpu", known(ratio.serverCpu()));
     fields.put("logRecordsMore", known(ratio.logRecords()));
     return fields;
@@ -191,6 +225,7 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
   private String json() {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("title", title);
+    document.put("notes", notes());
     document.put("runs", runs.stream().map(Report::fields).map(Report::withoutBlanks).toList());
     document.put("ratios", ratios.stream().map(Report::fields).map(Report::withoutBlanks).toList());
     try {
@@ -242,17 +277,31 @@ record Report(String title, List<Run> runs, List<Ratio> ratios) {
     fields.put("aborted", tally.aborted());
     fields.put("unknown", tally.unknown());
     fields.put("retries", tally.retries());
-    fields.put("messages", known(run.costs().messages()));
-    fields.put("bytes", known(run.costs().bytes()));
-    fields.put("syncsPerNode", known(run.costs().syncsPerNode()));
-    fields.put("logRecords", known(run.costs().logRecords()));
+    putCosts(fields, run, EnumSet.range(Cost.MESSAGES, Cost.LOG_RECORDS));
     fields.put("wideRoundTrips", known(run.wideRoundTrips()));
-    fields.put("fast", known(run.costs().fast()));
+    putCosts(fields, run, EnumSet.of(Cost.FAST));
     fields.put("leastMillis", known(run.leastMillis()));
     fields.put("ofBound", known(run.ofBound()));
-    fields.put("serverCpu", known(run.costs().serverMicros()));
-    fields.put("clientCpu", rounded(run.costs().clientMicros()));
+    putCosts(fields, run, EnumSet.range(Cost.SERVER_MICROS, Cost.ALLOCATED_BYTES));
+    fields.put("leaders", run.conditions().leaders());
+    fields.put("versionGc", known(run.conditions().versionGc()));
+    fields.put("outcomeGc", known(run.conditions().outcomeGc()));
+    Optional<Shape> shape = run.variant().map(Variant::shape);
+    fields.put("spread", shape.map(its -> onOrOff(its.spread())).orElse(""));
+    fields.put(
+        "retention", shape.flatMap(Shape::retention).<Object>map(Duration::toSeconds).orElse(""));
+    fields.put(
+        "keys",
+        shape
+            .map(Shape::keys)
+            .filter(OptionalLong::isPresent)
+            .<Object>map(OptionalLong::getAsLong)
+            .orElse(""));
     return fields;
+  }
+
+  private static void putCosts(Map<String, Object> fields, Run run, Set<Cost> costs) {
+    costs.forEach(cost -> fields.put(cost.column(), known(run.costs().get(cost))));
   }
 
   private static Object warehouses(Workload workload, int count) {

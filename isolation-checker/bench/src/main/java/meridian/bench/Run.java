@@ -23,7 +23,25 @@ record Run(
     Tally tally,
     Costs costs,
     OptionalDouble wideRoundTrips,
-    OptionalDouble leastMillis) {
+    OptionalDouble leastMillis,
+    Conditions conditions) {
+  /// The state of the cluster during the measurement, as far as it is known.
+  ///
+  /// @param leaders groups led by each server; `2/1/1>4/0/0` if that changed
+  /// @param versionGc the fraction of the time in which old versions became due for collection
+  /// @param outcomeGc the same for transaction outcomes
+  record Conditions(String leaders, OptionalDouble versionGc, OptionalDouble outcomeGc) {
+    private static final double STEADY_SHARE = 0.8;
+
+    Conditions(String leaders) {
+      this(leaders, OptionalDouble.empty(), OptionalDouble.empty());
+    }
+
+    boolean lacksCollection() {
+      return Math.min(versionGc.orElse(1), outcomeGc.orElse(1)) < STEADY_SHARE;
+    }
+  }
+
   private static final double MILLIS_PER_SECOND = 1e3;
 
   /// Throughput as a share of what distance allows so many clients, each of which waits for its

@@ -15,9 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.cert.Authority;
@@ -39,6 +42,8 @@ final class ServerProcesses implements Target {
   private static final long START_SECONDS = 60;
   private static final long LOOK_MILLIS = 100;
   private static final Duration ASK = Duration.ofSeconds(5);
+  private static final Pattern ALLOCATED =
+      Pattern.compile("(?m)^jvm_memory_allocated_bytes_total (\\S+)");
   private static final int FIT = 200;
   private static final String CLIENT = "client";
   private static final Authority.Validity FOR_A_DAY = Authority.Validity.ofDays(1);
@@ -82,12 +87,18 @@ final class ServerProcesses implements Target {
       throws CannotMeasure, IOException, InterruptedException {
     Path folder = Folders.create(parent, "meridian-");
     List<Integer> ports = Folders.freePorts(2 * layout.nodes());
-    ClusterFile file = layout.write(folder, ports);
+    ClusterFile file = layout.write(folder, ports, variant.delays());
     ServerProcesses servers = new ServerProcesses(meridian, folder, file, ports, variant);
     try {
       if (variant.ledger()) {
         Files.writeString(
             folder.resolve("cluster.yaml"), "ledger: true\n", StandardOpenOption.APPEND);
+      }
+      if (variant.shape().spread()) {
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
+            "leaders: {gather: false}\n",
+            StandardOpenOption.APPEND);
       }
       if (variant.secure()) {
         servers.makeCertificates();
@@ -95,9 +106,7 @@ final class ServerProcesses implements Target {
       for (int node = 0; node < layout.nodes(); node++) {
         servers.start(node, servers.ports.get(layout.nodes() + node));
       }
-      for (int node = 0; node < layout.nodes(); node++) {
-        servers.awaitFit(node);
-      }
+      servers.awaitReady();
       if (variant.users()) {
         servers.addUsers();
       }
@@ -178,7 +187,7 @@ final class ServerProcesses implements Target {
         data: node%d
         health: 127.0.0.1:%d
         delays: %s
-        tuning: {electorate: %s}
+        tuning: {electorate: %s%s}
         %s
         """
                 .formatted(
@@ -187,6 +196,13 @@ final class ServerProcesses implements Target {
                     health,
                     variant.delays(),
                     variant.electorate(),
+                    variant
+                        .shape()
+                        .retention()
+                        .map(
+                            time ->
+                                ", snapshots: %1$ds, outcomes: %1$ds".formatted(time.toSeconds()))
+                        .orElse(""),
                     // An earlier release does not know the key.
                     variant.secure() ? "tls: node" + (node + 1) : "")
             + roundTrips());
@@ -259,15 +275,25 @@ final class ServerProcesses implements Target {
     boolean holds() throws InterruptedException;
   }
 
-  private void awaitFit(int node) throws CannotMeasure, InterruptedException {
-    await(children.get(node), () -> isFit(node));
+  @Override
+  public void awaitReady() throws CannotMeasure, InterruptedException {
+    for (Child child : children) {
+      await(child, () -> isFit(children.indexOf(child)));
+    }
   }
 
   static void await(Child child, Condition started) throws CannotMeasure, InterruptedException {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    await(List.of(child), Duration.ofSeconds(START_SECONDS), started);
+  }
+
+  static void await(List<Child> children, Duration limit, Condition started)
+      throws CannotMeasure, InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
     while (!started.holds()) {
-      if (!child.isAlive() || System.nanoTime() > end) {
-        throw new CannotMeasure("a server failed to start:%n%s".formatted(child.lastWords()));
+      for (Child child : children) {
+        if (!child.isAlive() || System.nanoTime() > end) {
+          throw new CannotMeasure("a server failed to start:%n%s".formatted(child.lastWords()));
+        }
       }
       Thread.sleep(LOOK_MILLIS);
     }
@@ -310,6 +336,15 @@ final class ServerProcesses implements Target {
     return IntStream.range(0, children.size())
         .mapToObj(node -> Meters.Snapshot.ofText(asked(node, "/metrics")))
         .toList();
+  }
+
+  @Override
+  public OptionalLong allocatedBytes() {
+    return IntStream.range(0, children.size())
+        .mapToObj(node -> ALLOCATED.matcher(asked(node, "/metrics")))
+        .filter(Matcher::find)
+        .mapToLong(found -> (long) Double.parseDouble(found.group(1)))
+        .reduce(Long::sum);
   }
 
   @Override

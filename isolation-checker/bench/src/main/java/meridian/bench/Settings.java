@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import meridian.bench.load.Records;
-import meridian.bench.load.Workload;
 import meridian.tls.TlsFiles;
 
 /// What to measure, and how.
@@ -13,8 +12,8 @@ import meridian.tls.TlsFiles;
 /// @param variants of clusters that we start, one after the other in each round
 /// @param layout of clusters that we start
 /// @param keys loaded before each
-/// @param peer what is measured in turn, if anything
-/// @param rounds of all plans, each on a new cluster of ours; 1 or more
+/// @param peers the stores to compare with
+/// @param rounds of all plans; 1 or more
 /// @param record where what clients see is written down
 /// @param data where the files of clusters go meanwhile
 /// @param wideArea whether wide-area round trips are counted
@@ -25,7 +24,7 @@ record Settings(
     ClusterSize layout,
     long keys,
     int valueBytes,
-    Optional<Peer> peer,
+    List<Peer> peers,
     int rounds,
     Optional<Path> record,
     Path data,
@@ -53,7 +52,7 @@ record Settings(
       throw new IllegalArgumentException(
           "--secure cannot be combined with --connect or --embedded");
     }
-    if ((!(whose instanceof InProcesses) || peer.isPresent())
+    if ((!(whose instanceof InProcesses) || !peers.isEmpty())
         && variants.stream().anyMatch(Variant::ledger)) {
       throw new IllegalArgumentException(
           "--ledger cannot be combined with --connect, --embedded or --peer");
@@ -61,19 +60,37 @@ record Settings(
     if (record.isPresent() && variants.size() > 1) {
       throw new IllegalArgumentException("--record requires a single cluster");
     }
-    if (peer.isPresent()
-        && peer.get() instanceof Peer.Etcd
-        && jobs.stream().anyMatch(job -> job.plan().workload() == Workload.TPCC)) {
-      throw new IllegalArgumentException("--peer etcd does not support tpcc");
+    for (Variant variant : variants) {
+      check(variant.shape(), whose, peers);
     }
-    if (peer.isPresent() && peer.get() instanceof Peer.Release && !(whose instanceof InProcesses)) {
-      throw new IllegalArgumentException(
-          "comparing releases requires server processes: omit" + " --connect and --embedded");
+    for (Peer peer : peers) {
+      for (Job job : jobs) {
+        if (!peer.supports(job.plan().workload())) {
+          throw new IllegalArgumentException(
+              "--peer %s does not support %s".formatted(peer.name(), job.plan().workload()));
+        }
+      }
     }
-    // Each round would start clusters of its own.
-    if (record.isPresent() && peer.isPresent() && rounds > 1) {
+    if (peers.stream().map(Peer::name).distinct().count() < peers.size()) {
+      throw new IllegalArgumentException("two peers have the same name: omit or rename one");
+    }
+  }
+
+  private static void check(Shape shape, Whose whose, List<Peer> peers) {
+    boolean hasRelease = peers.stream().anyMatch(Peer.Release.class::isInstance);
+    if (hasRelease && !(whose instanceof InProcesses)) {
       throw new IllegalArgumentException(
-          "--record with a peer requires a single round: add --rounds 1");
+          "comparing releases requires server processes: omit --connect and --embedded");
+    }
+    if (!shape.equals(Shape.USUAL) && !(whose instanceof InProcesses)) {
+      throw new IllegalArgumentException(
+          "--spread, --retention and several --keys cannot be combined with --connect or --embedded");
+    }
+    if (hasRelease && shape.retention().isPresent()) {
+      throw new IllegalArgumentException("--retention cannot be combined with another release");
+    }
+    if (!peers.isEmpty() && shape.keys().isPresent()) {
+      throw new IllegalArgumentException("--peer requires a single value of --keys");
     }
   }
 

@@ -47,7 +47,7 @@ sealed interface Suite {
 
   record Watches(Optional<Peer> peer, long keys) implements Suite {
     public Watches {
-      if (peer.filter(Peer.Release.class::isInstance).isPresent()) {
+      if (peer.isPresent() && !(peer.get() instanceof Peer.Etcd)) {
         throw new IllegalArgumentException("with --workload watch, --peer must be an etcd");
       }
       if (keys < 1) {

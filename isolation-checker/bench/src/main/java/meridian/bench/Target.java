@@ -3,6 +3,7 @@ package meridian.bench;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.client.Address;
 import meridian.client.Endpoint;
 import meridian.client.Login;
@@ -10,10 +11,7 @@ import meridian.runtime.Meters;
 import meridian.tls.TlsFiles;
 
 /// A Meridian cluster to measure. Closing it stops what was started for the purpose.
-interface Target extends AutoCloseable {
-  /// Its coordinators, as `host:port`.
-  List<String> endpoints();
-
+interface Target extends Servers {
   /// Certificates for its clients, if it wants any.
   TlsFiles tls();
 
@@ -23,20 +21,20 @@ interface Target extends AutoCloseable {
   /// Its shards and who leads them now; nothing where that cannot be seen.
   Optional<Geography> places();
 
-  /// Its processes that are not this one, as far as they run on this machine and are ours.
-  List<ProcessHandle> processes();
-
-  /// The processor time that those have taken so far.
-  default double cpuSeconds() {
-    return Usage.at(List.of(), processes(), ProcessHandle.current())
-            .servers()
-            .orElse(Duration.ZERO)
-            .toNanos()
-        / 1e9;
+  /// The bytes that servers outside this process have allocated, if they report it.
+  default OptionalLong allocatedBytes() {
+    return OptionalLong.empty();
   }
 
   @Override
-  void close();
+  default String leaders() {
+    return places().map(Geography::leaderCounts).orElse("");
+  }
+
+  /// The CPU time of its processes so far.
+  default double cpuSeconds() {
+    return processes().stream().map(Usage::cpu).mapToLong(Duration::toNanos).sum() / 1e9;
+  }
 
   /// A cluster that was there before.
   record Connected(List<String> endpoints, TlsFiles tls) implements Target {

@@ -1,27 +1,59 @@
 package meridian.bench;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 import meridian.runtime.Meters;
 
-/// What has been used by one moment.
+/// The resources that a cluster and its clients have used so far.
 ///
 /// @param meters of each node; empty where they cannot be seen
-/// @param servers processor time of a store's processes, all together; nothing if it has none
-/// @param clients processor time of the process that asks
-record Usage(List<Meters.Snapshot> meters, Optional<Duration> servers, Duration clients) {
-  Usage {
-    meters = List.copyOf(meters);
+/// @param servers CPU time of all server processes, if there are any
+/// @param clients CPU time of the clients' process
+/// @param allocatedBytes on the heaps of servers and clients, if all report it
+record Usage(
+    List<Meters.Snapshot> meters,
+    Optional<Duration> servers,
+    Duration clients,
+    KernelCounters kernel,
+    OptionalLong allocatedBytes) {
+  /// The compilers' share of all CPU time below which code counts as warm.
+  private static final double QUIET_SHARE = 0.05;
+
+  /// Of a Meridian cluster whose clients run in this process.
+  static Usage of(Target target) {
+    long here =
+        ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes();
+    OptionalLong allocated = target.allocatedBytes().stream().map(there -> there + here).findAny();
+    Usage outside = of(target.processes(), ProcessHandle.current());
+    return new Usage(target.meters(), outside.servers, outside.clients, outside.kernel, allocated);
   }
 
-  static Usage at(
-      List<Meters.Snapshot> meters, List<ProcessHandle> servers, ProcessHandle clients) {
-    Optional<Duration> all = servers.stream().map(Usage::used).reduce(Duration::plus);
-    return new Usage(meters, all, used(clients));
+  /// What the operating system knows of any store.
+  static Usage of(List<ProcessHandle> servers, ProcessHandle clients) {
+    return new Usage(
+        List.of(),
+        servers.stream().map(Usage::cpu).reduce(Duration::plus),
+        cpu(clients),
+        KernelCounters.of(Stream.concat(servers.stream(), Stream.of(clients)).toList()),
+        OptionalLong.empty());
   }
 
-  private static Duration used(ProcessHandle process) {
+  static Duration cpu(ProcessHandle process) {
     return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  /// Whether the JIT compilers are known to have been quiet.
+  boolean isWarmSince(Usage before) {
+    return kernel.since(before.kernel, KernelCounters.OfThread::compilerNanos).stream()
+        .anyMatch(nanos -> nanos < QUIET_SHARE * (cpuNanos() - before.cpuNanos()));
+  }
+
+  private long cpuNanos() {
+    return servers.orElse(Duration.ZERO).plus(clients).toNanos();
   }
 }

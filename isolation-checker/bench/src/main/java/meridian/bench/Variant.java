@@ -20,7 +20,8 @@ record Variant(
     boolean secure,
     boolean users,
     boolean ledger,
-    List<String> roundTrips) {
+    List<String> roundTrips,
+    Shape shape) {
   static final Variant USUAL = new Variant(Electorates.USUAL, false, false);
 
   Variant {
@@ -30,7 +31,11 @@ record Variant(
   }
 
   Variant(String electorate, boolean delays, boolean secure) {
-    this(electorate, delays, secure, false, false, List.of());
+    this(electorate, delays, secure, false, false, List.of(), Shape.USUAL);
+  }
+
+  Variant with(Shape other) {
+    return new Variant(electorate, delays, secure, users, ledger, roundTrips, other);
   }
 
   FastPath fastPath() {

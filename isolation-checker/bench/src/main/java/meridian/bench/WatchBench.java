@@ -63,10 +63,9 @@ record WatchBench(ServerProcesses servers, Comparisons results, Progress progres
           "backupPuts",
           List.of(new Side("following", time -> putsWithBackup(store, db, time)), plain));
       if (etcd.isPresent()) {
-        try (PeerProcess peer =
-                PeerProcess.start(Bench.PEER_MAIN, servers.folder().resolve("peer.log"));
-            EtcdCluster cluster = EtcdCluster.start(etcd.get(), servers.folder())) {
-          peer.open(cluster.endpoints(), RECORDS);
+        try (PeerProcess peer = PeerProcess.start(PeerBuild.of("etcd"), servers.folder());
+            EtcdCluster cluster = EtcdCluster.start(etcd.get().file(), servers.folder())) {
+          peer.open(cluster.members(), RECORDS);
           delivery(store, Optional.of(peer));
         }
       } else {
@@ -86,7 +85,7 @@ record WatchBench(ServerProcesses servers, Comparisons results, Progress progres
       throws CannotMeasure, IOException, InterruptedException {
     for (WatchLoad load : WatchLoad.values()) {
       List<Side> sides = new ArrayList<>();
-      sides.add(new Side(Contender.NAME, time -> figure(load, load.run(store, time))));
+      sides.add(new Side(MeridianContender.NAME, time -> figure(load, load.run(store, time))));
       peer.ifPresent(
           etcd ->
               sides.add(new Side(EtcdProgram.NAME, time -> figure(load, etcd.watch(load, time)))));

@@ -37,12 +37,15 @@ final class BenchCommandTest {
     assertEquals(0, run(plan + what), err::toString);
     JsonNode report = new ObjectMapper().readTree(out.toString());
     assertTrue(err.toString().contains("round 2/2: measuring"), err::toString);
+    assertEquals(2, report.get("notes").size(), "no collection, and a partial flush period");
     assertEquals(4, report.get("runs").size());
     assertEquals(
         "off on on off",
         String.join(" ", report.get("runs").findValuesAsText("delays")),
         "the second round goes the other way");
     for (JsonNode one : report.get("runs")) {
+      assertTrue(one.has("frames") && one.has("allocated") && one.has("leaders"), one::toString);
+      assertEquals(0, one.get("outcomeGc").asDouble());
       assertTrue(one.has("logRecords"), one::toString);
       assertEquals(one.get("delays").asText().equals("on"), one.has("ofBound"), one::toString);
     }
@@ -91,8 +94,15 @@ final class BenchCommandTest {
     assertEquals(ExitCode.USAGE, run("changes --data " + folder.resolve("missing")));
     assertEquals(
         ExitCode.USAGE, run("--electorate off,nearest --record " + folder.resolve("history")));
-    assertEquals(
-        ExitCode.USAGE, run("--peer etcd --rounds 2 --record " + folder.resolve("history")));
+    assertEquals(ExitCode.USAGE, run("--peer ignite --workload scan"));
+    assertEquals(ExitCode.USAGE, run("--peer ignite --workload watch"));
+    assertEquals(ExitCode.USAGE, run("--peer ignite --peer ignite"));
+    assertEquals(ExitCode.USAGE, run("--peer ignite --keys 10,20"));
+    assertEquals(ExitCode.USAGE, run("--keys 10,1"));
+    assertEquals(ExitCode.USAGE, run("--retention 1"));
+    assertEquals(ExitCode.USAGE, run("--spread --embedded"));
+    assertEquals(ExitCode.USAGE, run("ycsb --peer ignite"));
+    assertEquals(ExitCode.USAGE, run("ycsb --seconds 0"));
     assertEquals(ExitCode.USAGE, run("--peer " + folder), "no release is in there");
     Path used = Files.writeString(folder.resolve("used"), "of another cluster");
     assertEquals(ExitCode.USAGE, run("--record " + used));

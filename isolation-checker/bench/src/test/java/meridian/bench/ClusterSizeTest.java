@@ -21,14 +21,14 @@ final class ClusterSizeTest {
     ClusterSize layout = new ClusterSize(nodes, 1);
     assertEquals(expected, layout.replicas());
     var shards =
-        layout.write(folder, List.of(1, 2, 3, 4).subList(0, nodes)).layout().map().shards();
+        layout.write(folder, List.of(1, 2, 3, 4).subList(0, nodes), true).layout().map().shards();
     assertEquals(expected, shards.getFirst().replicas().size());
   }
 
   @Test
   void recordsSpreadOverAllShards() throws Exception {
     for (int shards : List.of(26, 27, 200)) {
-      ShardMap map = new ClusterSize(1, shards).write(folder, List.of(1)).layout().map();
+      ShardMap map = new ClusterSize(1, shards).write(folder, List.of(1), true).layout().map();
       var records = new HashMap<ShardId, Integer>();
       for (int number = 0; number < 1_000 * shards; number++) {
         records.merge(map.owner(Key.utf8(Records.key(number))).id(), 1, Integer::sum);

@@ -27,7 +27,7 @@ final class GeographyTest {
   @TempDir private Path folder;
 
   private double leastMillis(long leader, Workload workload, Access.Reads reads) throws Exception {
-    ClusterFile cluster = new ClusterSize(3, 1).write(folder, List.of(1, 2, 3));
+    ClusterFile cluster = new ClusterSize(3, 1).write(folder, List.of(1, 2, 3), true);
     var leaders = new TreeMap<ShardId, NodeId>();
     leaders.put(new ShardId(1), new NodeId(leader));
     Job job =

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import meridian.bench.load.Plan;
@@ -39,16 +40,10 @@ final class RatioTest {
         new Plan(Workload.TRANSFER, 8, 0, 1, 1),
         access,
         new Tally(8, perSecond, 0, 0, 0, 1_000_000_000, latencies),
-        new Costs(
-            unknown,
-            unknown,
-            unknown,
-            OptionalDouble.of(cost),
-            unknown,
-            OptionalDouble.of(10 * cost),
-            1),
+        new Costs(Map.of(Cost.LOG_RECORDS, (double) cost, Cost.SERVER_MICROS, 10.0 * cost)),
         unknown,
-        OptionalDouble.of(4));
+        OptionalDouble.of(4),
+        new Run.Conditions(""));
   }
 
   @Test
@@ -65,6 +60,7 @@ final class RatioTest {
     Ratio ratio = ratios.getFirst();
     assertEquals(Optional.of(NEAREST), ratio.kind().variant());
     assertEquals(Optional.of(OFF), ratio.other().variant());
+    assertEquals(1 / 0.9, ratio.p99(), 0.01);
     assertEquals(0.9, ratio.throughput(), 0.001);
     assertEquals(4 / 3.0, ratio.serverCpu().orElseThrow(), 0.001);
     assertEquals(1, ratio.logRecords().orElseThrow(), 0.001);
@@ -108,6 +104,19 @@ final class RatioTest {
             run("release 1", Optional.of(NEAREST), 1, 400, 3));
     List<Ratio> ratios = Ratio.of(ours, theirs);
     assertEquals(List.of(4.0, 0.5), ratios.stream().map(Ratio::throughput).toList());
+  }
+
+  @Test
+  void theLatencyChartPlotsEachStoreOnLogarithmicAxes() {
+    String svg =
+        LatencyChart.svg(
+            List.of(
+                run("meridian", Optional.of(OFF), 1, 1_000, 1),
+                run("a<b", Optional.empty(), 1, 100, 1)));
+    assertEquals(4, svg.split("<polyline", -1).length - 1, svg);
+    assertTrue(svg.contains(">a&lt;b<"), svg);
+    assertTrue(svg.contains("points=\"330.0,284.0\""), svg);
+    assertTrue(svg.contains("points=\"50.0,174.0\""), svg);
   }
 
   /// Eight clients could do 2,000 a second if each took 4 ms.

@@ -2,7 +2,9 @@ package meridian.bench.load;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +41,11 @@ public final class Answering {
     this.out = out;
   }
 
-  /// Answers until there are no more lines.
-  public static void run(Opener opener, BufferedReader in, PrintWriter out) throws IOException {
+  /// Answers on the standard streams until the input ends.
+  public static void run(Opener opener) throws IOException {
+    var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    var out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+    System.setOut(System.err); // What libraries print must not get between our lines.
     Answering answering = new Answering(opener, out);
     for (String line = in.readLine(); line != null; line = in.readLine()) {
       answering.say(answering.answer(line.split(" ", -1)));

@@ -4,17 +4,20 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.LongStream;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 
 /// Puts records into a store before a run, and adds up balances after one.
 public final class Loader {
   private static final int AT_ONCE = 32;
+  private static final int BATCH_BYTES = 100_000;
 
   private Loader() {}
 
   /// Writes every row as it is to be at the start.
   public static void load(Store store, Rows rows) throws InterruptedException {
-    inBatches(rows, numbers -> store.load(LongStream.of(numbers).mapToObj(rows::row).toList()));
+    int size = Math.clamp(BATCH_BYTES / rows.row(0).value().length(), 1, store.loadMax());
+    inBatches(rows, size, store::load);
   }
 
   /// Checks that transfers have neither made money nor lost any.
@@ -24,8 +27,9 @@ public final class Loader {
     var total = new AtomicLong();
     inBatches(
         records,
-        numbers -> {
-          List<String> keys = LongStream.of(numbers).mapToObj(Records::key).toList();
+        Store.LOAD_MAX,
+        rows -> {
+          List<String> keys = rows.stream().map(Op.Put::key).toList();
           store.read(keys).values().forEach(value -> total.addAndGet(Records.amount(value)));
         });
     long expected = records.loaded() * Records.BALANCE;
@@ -39,29 +43,28 @@ public final class Loader {
     }
   }
 
-  private interface Batch {
-    void run(long[] numbers);
-  }
-
-  private static void inBatches(Rows rows, Batch batch) throws InterruptedException {
+  private static void inBatches(Rows rows, int size, Consumer<List<Op.Put>> action)
+      throws InterruptedException {
     var room = new Semaphore(AT_ONCE);
     var failure = new AtomicReference<Throwable>();
-    for (long first = 0; first < rows.loaded() && failure.get() == null; first += Store.LOAD_MAX) {
-      long[] numbers =
-          LongStream.range(first, Math.min(first + Store.LOAD_MAX, rows.loaded())).toArray();
-      room.acquire();
-      Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  batch.run(numbers);
-                } catch (Throwable broken) {
-                  failure.compareAndSet(null, broken);
-                } finally {
-                  room.release();
-                }
-              });
-    }
+    Consumer<List<Op.Put>> guarded =
+        batch -> {
+          try {
+            action.accept(batch);
+          } catch (Throwable broken) {
+            failure.compareAndSet(null, broken);
+          } finally {
+            room.release();
+          }
+        };
+    rows.all()
+        .takeWhile(_ -> failure.get() == null)
+        .gather(Gatherers.windowFixed(size))
+        .forEach(
+            batch -> {
+              room.acquireUninterruptibly();
+              Thread.startVirtualThread(() -> guarded.accept(batch));
+            });
     room.acquire(AT_ONCE);
     Throwable broken = failure.get();
     if (broken != null) {

@@ -110,7 +110,7 @@ public final class Loop {
       watcher.begins();
       long measuredFrom = System.nanoTime();
       phase = Phase.MEASURED;
-      watch(start, plan.warmUpMillis() + plan.millis(), watcher);
+      watch(start, plan.millis(), watcher);
       phase = Phase.OVER;
       long measuredTo = System.nanoTime();
       watcher.ends();
@@ -123,8 +123,10 @@ public final class Loop {
     }
   }
 
-  private void watch(long start, long untilMillis, Watcher watcher) throws InterruptedException {
-    for (long now = 0; now < untilMillis && failure.get() == null && !watcher.hasEnough(); ) {
+  private void watch(long start, long millis, Watcher watcher) throws InterruptedException {
+    long now = (System.nanoTime() - start) / NANOS_PER_MILLI;
+    long untilMillis = now + millis;
+    while (now < untilMillis && failure.get() == null && !watcher.hasEnough()) {
       Thread.sleep(Math.min(LOOK_MILLIS, untilMillis - now));
       now = (System.nanoTime() - start) / NANOS_PER_MILLI;
       watcher.goesOn(now, ended.sum());

@@ -1,6 +1,8 @@
 package meridian.bench.load;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// The records that a benchmark works on, numbered from 0. The name of one is a hash of its number,
 /// so that neighbours in number are not neighbours in key, and begins with a letter from a to z, so
@@ -46,6 +48,25 @@ public final class Records implements Rows {
     return new Op.Put(key(number), decimal(BALANCE) + filler);
   }
 
+  /// In key order, so that a batch touches one shard and few pages. Sorting one letter at a time
+  /// saves memory.
+  @Override
+  public Stream<Op.Put> all() {
+    String value = row(0).value();
+    return LongStream.range(0, LETTERS)
+        .flatMap(this::sortedHashes)
+        .mapToObj(hash -> new Op.Put(keyOfHash(hash), value));
+  }
+
+  private LongStream sortedHashes(long letter) {
+    return LongStream.range(0, loaded)
+        .map(Records::mix)
+        .filter(hash -> Long.remainderUnsigned(hash, LETTERS) == letter)
+        .map(hash -> hash ^ Long.MIN_VALUE) // for unsigned order
+        .sorted()
+        .map(hash -> hash ^ Long.MIN_VALUE);
+  }
+
   public int valueBytes() {
     return valueBytes;
   }
@@ -62,7 +83,10 @@ public final class Records implements Rows {
 
   /// The key of a record: 17 characters.
   public static String key(long number) {
-    long hash = mix(number);
+    return keyOfHash(mix(number));
+  }
+
+  private static String keyOfHash(long hash) {
     char first = (char) ('a' + Long.remainderUnsigned(hash, LETTERS));
     return first + digits(hash);
   }

@@ -25,9 +25,14 @@ public interface Store extends Runner, AutoCloseable {
   /// @return an action that ends the watch
   Runnable watch(String prefix, Consumer<String> listener);
 
+  /// The most rows that [#load] accepts.
+  default int loadMax() {
+    return LOAD_MAX;
+  }
+
   /// Writes keys that nobody else writes meanwhile.
   ///
-  /// @param puts at most `LOAD_MAX`
+  /// @param puts at most [#loadMax]
   void load(List<Op.Put> puts);
 
   /// What keys hold, at any moment, when nobody writes.

@@ -36,6 +36,11 @@ public enum Workload {
     return this == TRANSFER || this == HOT;
   }
 
+  /// Whether any of its operations writes.
+  public boolean writes() {
+    return this != GET && this != SCAN && this != YCSB_C;
+  }
+
   /// Its name on the command line.
   public String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -1,4 +1,4 @@
-package meridian.peers;
+package meridian.peers.etcd;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -142,7 +142,7 @@ final class EtcdStore implements Store {
     return found;
   }
 
-  private static Cmp unchanged(ByteSequence key, KeyValue read) {
+  static Cmp unchanged(ByteSequence key, KeyValue read) {
     return new Cmp(key, Cmp.Op.EQUAL, CmpTarget.modRevision(read.getModRevision()));
   }
 
@@ -150,7 +150,7 @@ final class EtcdStore implements Store {
     return io.etcd.jetcd.op.Op.get(key, GetOption.DEFAULT);
   }
 
-  private static io.etcd.jetcd.op.Op put(ByteSequence key, ByteSequence value) {
+  static io.etcd.jetcd.op.Op put(ByteSequence key, ByteSequence value) {
     return io.etcd.jetcd.op.Op.put(key, value, PutOption.DEFAULT);
   }
 
@@ -163,7 +163,7 @@ final class EtcdStore implements Store {
     }
   }
 
-  private static <T> T surely(CompletableFuture<T> answer) {
+  static <T> T surely(CompletableFuture<T> answer) {
     try {
       return await(answer);
     } catch (ExecutionException | TimeoutException failure) {
@@ -171,7 +171,7 @@ final class EtcdStore implements Store {
     }
   }
 
-  private static ByteSequence bytes(String text) {
+  static ByteSequence bytes(String text) {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 

@@ -1,0 +1,36 @@
+package meridian.bench;
+
+/// The kinds of cost of a committed transaction.
+enum Cost {
+  /// Sent by nodes, to each other and to clients.
+  MESSAGES("messages"),
+  /// Of those messages, before gRPC and HTTP/2 wrap them.
+  BYTES("bytes"),
+  /// Durable log commits of an average node.
+  SYNCS_PER_NODE("syncsPerNode"),
+  LOG_RECORDS("logRecords"),
+  /// The fraction of commits on the fast path.
+  FAST("fast"),
+  SERVER_MICROS("serverCpu"),
+  CLIENT_MICROS("clientCpu"),
+  /// The JIT compilers' part of the CPU time of servers and clients.
+  COMPILER_MICROS("compilerCpu"),
+  /// Received by nodes, from each other and from clients.
+  FRAMES("frames"),
+  /// Voluntary context switches of servers and clients.
+  WAITS("waits"),
+  /// All their context switches.
+  SWITCHES("switches"),
+  WRITTEN_BYTES("written"),
+  ALLOCATED_BYTES("allocated");
+
+  private final String column;
+
+  Cost(String column) {
+    this.column = column;
+  }
+
+  String column() {
+    return column;
+  }
+}

@@ -1,0 +1,88 @@
+package meridian.bench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Alternates YCSB's client between new clusters of Meridian and etcd.
+final class YcsbBench implements AutoCloseable {
+  /// By name, because YCSB is not on this process's class path.
+  private static final String BINDING = "meridian.bench.ycsb.MeridianBinding";
+
+  private static final ClusterSize SIZE = new ClusterSize(3, 4);
+
+  private final Map<String, String> properties;
+  private final Progress progress;
+  private final Path folder;
+  private final List<YcsbClient> clients = new ArrayList<>();
+  private final Suspension idle = new Suspension();
+
+  YcsbBench(Map<String, String> properties, Path parent, Progress progress) throws IOException {
+    this.properties = properties;
+    this.progress = progress;
+    folder = Folders.create(parent, "ycsb-");
+  }
+
+  void start(Optional<Peer.Etcd> etcd) throws CannotMeasure, IOException, InterruptedException {
+    progress.say("preparing YCSB and starting the clusters");
+    String classPath =
+        System.getProperty("java.class.path") + ":" + PeerBuild.of("ycsb").classPath();
+    add(
+        MeridianContender.NAME,
+        ServerProcesses.start(ServerProcesses.thisRelease(), SIZE, Variant.USUAL, folder),
+        classPath,
+        BINDING);
+    if (etcd.isPresent()) {
+      PeerBuild build = PeerBuild.of("etcd");
+      add(
+          EtcdProgram.NAME,
+          EtcdCluster.start(etcd.get().file(), folder),
+          build.classPath(),
+          build.className("EtcdBinding"));
+    }
+    for (YcsbClient client : clients) {
+      progress.say(client.name() + ": loading records");
+      client.load();
+    }
+  }
+
+  private void add(String name, Servers servers, String classPath, String binding) {
+    clients.add(
+        new YcsbClient(name, servers, classPath, binding, properties, folder.resolve("ycsb.log")));
+  }
+
+  List<Comparisons.Side> sides(YcsbClient.Mix mix, Duration warmUpMax) {
+    return clients.stream()
+        .map(
+            client ->
+                new Comparisons.Side(
+                    client.name(), time -> alone(client).run(mix, warmUpMax, time)))
+        .toList();
+  }
+
+  private YcsbClient alone(YcsbClient client)
+      throws CannotMeasure, IOException, InterruptedException {
+    idle.resume();
+    List<ProcessHandle> others =
+        clients.stream()
+            .filter(other -> !other.equals(client))
+            .flatMap(other -> other.servers().processes().stream())
+            .toList();
+    if (!others.isEmpty()) {
+      idle.suspend(others);
+    }
+    client.servers().awaitReady();
+    return client;
+  }
+
+  @Override
+  public void close() {
+    idle.close();
+    clients.forEach(client -> client.servers().close());
+    Folders.delete(folder);
+  }
+}

@@ -1,0 +1,2 @@
+/// etcd as a peer.
+package meridian.peers.etcd;

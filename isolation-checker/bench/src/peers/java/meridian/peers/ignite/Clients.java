@@ -1,0 +1,14 @@
+package meridian.peers.ignite;
+
+import java.io.IOException;
+import meridian.bench.load.Answering;
+
+/// Drives Apache Ignite, as the lines on standard input say; see [Answering].
+public final class Clients {
+  private Clients() {}
+
+  public static void main(String[] args) throws IOException {
+    Answering.run(IgniteStore::new);
+    System.exit(0); // whatever threads the libraries have left
+  }
+}

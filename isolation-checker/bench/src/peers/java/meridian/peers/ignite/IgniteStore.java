@@ -1,0 +1,111 @@
+package meridian.peers.ignite;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import meridian.bench.load.Op;
+import meridian.bench.load.Records;
+import meridian.bench.load.Store;
+import org.apache.ignite.client.IgniteClient;
+import org.apache.ignite.lang.IgniteException;
+import org.apache.ignite.table.KeyValueView;
+import org.apache.ignite.tx.Transaction;
+
+/// Ignite through its thin client, which sends each key to its primary replica. Single keys use
+/// implicit transactions, and all else serializable read-write transactions.
+final class IgniteStore implements Store {
+  private static final int ATTEMPTS_MAX = 1_000;
+
+  private final IgniteClient client;
+  private final KeyValueView<String, String> table;
+
+  IgniteStore(List<String> endpoints) {
+    client =
+        IgniteClient.builder()
+            .addresses(endpoints.toArray(String[]::new))
+            .connectTimeout(60_000)
+            .build();
+    table = client.tables().table("records").keyValueView(String.class, String.class);
+    // Waits for primary replicas, whose leases expire during a suspension.
+    read(LongStream.range(0, LOAD_MAX).mapToObj(Records::key).toList());
+  }
+
+  @Override
+  public Done run(Op op) {
+    try {
+      return switch (op) {
+        case Op.Get(String key) -> once(() -> table.get(null, key));
+        case Op.Put(String key, String value) -> once(() -> table.put(null, key, value));
+        case Op.Transfer transfer -> transact(tx -> transfer(tx, transfer));
+        case Op.Modify(String key, String value) ->
+            transact(
+                tx -> {
+                  table.get(tx, key);
+                  table.put(tx, key, value);
+                });
+        case Op.Scan _, Op.Order _, Op.Payment _ ->
+            throw new IllegalArgumentException("unsupported on Ignite: " + op);
+      };
+    } catch (IgniteException lost) {
+      return new Done(Ending.UNKNOWN, 1);
+    }
+  }
+
+  private static Done once(Runnable operation) {
+    operation.run();
+    return new Done(Ending.COMMITTED, 1);
+  }
+
+  private Done transact(Consumer<Transaction> work) {
+    for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
+      Transaction tx = client.transactions().begin();
+      try {
+        work.accept(tx);
+      } catch (IgniteException conflict) {
+        tx.rollback();
+        continue;
+      }
+      tx.commit();
+      return new Done(Ending.COMMITTED, attempt);
+    }
+    return new Done(Ending.ABORTED, ATTEMPTS_MAX);
+  }
+
+  private void transfer(Transaction tx, Op.Transfer transfer) {
+    Map<String, String> held = table.getAll(tx, List.of(transfer.from(), transfer.to()));
+    String source = held.get(transfer.from());
+    String target = held.get(transfer.to());
+    long amount = Math.min(transfer.amount(), Records.amount(source));
+    table.putAll(
+        tx,
+        Map.of(
+            transfer.from(), Records.withAmount(source, Records.amount(source) - amount),
+            transfer.to(), Records.withAmount(target, Records.amount(target) + amount)));
+  }
+
+  @Override
+  public Runnable watch(String prefix, Consumer<String> listener) {
+    throw new UnsupportedOperationException("Ignite has no watches");
+  }
+
+  @Override
+  public void load(List<Op.Put> puts) {
+    Map<String, String> rows = puts.stream().collect(Collectors.toMap(Op.Put::key, Op.Put::value));
+    Retry.untilAvailable(() -> table.putAll(null, rows));
+  }
+
+  @Override
+  public Map<String, String> read(List<String> keys) {
+    Map<String, String> found = new HashMap<>();
+    Retry.untilAvailable(() -> found.putAll(table.getAll(null, keys)));
+    return found;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

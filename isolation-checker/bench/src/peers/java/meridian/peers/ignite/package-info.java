@@ -1,0 +1,2 @@
+/// Apache Ignite as a peer.
+package meridian.peers.ignite;
