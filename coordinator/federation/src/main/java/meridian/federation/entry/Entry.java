@@ -1,0 +1,26 @@
+package meridian.federation.entry;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.log.Decision;
+import meridian.model.Value;
+
+/// A leaf of a block: a submission and its result. A vote on a transaction of several shards is
+/// followed by its [Receipt].
+///
+/// @param verdict a vote, where `Commit` means YES, or a decision; empty if the entry changes the
+///   status of no transaction
+public record Entry(Submission submission, Optional<Decision> verdict) {
+  public static Entry decode(Value leaf) {
+    return Decoder.decode(
+        leaf.unsafeBytes(),
+        in -> new Entry(Submission.read(in), in.optional(TxnFormats::readVerdict)));
+  }
+
+  public Value encode() {
+    var out = new Encoder();
+    submission.write(out);
+    return Value.wrap(out.optional(verdict, TxnFormats::writeVerdict).toBytes());
+  }
+}

@@ -1,0 +1,71 @@
+package meridian.federation.entry;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.MerkleTree;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Contents;
+import meridian.log.Decision;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.model.Value;
+
+/// A receipt with its path in a block, and the proof that the block is committed.
+public record ProvenReceipt(Receipt receipt, int index, List<Hash> path, CommitProof proof) {
+  private static final int OVERHEAD_BYTES = 2_048;
+  private static final long INPUT_OVERHEAD_BYTES = 128;
+
+  /// All receipts of a block.
+  public static List<ProvenReceipt> allIn(CommittedBlock committed) {
+    List<Value> leaves = committed.block().entries();
+    if (leaves.stream().noneMatch(Receipt::isReceipt)) {
+      return List.of();
+    }
+    var tree = new CachedTree(committed.block().leaves());
+    return IntStream.range(0, leaves.size())
+        .filter(i -> Receipt.isReceipt(leaves.get(i)))
+        .mapToObj(
+            i ->
+                new ProvenReceipt(
+                    Decoder.decode(leaves.get(i).unsafeBytes(), Receipt::read),
+                    i,
+                    tree.inclusionProof(i, leaves.size()),
+                    committed.proof()))
+        .toList();
+  }
+
+  /// The shard that has voted.
+  public ShardId shard() {
+    return proof.header().shard();
+  }
+
+  public boolean isInBlock() {
+    return proof.header().includes(receipt.encode(), index, path);
+  }
+
+  /// About how much memory it takes.
+  public long sizeBytes() {
+    return OVERHEAD_BYTES
+        + switch (receipt.vote()) {
+          case Decision.Commit yes ->
+              yes.inputs().sizeBytes() + INPUT_OVERHEAD_BYTES * yes.inputs().values().size();
+          case Decision.Abort no -> no.reason().key().map(Key::size).orElse(0);
+        };
+  }
+
+  public static ProvenReceipt read(Decoder in) {
+    return new ProvenReceipt(
+        Receipt.read(in),
+        in.count(Contents.ENTRIES_MAX),
+        in.list(MerkleTree.PATH_MAX, Hash::read),
+        CommitProof.read(in));
+  }
+
+  public void write(Encoder out) {
+    proof.write(out.raw(receipt.encode().unsafeBytes()).i32(index).list(path, Hash::write));
+  }
+}

@@ -1,0 +1,45 @@
+package meridian.federation.entry;
+
+import java.util.List;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.federation.membership.Formats;
+import meridian.log.Decision;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+
+/// A shard's vote as the other participants need it. It is a leaf of its own, so that its proof
+/// does not contain the part.
+///
+/// @param plan the hash of what all parts must have in common (rule Z2); zero for a NO
+/// @param vote `Commit` means YES, with this shard's timestamp and inputs
+public record Receipt(TxnId txn, List<ShardId> participants, Hash plan, Decision vote) {
+  /// No entry begins with this byte.
+  private static final int TAG = 0;
+
+  public static Hash planOf(TxnPart part) {
+    var out = new Encoder();
+    TxnFormats.writeShards(part.participants(), out);
+    return Hash.of(out.list(part.programs(), TxnFormats::writeProgram).toBytes());
+  }
+
+  public static boolean isReceipt(Value leaf) {
+    return leaf.size() > 0 && leaf.unsafeBytes()[0] == TAG;
+  }
+
+  static Receipt read(Decoder in) {
+    Formats.require(in.u8() == TAG, "a leaf is not a receipt");
+    return new Receipt(
+        in.txn(), TxnFormats.readShards(in), Hash.read(in), TxnFormats.readVerdict(in));
+  }
+
+  public Value encode() {
+    var out = new Encoder().u8(TAG).txn(txn);
+    TxnFormats.writeShards(participants, out);
+    TxnFormats.writeVerdict(vote, out.hash(plan));
+    return Value.wrap(out.toBytes());
+  }
+}

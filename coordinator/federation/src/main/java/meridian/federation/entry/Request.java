@@ -1,0 +1,105 @@
+package meridian.federation.entry;
+
+import java.util.List;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.model.BatchedProgram;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+
+/// What a member asks of a shard.
+public sealed interface Request {
+  /// A request that the shard answers with its one vote on a transaction.
+  sealed interface OfTxn extends Request {
+    TxnId txn();
+
+    List<ShardId> participants();
+  }
+
+  /// Asks for a vote on a part.
+  record Vote(TxnPart part) implements OfTxn {
+    @Override
+    public TxnId txn() {
+      return part.txn();
+    }
+
+    @Override
+    public List<ShardId> participants() {
+      return part.participants();
+    }
+  }
+
+  /// Asks for a NO, unless the shard has already voted.
+  record Cancel(TxnId txn, List<ShardId> participants) implements OfTxn {}
+
+  /// Records that a file with this hash exists.
+  record Note(Hash hash) implements Request {}
+
+  /// Keeps the state as of `from` readable for a while. It replaces the server's previous request.
+  ///
+  /// @param from zero stops all garbage collection
+  /// @param checkpoint whether replicas also offer the state after this block for transfer (rule
+  ///   D3)
+  record Retain(Timestamp issued, Timestamp from, boolean checkpoint) implements Request {}
+
+  /// The latest time that the request claims to have seen (rule J5).
+  default Timestamp time() {
+    return switch (this) {
+      case Vote(TxnPart part) -> {
+        Timestamp time =
+            Timestamp.max(timeOf(part.txn()), Timestamp.max(part.ts(), part.snapshot()));
+        for (BatchedProgram program : part.programs()) {
+          time = Timestamp.max(time, timeOf(program.txn()));
+        }
+        yield time;
+      }
+      case Cancel cancel -> timeOf(cancel.txn);
+      case Note _ -> Timestamp.ZERO;
+      case Retain retain -> retain.issued;
+    };
+  }
+
+  /// Ids come from clients' clocks, so they get more tolerance. One from the far future would never
+  /// be forgotten.
+  private static Timestamp timeOf(TxnId txn) {
+    return txn.begin().minusMillis(Limits.TXN_MILLIS_MAX);
+  }
+
+  /// Equal for requests of which a chain takes at most one.
+  default Hash id(NodeId server) {
+    var out = new Encoder();
+    switch (this) {
+      case Vote vote -> out.u8('V').txn(vote.txn());
+      case Cancel cancel -> out.u8('C').txn(cancel.txn);
+      case Note note -> out.u8('N').hash(note.hash);
+      case Retain retain -> out.u8('R').i64(server.number()).timestamp(retain.issued);
+    }
+    return Hash.of(out.toBytes());
+  }
+
+  static Request read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 -> new Vote(TxnFormats.readPart(in));
+      case 2 -> new Cancel(in.txn(), TxnFormats.readShards(in));
+      case 3 -> new Note(Hash.read(in));
+      case 4 -> new Retain(in.timestamp(), in.timestamp(), in.flag());
+      default -> throw new InvalidChain("unknown type of request");
+    };
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case Vote vote -> TxnFormats.writePart(vote.part, out.u8(1));
+      case Cancel cancel -> TxnFormats.writeShards(cancel.participants, out.u8(2).txn(cancel.txn));
+      case Note note -> out.u8(3).hash(note.hash);
+      case Retain retain ->
+          out.u8(4).timestamp(retain.issued).timestamp(retain.from).flag(retain.checkpoint);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package meridian.federation.entry;
+
+import java.util.List;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.federation.block.CommitProof;
+import meridian.model.TxnId;
+
+/// What a leader may put into a block. Each carries its own proof, so any replica can pass it on.
+public sealed interface Submission
+    permits SignedRequest, Submission.Decide, Submission.Fence, Submission.Settled {
+  /// Leaves room for the largest part with its signature.
+  int BYTES_MAX = (12 * 1024 + 64) * 1024;
+
+  /// The YES of every other participant, or one receipt that aborts the transaction (rule Z1).
+  record Decide(TxnId txn, List<ProvenReceipt> votes) implements Submission {}
+
+  /// Another participant's YES that has waited too long for this shard's vote (rule Z4).
+  record Fence(ProvenReceipt cause) implements Submission {}
+
+  /// A header that shows how far another shard has settled its transactions (rule Z5).
+  record Settled(CommitProof proof) implements Submission {}
+
+  /// Equal for submissions of which a chain takes at most one.
+  default Hash id() {
+    return switch (this) {
+      case SignedRequest signed -> signed.request().id(signed.server());
+      case Decide decide -> Hash.of(new Encoder().u8('D').txn(decide.txn).toBytes());
+      case Fence fence -> Hash.of(new Encoder().u8('F').txn(fence.cause.receipt().txn()).toBytes());
+      case Settled settled -> settled.proof.header().hash();
+    };
+  }
+
+  static Submission read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 -> SignedRequest.readFields(in);
+      case 2 -> new Decide(in.txn(), in.list(TxnFormats.PARTICIPANTS_MAX, ProvenReceipt::read));
+      case 3 -> new Fence(ProvenReceipt.read(in));
+      case 4 -> new Settled(CommitProof.read(in));
+      default -> throw new InvalidChain("unknown type of entry");
+    };
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case SignedRequest signed -> signed.writeFields(out.u8(1));
+      case Decide decide -> out.u8(2).txn(decide.txn).list(decide.votes, ProvenReceipt::write);
+      case Fence fence -> fence.cause.write(out.u8(3));
+      case Settled settled -> settled.proof.write(out.u8(4));
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package meridian.federation.validate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.block.Contents;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Submission;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+
+/// Builds the next block. Each entry takes effect on the validator's tip at once, so only an empty
+/// builder may be abandoned.
+public final class BlockBuilder {
+  private static final int ENTRIES_MAX = 1_000;
+
+  private final Speculation tip;
+  private final List<Value> leaves = new ArrayList<>();
+  private int entries;
+  private long bytes;
+
+  BlockBuilder(Speculation tip, Timestamp time) {
+    this.tip = tip;
+    tip.begin(time);
+  }
+
+  public boolean isEmpty() {
+    return entries == 0;
+  }
+
+  public boolean isFull() {
+    return entries >= ENTRIES_MAX || bytes >= Contents.BYTES_TARGET || tip.work().isSpent();
+  }
+
+  /// Adds a submission that is admitted and ready.
+  public Entry add(Submission submission) {
+    var entry = new Entry(submission, Verdicts.of(submission, tip));
+    add(entry, entry.encode());
+    return entry;
+  }
+
+  void add(Entry entry, Value encoded) {
+    entries++;
+    addLeaf(encoded);
+    tip.execute(entry).map(Receipt::encode).ifPresent(this::addLeaf);
+  }
+
+  private void addLeaf(Value leaf) {
+    leaves.add(leaf);
+    bytes += leaf.size();
+  }
+
+  public Contents finish() {
+    return new Contents(tip.end(Optional.empty()), leaves, Optional.empty());
+  }
+}

@@ -1,0 +1,25 @@
+package meridian.federation.validate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.log.LogEntry;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+
+/// What a block does to the state.
+///
+/// @param ended the transactions and programs that get an outcome
+/// @param checkpoints the servers that have asked for the state after the block
+public record BlockEffects(
+    List<LogEntry> log,
+    List<TxnId> ended,
+    List<ChainIndex.Row> indexed,
+    SortedMap<NodeId, Timestamp> checkpoints) {
+  static BlockEffects empty() {
+    return new BlockEffects(
+        new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>());
+  }
+}

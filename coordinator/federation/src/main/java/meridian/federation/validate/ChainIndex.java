@@ -1,0 +1,85 @@
+package meridian.federation.validate;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.federation.entry.TxnFormats;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// Finds the blocks that hold receipts and notes. Each replica deletes settled receipts at its own
+/// pace, so verdicts treat them as absent (rule J1).
+public final class ChainIndex {
+  private static final int NOTE = 1;
+  private static final int RECEIPT = 2;
+  private static final Key FIRST_RECEIPT = Key.wrap(new byte[] {RECEIPT});
+  private static final int ROWS_PER_STEP = 500;
+
+  /// @param participants empty for a note
+  public record Row(Key name, long height, List<ShardId> participants) {
+    public boolean isSettled(Settlement settlement) {
+      return !participants.isEmpty() && settlement.covers(txn(), participants);
+    }
+
+    private TxnId txn() {
+      var in = new Decoder(name.unsafeBytes());
+      in.u8();
+      return in.txn();
+    }
+
+    public static Row read(Decoder in) {
+      return new Row(in.key(), in.u63(), TxnFormats.readShards(in));
+    }
+
+    public void write(Encoder out) {
+      TxnFormats.writeShards(participants, out.key(name).i64(height));
+    }
+  }
+
+  private final Table table;
+  private Optional<Settlement> lastPass = Optional.empty();
+  private Optional<Key> cursor = Optional.empty();
+
+  public ChainIndex(Records records, ShardId shard) {
+    this.table = records.table(shard, 'I');
+  }
+
+  public static Key receipt(TxnId txn) {
+    return Key.wrap(new Encoder().u8(RECEIPT).txn(txn).toBytes());
+  }
+
+  public static Key note(Hash hash) {
+    return Key.wrap(new Encoder().u8(NOTE).hash(hash).toBytes());
+  }
+
+  public Optional<Row> get(Key name) {
+    return table.get(name).map(bytes -> Decoder.decode(bytes, Row::read));
+  }
+
+  public Optional<Row> ceiling(Key name) {
+    return table.ceiling(name).flatMap(this::get);
+  }
+
+  public void put(Row row) {
+    table.put(row.name, Encoder.encode(row::write));
+  }
+
+  /// Deletes some settled receipts. Each new settlement starts one pass.
+  public void forget(Settlement settlement) {
+    if (cursor.isEmpty() && !lastPass.equals(Optional.of(settlement))) {
+      lastPass = Optional.of(settlement);
+      cursor = Optional.of(FIRST_RECEIPT);
+    }
+    for (int i = 0; i < ROWS_PER_STEP && cursor.isPresent(); i++) {
+      Optional<Row> next =
+          ceiling(cursor.get()).filter(row -> !row.txn().begin().isAfter(settlement.watermark()));
+      next.filter(row -> row.isSettled(settlement)).ifPresent(row -> table.delete(row.name));
+      cursor = next.map(row -> row.name.next());
+    }
+  }
+}

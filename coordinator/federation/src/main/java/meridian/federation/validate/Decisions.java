@@ -1,0 +1,68 @@
+package meridian.federation.validate;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.chain.Hash;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Submission;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.program.Inputs;
+import meridian.validation.Tail;
+
+/// Decides a prepared transaction from the receipts of the other participants (rules Z1, Z2).
+public final class Decisions {
+  private Decisions() {}
+
+  /// The fewest of the receipts that decide the transaction, if they do.
+  public static Optional<Submission.Decide> decisive(
+      TxnPart part, Collection<ProvenReceipt> receipts) {
+    Hash plan = Receipt.planOf(part);
+    SortedMap<ShardId, ProvenReceipt> yes = new TreeMap<>();
+    for (ProvenReceipt proven : receipts) {
+      if (part.participants().contains(proven.shard())) {
+        if (voteOn(plan, proven) instanceof Decision.Abort) {
+          return Optional.of(new Submission.Decide(part.txn(), List.of(proven)));
+        }
+        yes.put(proven.shard(), proven);
+      }
+    }
+    return yes.size() == part.participants().size() - 1
+        ? Optional.of(new Submission.Decide(part.txn(), List.copyOf(yes.values())))
+        : Optional.empty();
+  }
+
+  static Decision of(Submission.Decide decide, Tail tail) {
+    TxnPart part = tail.undecided(decide.txn()).orElseThrow();
+    Hash plan = Receipt.planOf(part);
+    Timestamp ts = tail.votedAt(part.txn());
+    // The part's locks have kept its inputs as they were at the vote.
+    Inputs inputs = PartVote.inputs(part, tail).orElseThrow();
+    for (ProvenReceipt proven : decide.votes()) {
+      Decision vote = voteOn(plan, proven);
+      if (!(vote instanceof Decision.Commit yes)) {
+        return vote;
+      }
+      ts = Timestamp.max(ts, yes.ts());
+      inputs = inputs.and(yes.inputs());
+    }
+    return new Decision.Commit(ts, inputs);
+  }
+
+  private static Decision voteOn(Hash plan, ProvenReceipt proven) {
+    Receipt receipt = proven.receipt();
+    return receipt.vote() instanceof Decision.Abort || receipt.plan().equals(plan)
+        ? receipt.vote()
+        : new Decision.Abort(
+            AbortReason.of(
+                AbortReason.Kind.INVALID,
+                proven.shard() + " has voted on another transaction with this id"));
+  }
+}

@@ -1,0 +1,128 @@
+package meridian.federation.validate;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.entry.MemberIds;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.storage.Tables;
+
+/// How long and how much each member locks. A member that has held keys for long must leave them to
+/// the others for a while (rule Z6).
+public final class LockHistory {
+  private static final long SLOW_MILLIS = 1_000;
+  private static final long COOLING_MILLIS_MAX = 10_000;
+
+  /// @param time when the locks were taken or, after their release, when the member may lock again
+  private record Hold(TxnId txn, Timestamp time, long bytes, List<KeyRange> keys) {
+    int member() {
+      return MemberIds.memberOf(txn);
+    }
+
+    static Hold read(Decoder in) {
+      return new Hold(
+          in.txn(), in.timestamp(), in.u63(), in.list(Limits.TXN_KEYS_MAX, Decoder::range));
+    }
+
+    void write(Encoder out) {
+      out.txn(txn).timestamp(time).i64(bytes).list(keys, (range, to) -> to.range(range));
+    }
+  }
+
+  /// Oldest first.
+  private final Map<TxnId, Hold> held = new LinkedHashMap<>();
+
+  private final List<Hold> cooling = new ArrayList<>();
+  private final Map<Integer, Long> bytesByMember = new TreeMap<>();
+
+  LockHistory copy() {
+    var copy = new LockHistory();
+    copy.held.putAll(held);
+    copy.cooling.addAll(cooling);
+    copy.bytesByMember.putAll(bytesByMember);
+    return copy;
+  }
+
+  void locked(TxnPart part, Timestamp time) {
+    add(
+        new Hold(
+            part.txn(),
+            time,
+            Tables.sizeBytes(part),
+            part.keys().filter(keys -> !keys.isEmpty()).toList()));
+  }
+
+  private void add(Hold hold) {
+    held.put(hold.txn, hold);
+    bytesByMember.merge(hold.member(), hold.bytes, Long::sum);
+  }
+
+  void released(TxnId txn, Timestamp time) {
+    Hold hold = Objects.requireNonNull(held.remove(txn));
+    bytesByMember.merge(hold.member(), -hold.bytes, Long::sum);
+    if (isSlow(hold, time)) {
+      long millis = Math.min(time.millis() - hold.time.millis(), COOLING_MILLIS_MAX);
+      cooling.add(new Hold(txn, time.plusMillis(millis), hold.bytes, hold.keys));
+    }
+  }
+
+  private static boolean isSlow(Hold hold, Timestamp time) {
+    return time.millis() - hold.time.millis() > SLOW_MILLIS;
+  }
+
+  void expire(Timestamp time) {
+    cooling.removeIf(hold -> !hold.time.isAfter(time));
+  }
+
+  /// The size of a member's undecided parts.
+  long bytesOf(int member) {
+    return bytesByMember.getOrDefault(member, 0L);
+  }
+
+  /// The keys that a member may not lock at present.
+  List<KeyRange> barredKeys(int member, Timestamp time) {
+    return Stream.concat(slow(time), cooling.stream().filter(hold -> hold.time.isAfter(time)))
+        .filter(hold -> hold.member() == member)
+        .flatMap(hold -> hold.keys.stream())
+        .toList();
+  }
+
+  /// The transactions that have been undecided for over a second, in the order of their votes.
+  public List<TxnId> overdue(Timestamp time) {
+    return slow(time).map(Hold::txn).toList();
+  }
+
+  private Stream<Hold> slow(Timestamp time) {
+    return held.values().stream().takeWhile(hold -> isSlow(hold, time));
+  }
+
+  /// No undecided transaction began at or before the result.
+  Timestamp decidedThrough() {
+    long through = Long.MAX_VALUE;
+    for (TxnId txn : held.keySet()) {
+      through = Math.min(through, txn.begin().packed() - 1);
+    }
+    return new Timestamp(through);
+  }
+
+  static LockHistory read(Decoder in) {
+    var history = new LockHistory();
+    in.list(Integer.MAX_VALUE, Hold::read).forEach(history::add);
+    history.cooling.addAll(in.list(Integer.MAX_VALUE, Hold::read));
+    return history;
+  }
+
+  void write(Encoder out) {
+    out.list(List.copyOf(held.values()), Hold::write).list(cooling, Hold::write);
+  }
+}

@@ -1,0 +1,195 @@
+package meridian.federation.validate;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.federation.entry.MemberIds;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
+import meridian.model.BatchedProgram;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Observed;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.model.Value;
+import meridian.program.Inputs;
+import meridian.state.RangeMaxima;
+import meridian.storage.Tables;
+import meridian.storage.Version;
+import meridian.validation.Tail;
+import meridian.validation.Validation;
+import meridian.validation.VoteTimestamps;
+
+/// Computes the vote on one part, from the chain alone (rule J1).
+final class PartVote {
+  /// A decision holds the inputs twice, and must fit in one block.
+  private static final long INPUT_BYTES_MAX = 4L * 1024 * 1024;
+
+  private static final long UNDECIDED_BYTES_MAX = 12L * 1024 * 1024;
+  private static final int SCANNED_BYTES_PER_UNIT = 1_024;
+
+  private final TxnPart part;
+  private final Speculation tip;
+  private final Tail tail;
+  private long scanned;
+
+  PartVote(TxnPart part, Speculation tip) {
+    this.part = part;
+    this.tip = tip;
+    this.tail = tip.tail();
+  }
+
+  Decision cast() {
+    tip.work().add((long) part.reads().size() + part.writes().size());
+    TxnPart validated = withoutScansAtVote();
+    Optional<AbortReason> refusal =
+        endedProgram().or(this::lockingLimits).or(() -> oversizedReads(validated));
+    if (refusal.isPresent()) {
+      return new Decision.Abort(refusal.get());
+    }
+    Validation.Result reads = Validation.of(validated, tail);
+    refusal =
+        reads
+            .complaint()
+            .or(this::lockConflict)
+            .or(() -> Validation.complaintAboutWrites(part, tail));
+    if (refusal.isPresent()) {
+      return new Decision.Abort(refusal.get());
+    }
+    Optional<Inputs> inputs = inputs(part, tail);
+    if (inputs.isEmpty()) {
+      return new Decision.Abort(
+          AbortReason.of(
+              AbortReason.Kind.INVALID,
+              "its programs read more than %d bytes of %s: read less in one program"
+                  .formatted(inputBytesMax(part), part.shard())));
+    }
+    Timestamp above = validated.reads().size() < part.reads().size() ? tail.tsMax() : reads.above();
+    return new Decision.Commit(VoteTimestamps.of(part, above, tip.floors(), tail), inputs.get());
+  }
+
+  /// What a part's programs read, unless it is too much. Only values count, since replicas differ
+  /// in the deletions that they have collected.
+  static Optional<Inputs> inputs(TxnPart part, Tail tail) {
+    if (!part.hasPrograms()) {
+      return Optional.of(Inputs.NONE);
+    }
+    SortedMap<Key, Optional<Value>> values = new TreeMap<>();
+    long bytes = 0;
+    for (Observed read : part.reads()) {
+      Key key = read.range().start();
+      Optional<Value> value = tail.latest(key).flatMap(Version::value);
+      bytes += key.size() + value.map(Value::size).orElse(0);
+      if (bytes > inputBytesMax(part)) {
+        return Optional.empty();
+      }
+      values.put(key, value);
+    }
+    return Optional.of(new Inputs(values));
+  }
+
+  private static long inputBytesMax(TxnPart part) {
+    return INPUT_BYTES_MAX / part.participants().size();
+  }
+
+  /// A range that is read with the vote cannot be stale. It only needs a timestamp above its
+  /// versions, which takes no scan.
+  private TxnPart withoutScansAtVote() {
+    if (part.reads().stream().noneMatch(PartVote::isScanAtVote)) {
+      return part;
+    }
+    return TxnPart.of(
+        part.txn(),
+        part.shard(),
+        part.ts(),
+        part.deadline(),
+        part.coordinator(),
+        part.participants(),
+        part.isolation(),
+        part.snapshot(),
+        part.reads().stream().filter(read -> !isScanAtVote(read)).toList(),
+        part.writes());
+  }
+
+  private static boolean isScanAtVote(Observed read) {
+    return read.isAtVote() && !read.range().isPoint();
+  }
+
+  private Optional<AbortReason> endedProgram() {
+    for (BatchedProgram program : part.programs()) {
+      if (!tip.isUnused(program.txn())) {
+        return Optional.of(AbortReason.isOver(program.txn()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<AbortReason> lockingLimits() {
+    int member = MemberIds.memberOf(part.txn());
+    return part.isOnlyParticipant()
+        ? Optional.empty()
+        : exceededShare(member).or(() -> coolingOff(member));
+  }
+
+  private Optional<AbortReason> exceededShare(int member) {
+    long held = tip.locks().bytesOf(member);
+    long share = UNDECIDED_BYTES_MAX / tip.admission().committee().replicas().size();
+    return held > 0 && held + Tables.sizeBytes(part) > share
+        ? Optional.of(
+            AbortReason.of(
+                AbortReason.Kind.OVERLOADED,
+                "the member's undecided transactions exceed %d bytes: retry later"
+                    .formatted(share)))
+        : Optional.empty();
+  }
+
+  private Optional<AbortReason> coolingOff(int member) {
+    List<KeyRange> barred = tip.locks().barredKeys(member, tip.time());
+    if (barred.isEmpty()) {
+      return Optional.empty();
+    }
+    tip.work().add(barred.size());
+    RangeMaxima<Boolean> wanted = new RangeMaxima<>(false);
+    part.keys().forEach(keys -> wanted.raise(keys, true));
+    return barred.stream()
+        .filter(wanted::overlaps)
+        .findFirst()
+        .map(
+            keys ->
+                AbortReason.at(
+                    AbortReason.Kind.OVERLOADED,
+                    keys.start(),
+                    "the member has recently locked this key for over a second: retry later"));
+  }
+
+  private Optional<AbortReason> oversizedReads(TxnPart validated) {
+    for (Observed read : validated.reads()) {
+      if (scanned <= WorkMeter.UNITS_MAX) {
+        tail.scan(read.range(), (_, version) -> count(version));
+      }
+    }
+    tip.work().add(Math.min(scanned, WorkMeter.UNITS_MAX));
+    return scanned > WorkMeter.UNITS_MAX
+        ? WriteRights.invalid(
+            "its reads cover more than %d keys of %s: scan less, or read a snapshot"
+                .formatted(WorkMeter.UNITS_MAX, part.shard()))
+        : Optional.empty();
+  }
+
+  /// Skips the deletions that some replicas have already collected.
+  private boolean count(Version version) {
+    if (version.value().isPresent() || version.slot() > tail.horizonSlot()) {
+      scanned += 1 + version.value().map(Value::size).orElse(0) / SCANNED_BYTES_PER_UNIT;
+    }
+    return scanned <= WorkMeter.UNITS_MAX;
+  }
+
+  private Optional<AbortReason> lockConflict() {
+    return tail.locks().isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(tail.locks().conflicts(part).firstEntry())
+            .map(holder -> AbortReason.heldBy(holder.getValue(), holder.getKey()));
+  }
+}

@@ -1,0 +1,131 @@
+package meridian.federation.validate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.block.Header;
+import meridian.federation.entry.Request;
+import meridian.federation.membership.Formats;
+import meridian.log.Command;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+
+/// Derives from the chain's time what replicas may forget, so that a leader has no say in it (rules
+/// J5, Z5, D3).
+public final class Retention {
+  /// How long a `Retain` request lasts.
+  public static final long CLAIM_MILLIS = 60_000;
+
+  /// The least time between two `Retain` requests of a server.
+  public static final long CLAIM_GAP_MILLIS = 5_000;
+
+  private static final long COLLECT_MILLIS = 10_000;
+  private static final long OUTCOME_MILLIS = 600_000;
+  private static final long VERSION_MILLIS = 90_000;
+  private static final int SAMPLES_MAX = 64;
+
+  /// A point to which the horizon can move.
+  private record Sample(Timestamp time, long slot, Timestamp tsMax) {}
+
+  private record Claim(Timestamp issued, Timestamp from) {}
+
+  private final List<Sample> samples = new ArrayList<>();
+  private final SortedMap<NodeId, Claim> claims = new TreeMap<>();
+
+  /// How far the other shards have settled their transactions. It takes effect with the next
+  /// collection.
+  private final SortedMap<ShardId, Timestamp> reported = new TreeMap<>();
+
+  Retention copy() {
+    var copy = new Retention();
+    copy.samples.addAll(samples);
+    copy.claims.putAll(claims);
+    copy.reported.putAll(reported);
+    return copy;
+  }
+
+  /// Whether a request is neither a replay nor too soon after the previous one.
+  boolean accepts(NodeId server, Request.Retain request, Timestamp time) {
+    Claim last = claims.get(server);
+    return !isExpired(request.issued(), time)
+        && (last == null || !request.issued().isBefore(last.issued.plusMillis(CLAIM_GAP_MILLIS)));
+  }
+
+  void claim(NodeId server, Request.Retain request) {
+    claims.put(server, new Claim(request.issued(), request.from()));
+  }
+
+  private static boolean isExpired(Timestamp issued, Timestamp time) {
+    return issued.isBefore(time.minusMillis(CLAIM_MILLIS));
+  }
+
+  boolean isNews(Header other) {
+    return other.settled().isAfter(reported.getOrDefault(other.shard(), Timestamp.ZERO));
+  }
+
+  void report(Header other) {
+    reported.put(other.shard(), other.settled());
+  }
+
+  /// The collection that ends a block, if one is due.
+  Optional<Command.Collect> collect(Timestamp time, long slot, Timestamp tsMax) {
+    if (!samples.isEmpty() && time.isBefore(samples.getLast().time.plusMillis(COLLECT_MILLIS))) {
+      return Optional.empty();
+    }
+    samples.add(new Sample(time, slot, tsMax));
+    if (samples.size() > SAMPLES_MAX) {
+      samples.remove(SAMPLES_MAX / 2);
+    }
+    claims.values().removeIf(claim -> isExpired(claim.issued, time));
+    Timestamp claimed = oldestClaim(time);
+    if (claimed.equals(Timestamp.ZERO)) {
+      return Optional.empty();
+    }
+    Timestamp oldest = time.minusMillis(VERSION_MILLIS);
+    var horizon = new Sample(Timestamp.ZERO, 0, Timestamp.ZERO);
+    while (samples.getFirst().time.isBefore(oldest)
+        && !samples.getFirst().tsMax.isAfter(Timestamp.min(oldest, claimed))) {
+      horizon = samples.removeFirst();
+    }
+    Timestamp watermark = time.minusMillis(OUTCOME_MILLIS);
+    return Optional.of(new Command.Collect(watermark, reported, horizon.slot, horizon.tsMax));
+  }
+
+  /// Once the horizon is a day behind, one collection ignores all claims. So a faulty member can
+  /// neither stop collection for good, nor interrupt others more than once a day.
+  private Timestamp oldestClaim(Timestamp time) {
+    return samples.getFirst().time.isBefore(time.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX))
+        ? Timestamp.MAX
+        : claims.values().stream().map(Claim::from).reduce(Timestamp.MAX, Timestamp::min);
+  }
+
+  static Retention read(Decoder in) {
+    var retention = new Retention();
+    retention.samples.addAll(
+        in.list(SAMPLES_MAX, from -> new Sample(from.timestamp(), from.u63(), from.timestamp())));
+    for (int left = in.i32(); left > 0; left--) {
+      retention.claims.put(new NodeId(in.u63()), new Claim(in.timestamp(), in.timestamp()));
+    }
+    for (int left = in.i32(); left > 0; left--) {
+      retention.reported.put(Formats.readShard(in), in.timestamp());
+    }
+    return retention;
+  }
+
+  void write(Encoder out) {
+    out.list(
+        samples,
+        (sample, to) -> to.timestamp(sample.time).i64(sample.slot).timestamp(sample.tsMax));
+    out.i32(claims.size());
+    claims.forEach(
+        (server, claim) -> out.i64(server.number()).timestamp(claim.issued).timestamp(claim.from));
+    out.i32(reported.size());
+    reported.forEach((shard, settled) -> out.i32(shard.number()).timestamp(settled));
+  }
+}

@@ -1,0 +1,289 @@
+package meridian.federation.validate;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import meridian.chain.Hash;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
+import meridian.log.Ballot;
+import meridian.log.Command;
+import meridian.log.Decision;
+import meridian.log.LogEntry;
+import meridian.model.BatchedProgram;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.state.Floors;
+import meridian.state.ShardState;
+import meridian.storage.Tables;
+import meridian.validation.Tail;
+
+/// A shard's state after the blocks that are validated but not applied. It executes entries without
+/// checking them. No answer depends on how many of the blocks are applied (rule J1).
+final class Speculation {
+  private static final long CLOSED_LAG_MILLIS = 300;
+  private static final long CLOSE_MILLIS = 100;
+
+  /// A finished block, with the state after it.
+  record Executed(
+      BlockEffects effects,
+      Admission admission,
+      Retention retention,
+      LockHistory locks,
+      Settlement settlement) {}
+
+  private final ShardState state;
+  private final ChainIndex index;
+  private final Tail tail;
+  private final Floors floors = new Floors();
+  private final Retention retention;
+  private final LockHistory locks;
+  private final WorkMeter work = new WorkMeter();
+  private final Deque<Executed> unapplied = new ArrayDeque<>();
+  private final Set<TxnId> ended = new LinkedHashSet<>();
+  private final Map<Key, ChainIndex.Row> indexed = new LinkedHashMap<>();
+  private BlockEffects open = BlockEffects.empty();
+  private Admission admission;
+  private Settlement settlement;
+  private Timestamp time;
+  private long height;
+  private long slot;
+
+  Speculation(ShardState state, ChainIndex index, ValidatorState applied, Admission admission) {
+    Tables tables = state.tables();
+    tables.floors().forEach(floor -> floors.raise(floor.range(), floor.ts()));
+    this.state = state;
+    this.index = index;
+    this.tail = new Tail(state);
+    this.retention = applied.retention().copy();
+    this.locks = applied.locks().copy();
+    this.admission = admission;
+    this.settlement = Settlement.of(state.shard(), tables);
+    this.time = applied.head().header().time();
+    this.height = applied.head().height();
+    this.slot = state.slot();
+  }
+
+  /// Starts a block. One without entries need not be ended.
+  void begin(Timestamp blockTime) {
+    time = blockTime;
+    work.reset();
+  }
+
+  /// Executes a valid entry, and returns the receipt that follows it.
+  Optional<Receipt> execute(Entry entry) {
+    switch (entry.submission()) {
+      case SignedRequest signed -> {
+        switch (signed.request()) {
+          case Request.OfTxn request -> {
+            return vote(request, entry.verdict().orElseThrow());
+          }
+          case Request.Note note -> addToIndex(ChainIndex.note(note.hash()), List.of());
+          case Request.Retain request -> retain(signed.server(), request);
+        }
+      }
+      case Submission.Decide decide -> decide(decide.txn(), entry.verdict().orElseThrow());
+      case Submission.Fence fence -> {
+        Receipt cause = fence.cause().receipt();
+        var request = new Request.Cancel(cause.txn(), cause.participants());
+        return entry.verdict().isPresent()
+            ? vote(request, Verdicts.ORPHANED)
+            : receipt(request, Hash.ZERO, Verdicts.ORPHANED);
+      }
+      case Submission.Settled settled -> retention.report(settled.proof().header());
+    }
+    return Optional.empty();
+  }
+
+  private void retain(NodeId server, Request.Retain request) {
+    retention.claim(server, request);
+    if (request.checkpoint()) {
+      open.checkpoints().put(server, request.issued());
+    }
+  }
+
+  private Optional<Receipt> vote(Request.OfTxn request, Decision verdict) {
+    return switch (verdict) {
+      case Decision.Commit yes -> accept((Request.Vote) request, yes);
+      case Decision.Abort no -> {
+        NodeId coordinator =
+            request instanceof Request.Vote(TxnPart part) ? part.coordinator() : NodeId.NONE;
+        log(new Command.Fence(request.txn(), request.participants(), coordinator, no.reason()));
+        markEnded(request.txn());
+        yield receipt(request, Hash.ZERO, no);
+      }
+    };
+  }
+
+  private Optional<Receipt> accept(Request.Vote request, Decision.Commit yes) {
+    TxnPart part = request.part();
+    if (part.isOnlyParticipant()) {
+      log(new Command.OnePhase(part, yes.ts(), yes.inputs()));
+      markEnded(part.txn());
+      committed(part, yes.ts());
+      return Optional.empty();
+    }
+    log(new Command.Prepare(part, yes.ts()));
+    locks.locked(part, time);
+    return receipt(request, Receipt.planOf(part), yes);
+  }
+
+  private Optional<Receipt> receipt(Request.OfTxn request, Hash plan, Decision vote) {
+    if (request.participants().size() == 1) {
+      return Optional.empty();
+    }
+    addToIndex(ChainIndex.receipt(request.txn()), request.participants());
+    return Optional.of(new Receipt(request.txn(), request.participants(), plan, vote));
+  }
+
+  private void decide(TxnId txn, Decision decision) {
+    TxnPart part = tail.undecided(txn).orElseThrow();
+    log(new Command.Decide(txn, decision));
+    markEnded(txn);
+    locks.released(txn, time);
+    if (decision instanceof Decision.Commit commit) {
+      committed(part, commit.ts());
+    }
+  }
+
+  private void committed(TxnPart part, Timestamp ts) {
+    part.reads().forEach(read -> floors.raise(read.range(), ts));
+    for (BatchedProgram program : part.programs()) {
+      if (program.participants().contains(state.shard())) {
+        markEnded(program.txn());
+      }
+    }
+    tail.effects(slot).ifPresent(work::ran);
+  }
+
+  private void markEnded(TxnId txn) {
+    ended.add(txn);
+    open.ended().add(txn);
+  }
+
+  private void addToIndex(Key name, List<ShardId> participants) {
+    var row = new ChainIndex.Row(name, height + 1, participants);
+    indexed.put(name, row);
+    open.indexed().add(row);
+  }
+
+  private void log(Command command) {
+    var entry = new LogEntry(++slot, Ballot.ZERO, command);
+    tail.appended(entry);
+    open.log().add(entry);
+  }
+
+  /// Ends the block with what follows from its time (rule J5).
+  ///
+  /// @return how far the shard has settled its transactions
+  Timestamp end(Optional<Configuration> next) {
+    Timestamp closed = time.minusMillis(CLOSED_LAG_MILLIS);
+    if (!closed.isBefore(tail.closedTimestamp().plusMillis(CLOSE_MILLIS))) {
+      log(new Command.ClosedTimestamp(closed));
+      floors.dropThrough(closed);
+    }
+    retention.collect(time, slot, tail.tsMax()).ifPresent(this::collect);
+    locks.expire(time);
+    admission = next.map(admission::succeededBy).orElse(admission);
+    unapplied.add(new Executed(open, admission, retention.copy(), locks.copy(), settlement));
+    open = BlockEffects.empty();
+    height++;
+    return Timestamp.min(tail.watermark(), locks.decidedThrough());
+  }
+
+  private void collect(Command.Collect collect) {
+    log(collect);
+    settlement = new Settlement(state.shard(), tail.watermark(), collect.resolved());
+  }
+
+  /// Moves the oldest block into the shard's state.
+  Executed apply(Consumer<LogEntry> observer) {
+    Executed block = unapplied.remove();
+    for (LogEntry entry : block.effects.log()) {
+      Optional<TxnPart> settled = state.settledBy(entry.command());
+      state.apply(entry, tail.effects(entry.slot()));
+      tail.applied(entry);
+      settled.ifPresent(part -> tail.settled(part, entry.slot()));
+      observer.accept(entry);
+    }
+    block.effects.ended().forEach(ended::remove);
+    for (ChainIndex.Row row : block.effects.indexed()) {
+      index.put(row);
+      indexed.remove(row.name(), row);
+    }
+    return block;
+  }
+
+  /// Whether the shard can still vote on an id (rule J2). The watermark comes first, because
+  /// replicas differ in the outcomes that they remember below it.
+  boolean isUnused(TxnId txn) {
+    return txn.begin().isAfter(tail.watermark())
+        && !ended.contains(txn)
+        && !tail.locks().contains(txn)
+        && state.versions().outcome(txn).isEmpty();
+  }
+
+  /// Whether the chain has a note, or a receipt that is not settled. After a restart the stored
+  /// index may be ahead of the state.
+  boolean isIndexed(Key name) {
+    return Optional.ofNullable(indexed.get(name))
+        .or(() -> index.get(name).filter(row -> row.height() <= height))
+        .filter(row -> !row.isSettled(settlement))
+        .isPresent();
+  }
+
+  ShardId shard() {
+    return state.shard();
+  }
+
+  /// Of the last finished block.
+  long height() {
+    return height;
+  }
+
+  Timestamp time() {
+    return time;
+  }
+
+  Tail tail() {
+    return tail;
+  }
+
+  Floors floors() {
+    return floors;
+  }
+
+  Admission admission() {
+    return admission;
+  }
+
+  Retention retention() {
+    return retention;
+  }
+
+  LockHistory locks() {
+    return locks;
+  }
+
+  Settlement settlement() {
+    return settlement;
+  }
+
+  WorkMeter work() {
+    return work;
+  }
+}

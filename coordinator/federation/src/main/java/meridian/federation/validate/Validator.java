@@ -1,0 +1,147 @@
+package meridian.federation.validate;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.chain.InvalidChain;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.entry.Entry;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Formats;
+import meridian.federation.membership.SigningDomain;
+import meridian.log.Decision;
+import meridian.log.LogEntry;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.state.ShardState;
+import meridian.validation.LockTable;
+
+/// The state machine of a federated shard. Leaders build blocks with it; followers and auditors
+/// build them again and compare (rule J1).
+///
+/// Its *tip* is the applied state followed by the blocks that are not committed yet. Any method may
+/// throw `CorruptRecord`, after which the validator is unusable.
+public final class Validator {
+  private final ShardState state;
+  private final ChainIndex index;
+  private ValidatorState applied;
+  private Admission admission;
+  private Settlement settlement;
+  private Speculation tip;
+
+  /// @param applied belongs to the same block as `state`
+  public Validator(
+      SigningDomain domain, ShardState state, ChainIndex index, ValidatorState applied) {
+    this.state = state;
+    this.index = index;
+    this.applied = applied;
+    this.admission =
+        new Admission(
+            new Committee(domain, applied.head().configuration(), state.shard()),
+            applied.previous());
+    this.tip = new Speculation(state, index, applied, admission);
+    this.settlement = tip.settlement();
+  }
+
+  public BlockBuilder begin(Timestamp time) {
+    return new BlockBuilder(tip, time);
+  }
+
+  /// Checks the contents of an untrusted child of the tip, and makes it the tip.
+  ///
+  /// @throws InvalidChain naming the block and its fault; call [#rewind] before anything else
+  public void validate(Block block) {
+    try {
+      BlockBuilder rebuilt = begin(block.header().time());
+      for (Value leaf : block.entries()) {
+        if (!Receipt.isReceipt(leaf)) {
+          Formats.require(!rebuilt.isFull(), "it exceeds the limits of a block");
+          rebuilt.add(checked(Entry.decode(leaf)), leaf);
+        }
+      }
+      boolean isSame = rebuilt.finish().equals(block.contents());
+      Formats.require(isSame, "its receipts or its header do not follow from its entries");
+    } catch (InvalidChain fault) {
+      throw new InvalidChain(state.shard(), block.height(), String.valueOf(fault.getMessage()));
+    }
+  }
+
+  private Entry checked(Entry entry) {
+    Submission submission = entry.submission();
+    Formats.require(
+        tip.admission().admits(submission),
+        "an entry is not authentic, malformed or not permitted");
+    Formats.require(
+        eligibility(submission) == Eligibility.READY,
+        "an entry is repeated, premature or unfounded");
+    Optional<Decision> verdict = Verdicts.of(submission, tip);
+    Formats.require(Verdicts.agree(entry.verdict(), verdict), "an entry has the wrong verdict");
+    return entry;
+  }
+
+  /// Makes a child of the tip the new tip. It must be known to be valid.
+  public void extend(Block block) {
+    tip.begin(block.header().time());
+    for (Value leaf : block.entries()) {
+      if (!Receipt.isReceipt(leaf)) {
+        tip.execute(Entry.decode(leaf));
+      }
+    }
+    tip.end(block.nextConfiguration());
+  }
+
+  /// Discards all blocks that are not applied.
+  public void rewind() {
+    tip = new Speculation(state, index, applied, admission);
+  }
+
+  /// Applies the oldest unapplied block.
+  ///
+  /// @param head ends with that block
+  /// @param observer is called right after each command has reached the state
+  public BlockEffects apply(ChainHead head, Consumer<LogEntry> observer) {
+    Speculation.Executed block = tip.apply(observer);
+    admission = block.admission();
+    settlement = block.settlement();
+    applied = new ValidatorState(head, admission.previous(), block.retention(), block.locks());
+    return block.effects();
+  }
+
+  /// Judges by the tip, at the time of the block that was begun last.
+  public Eligibility eligibility(Submission submission) {
+    return Verdicts.eligibility(submission, tip);
+  }
+
+  /// The locks at the tip. Callers only read them.
+  public LockTable locks() {
+    return tip.tail().locks();
+  }
+
+  public long tipHeight() {
+    return tip.height();
+  }
+
+  public ShardState state() {
+    return state;
+  }
+
+  public ChainIndex index() {
+    return index;
+  }
+
+  public ValidatorState applied() {
+    return applied;
+  }
+
+  /// As of the applied block.
+  public Admission admission() {
+    return admission;
+  }
+
+  /// As of the applied block.
+  public Settlement settlement() {
+    return settlement;
+  }
+}

@@ -1,0 +1,31 @@
+package meridian.federation.validate;
+
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.federation.block.ChainHead;
+import meridian.federation.membership.Configuration;
+import meridian.model.ShardId;
+
+/// What the validator needs after a block, besides the shard's state and its [ChainIndex]. It is
+/// the same on all replicas, and is never modified.
+///
+/// @param previous the configuration before that of `head`, or the first one
+public record ValidatorState(
+    ChainHead head, Configuration previous, Retention retention, LockHistory locks) {
+  public static ValidatorState genesis(Configuration first, ShardId shard) {
+    return new ValidatorState(
+        ChainHead.genesis(first, shard), first, new Retention(), new LockHistory());
+  }
+
+  public static ValidatorState read(Decoder in) {
+    return new ValidatorState(
+        ChainHead.read(in), Configuration.read(in), Retention.read(in), LockHistory.read(in));
+  }
+
+  public void write(Encoder out) {
+    head.write(out);
+    previous.write(out);
+    retention.write(out);
+    locks.write(out);
+  }
+}

@@ -1,0 +1,112 @@
+package meridian.federation.validate;
+
+import java.util.Optional;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Receipt;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.log.Decision;
+import meridian.model.AbortReason;
+import meridian.model.Limits;
+import meridian.model.TxnId;
+
+/// Decides whether a submission may follow the tip of the chain, and with which verdict.
+final class Verdicts {
+  static final Decision ORPHANED =
+      new Decision.Abort(AbortReason.of(AbortReason.Kind.RECOVERED, ""));
+
+  private static final Decision CANCELLED =
+      new Decision.Abort(
+          AbortReason.of(AbortReason.Kind.RECOVERED, "its coordinator gave up before the vote"));
+  private static final long ORPHAN_MILLIS = 5_000;
+
+  private Verdicts() {}
+
+  static Eligibility eligibility(Submission submission, Speculation tip) {
+    return switch (submission) {
+      case SignedRequest signed -> ofRequest(signed, tip);
+      case Submission.Decide decide ->
+          readyIf(
+              tip.tail()
+                  .undecided(decide.txn())
+                  .flatMap(part -> Decisions.decisive(part, decide.votes()))
+                  .filter(decide::equals)
+                  .isPresent());
+      case Submission.Fence fence -> ofFence(fence.cause(), tip);
+      case Submission.Settled settled -> readyIf(tip.retention().isNews(settled.proof().header()));
+    };
+  }
+
+  private static Eligibility ofRequest(SignedRequest signed, Speculation tip) {
+    if (signed.request().time().isAfter(tip.time().plusMillis(Limits.AHEAD_MILLIS_MAX))) {
+      return Eligibility.NOT_YET;
+    }
+    return switch (signed.request()) {
+      // A program in an undecided batch has its vote under the batch's id (rule Q6).
+      case Request.OfTxn request
+          when tip.isUnused(request.txn()) && !isFencedInBatch(request, tip) ->
+          tip.tail().locks().hasProgram(request.txn()) ? Eligibility.NOT_YET : Eligibility.READY;
+      case Request.OfTxn _ -> Eligibility.OBSOLETE;
+      case Request.Note note -> readyIf(!tip.isIndexed(ChainIndex.note(note.hash())));
+      case Request.Retain retain ->
+          readyIf(tip.retention().accepts(signed.server(), retain, tip.time()));
+    };
+  }
+
+  /// An id that was fenced while a batch used it for a program has a receipt but no outcome. It
+  /// must not get a second receipt.
+  private static boolean isFencedInBatch(Request.OfTxn request, Speculation tip) {
+    return request.participants().size() > 1 && tip.isIndexed(ChainIndex.receipt(request.txn()));
+  }
+
+  private static Eligibility ofFence(ProvenReceipt cause, Speculation tip) {
+    Receipt receipt = cause.receipt();
+    if (!(receipt.vote() instanceof Decision.Commit yes)
+        || !receipt.participants().contains(tip.shard())
+        || tip.isIndexed(ChainIndex.receipt(receipt.txn()))
+        || tip.settlement().isSettledAt(cause.shard(), receipt.txn())) {
+      return Eligibility.OBSOLETE;
+    }
+    return yes.ts().isBefore(tip.time().minusMillis(ORPHAN_MILLIS))
+        ? Eligibility.READY
+        : Eligibility.NOT_YET;
+  }
+
+  private static Eligibility readyIf(boolean isNeeded) {
+    return isNeeded ? Eligibility.READY : Eligibility.OBSOLETE;
+  }
+
+  /// The one verdict on a submission that is ready (rule J1).
+  static Optional<Decision> of(Submission submission, Speculation tip) {
+    return switch (submission) {
+      case SignedRequest signed ->
+          switch (signed.request()) {
+            case Request.Vote vote -> Optional.of(new PartVote(vote.part(), tip).cast());
+            case Request.Cancel _ -> Optional.of(CANCELLED);
+            case Request.Note _, Request.Retain _ -> Optional.empty();
+          };
+      case Submission.Decide decide -> Optional.of(Decisions.of(decide, tip.tail()));
+      case Submission.Fence fence -> {
+        // A faulty member may have used the id here for something else, whose outcome stands.
+        TxnId txn = fence.cause().receipt().txn();
+        yield tip.isUnused(txn) && !tip.tail().locks().hasProgram(txn)
+            ? Optional.of(ORPHANED)
+            : Optional.empty();
+      }
+      case Submission.Settled _ -> Optional.empty();
+    };
+  }
+
+  /// Ignores the key and text of a NO: which conflict a scan meets first depends on how much is
+  /// applied.
+  static boolean agree(Optional<Decision> claimed, Optional<Decision> computed) {
+    return claimed.map(Verdicts::essence).equals(computed.map(Verdicts::essence));
+  }
+
+  private static Decision essence(Decision verdict) {
+    return verdict instanceof Decision.Abort(AbortReason reason)
+        ? new Decision.Abort(new AbortReason(reason.kind(), Optional.empty(), reason.holder(), ""))
+        : verdict;
+  }
+}
