@@ -1,6 +1,5 @@
 package meridian.federation.agreement;
 
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import meridian.federation.agreement.AgreementMessage.PrePrepare;
@@ -24,7 +23,7 @@ final class Follower {
   private final Application application;
   private final Voter voter;
   private final Pacemaker pacemaker;
-  private final NavigableMap<Long, Block> waiting = new TreeMap<>();
+  private final NavigableMap<Long, PrePrepare> waiting = new TreeMap<>();
 
   Follower(ReplicaState state, Application application, Voter voter, Pacemaker pacemaker) {
     this.state = state;
@@ -49,10 +48,11 @@ final class Follower {
     }
     dropObsolete();
     if (!isObsolete(block)) {
-      waiting.putIfAbsent(block.height(), block);
+      waiting.putIfAbsent(block.height(), proposal);
     }
     while (waiting.size() > 1
-        && waiting.values().stream().mapToLong(Block::sizeBytes).sum() > PIPELINE_BYTES_MAX) {
+        && waiting.values().stream().map(PrePrepare::block).mapToLong(Block::sizeBytes).sum()
+            > PIPELINE_BYTES_MAX) {
       waiting.pollLastEntry();
     }
   }
@@ -60,11 +60,12 @@ final class Follower {
   /// Votes for the waiting blocks whose turn has come.
   void advance(Now now) {
     dropObsolete();
-    while (!waiting.isEmpty() && isReady(waiting.firstEntry().getValue(), now)) {
-      Block block = waiting.pollFirstEntry().getValue();
+    while (!waiting.isEmpty() && isReady(waiting.firstEntry().getValue().block(), now)) {
+      PrePrepare proposal = waiting.pollFirstEntry().getValue();
+      Block block = proposal.block();
       if (isWellFormed(block) && application.validate(block)) {
         state.blocks().push(block);
-        voter.prepare(block, List.of(), now);
+        voter.prepare(proposal, now);
       } else {
         state.blocks().rewind();
         pacemaker.rejectLeader(now);
@@ -89,7 +90,7 @@ final class Follower {
   }
 
   private void dropObsolete() {
-    waiting.values().removeIf(this::isObsolete);
+    waiting.values().removeIf(proposal -> isObsolete(proposal.block()));
   }
 
   private boolean isObsolete(Block block) {

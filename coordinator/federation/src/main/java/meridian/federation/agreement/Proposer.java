@@ -63,7 +63,7 @@ final class Proposer {
       proposedAtMicros = now.monotonicMicros();
       inFlight.put(block.height(), proposedAtMicros);
       state.blocks().push(block);
-      voter.prepare(block, List.of(), now);
+      voter.propose(block, List.of(), now);
     }
   }
 

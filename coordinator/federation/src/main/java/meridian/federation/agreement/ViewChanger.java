@@ -145,7 +145,9 @@ final class ViewChanger {
             .limit(quorum)
             .toList();
     if (changes.size() == quorum && moveToBase(changes, now)) {
-      vote(derive(changes, Proposer.timeAfter(state.blocks().tip().header(), now)), changes, now);
+      Block block = derive(changes, Proposer.timeAfter(state.blocks().tip().header(), now));
+      pushIfNew(block);
+      voter.propose(block, changes, now);
     }
   }
 
@@ -157,7 +159,8 @@ final class ViewChanger {
     waiting = Optional.empty();
     Timestamp time = Timestamp.max(block.header().time(), state.blocks().tip().header().time());
     if (derive(proposal.viewChanges(), time).header().equals(block.header())) {
-      vote(block, List.of(), now);
+      pushIfNew(block);
+      voter.prepare(proposal, now);
     } else {
       state.blocks().rewind();
       pacemaker.rejectLeader(now);
@@ -192,10 +195,9 @@ final class ViewChanger {
         application.openView(base.header(), time, certifiedIn, attachments));
   }
 
-  private void vote(Block block, List<ViewChange> changes, Now now) {
+  private void pushIfNew(Block block) {
     if (block.header().view().equals(state.view())) {
       state.blocks().push(block);
     }
-    voter.prepare(block, changes, now);
   }
 }

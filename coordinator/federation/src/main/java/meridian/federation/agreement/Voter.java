@@ -26,15 +26,17 @@ final class Voter {
   private static final class Slot {
     final Block block;
     final SignedVote prepare;
-    final List<ViewChange> viewChanges;
+
+    /// Lost in a restart.
+    Optional<PrePrepare> proposal = Optional.empty();
+
     Optional<Commit> commit = Optional.empty();
     long resendAtMicros;
     long resendDelayMicros = RESEND_MICROS;
 
-    Slot(Block block, SignedVote prepare, List<ViewChange> viewChanges) {
+    Slot(Block block, SignedVote prepare) {
       this.block = block;
       this.prepare = prepare;
-      this.viewChanges = viewChanges;
     }
   }
 
@@ -59,18 +61,24 @@ final class Voter {
     for (Block block : state.lastPrepared().flatMap(state.blocks()::branch).orElse(List.of())) {
       if (block.header().view().equals(state.view())) {
         open(
-            new Slot(
-                block,
-                state.sign(BlockVote.of(Phase.PREPARE, state.view(), block.header())),
-                List.of()),
+            new Slot(block, state.sign(BlockVote.of(Phase.PREPARE, state.view(), block.header()))),
             now);
       }
     }
   }
 
-  /// Votes for a valid block. The leader's vote is its proposal.
-  void prepare(Block block, List<ViewChange> viewChanges, Now now) {
-    var slot = new Slot(block, state.prepare(block.header()), viewChanges);
+  /// Proposes a block as the leader.
+  void propose(Block block, List<ViewChange> viewChanges, Now now) {
+    var slot = new Slot(block, state.prepare(block.header()));
+    slot.proposal =
+        Optional.of(new PrePrepare(state.view(), block, slot.prepare.signature(), viewChanges));
+    open(slot, now);
+  }
+
+  /// Votes for a valid proposal as a follower.
+  void prepare(PrePrepare proposal, Now now) {
+    var slot = new Slot(proposal.block(), state.prepare(proposal.block().header()));
+    slot.proposal = Optional.of(proposal);
     open(slot, now);
     sendCommitIfPrepared(slot, now);
     applyIfCommitted(inCommitPhase(slot.prepare.vote()), now);
@@ -84,7 +92,9 @@ final class Voter {
 
   /// Verifies and counts the leader's vote, which a pre-prepare or a prepare has carried.
   boolean acceptLeaderVote(NodeId sender, SignedVote signed, Now now) {
-    if (prepares.verifiedSignature(state.leader(), signed.vote()).isPresent()) {
+    if (prepares
+        .verifiedSignature(state.leader(), signed.vote())
+        .equals(Optional.of(signed.signature()))) {
       return true;
     }
     if (!signed.signer().equals(state.leader()) || !signed.isValid(state.committee())) {
@@ -147,8 +157,9 @@ final class Voter {
     slot.resendAtMicros = now.monotonicMicros() + slot.resendDelayMicros;
     BlockVote vote = slot.prepare.vote();
     if (state.leader().equals(state.self())) {
-      var proposal =
-          new PrePrepare(vote.view(), slot.block, slot.prepare.signature(), slot.viewChanges);
+      PrePrepare proposal =
+          slot.proposal.orElse(
+              new PrePrepare(vote.view(), slot.block, slot.prepare.signature(), List.of()));
       for (NodeId replica : state.committee().replicas()) {
         if (!replica.equals(state.self())) {
           peers.send(
@@ -159,8 +170,9 @@ final class Voter {
         }
       }
     } else {
-      prepares
-          .verifiedSignature(state.leader(), vote)
+      slot.proposal
+          .map(PrePrepare::signature)
+          .or(() -> prepares.verifiedSignature(state.leader(), vote))
           .ifPresent(signature -> peers.broadcast(new Prepare(slot.prepare, signature)));
     }
     slot.commit.ifPresent(this::sendCommit);
