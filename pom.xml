@@ -43,6 +43,7 @@
     <jline.version>4.5.0</jline.version>
     <!-- SQL is built on its inner classes: take a new version only when all tests of txn-client/sql pass. -->
     <h2.version>2.5.252</h2.version>
+    <checker-qual.version>3.55.1</checker-qual.version>
     <pgjdbc.version>42.7.13</pgjdbc.version>
     <jackson.version>2.22.3</jackson.version>
     <!-- What this Jackson was built against. -->
