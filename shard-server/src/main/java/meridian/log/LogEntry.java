@@ -1,5 +1,6 @@
 package meridian.log;
 
+import meridian.model.Loops;
 import meridian.model.TxnPart;
 
 /// What stands in one slot of a log.
@@ -13,6 +14,9 @@ public record LogEntry(long slot, Ballot origin, Command command) {
 
   /// About how many bytes the entry takes, for batching.
   public long sizeBytes() {
+    if (command instanceof Command.Yes yes) {
+      return OVERHEAD_BYTES + yes.part().sizeBytes() + yes.inputs().sizeBytes();
+    }
     return OVERHEAD_BYTES
         + command.content().map(TxnPart::sizeBytes).orElse(0L)
         + command.inputs().sizeBytes()
@@ -26,7 +30,7 @@ public record LogEntry(long slot, Ballot origin, Command command) {
     return switch (command) {
       case Command.Yes yes ->
           yes.part().participants().size()
-              + yes.part().programs().stream().mapToLong(one -> one.participants().size()).sum();
+              + Loops.sum(yes.part().programs(), one -> one.participants().size());
       case Command.Fence fence -> fence.participants().size();
       case Command.Collect collect -> collect.resolved().size();
       case Command.Decide _, Command.OfGroup _ -> 0;

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 
@@ -121,9 +122,11 @@ public final class ClusterClock {
   /// clocks were set and some readings are out of date (rule K9).
   public boolean isDisputed() {
     return behindSinceMicros != NEVER
-        || others.values().stream()
-            .mapToLong(heard -> heard.wallMicros(asked.monotonicMicros()) - asked.wallMicros())
-            .anyMatch(difference -> Math.abs(difference) > SPREAD_MICROS_MAX);
+        || Loops.anyValue(
+            others,
+            heard ->
+                Math.abs(heard.wallMicros(asked.monotonicMicros()) - asked.wallMicros())
+                    > SPREAD_MICROS_MAX);
   }
 
   /// Whether a server has just shown a much later time, which the others may yet confirm (rule K9).

@@ -8,6 +8,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.log.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -77,7 +78,7 @@ final class Reads {
     }
 
     List<KeyRange> ranges() {
-      return request.ranges().stream().map(Reading.Range::keys).toList();
+      return Loops.map(request.ranges(), Reading.Range::keys);
     }
 
     boolean isStrong() {
@@ -202,7 +203,7 @@ final class Reads {
     if (isBlank || !shardState.isWhole()) {
       return Optional.of(NOT_WHOLE);
     }
-    boolean outside = request.ranges().stream().anyMatch(range -> !owned.owns(range.keys()));
+    boolean outside = Loops.any(request.ranges(), range -> !owned.owns(range.keys()));
     return outside ? Optional.of("the shard does not own all of these keys") : Optional.empty();
   }
 
@@ -267,8 +268,7 @@ final class Reads {
     // By the whole log: the target may have written the keys before the migration is applied here
     // (rule
     // H5).
-    if (read.request.ranges().stream()
-        .anyMatch(range -> voter.tail().ownership().lacks(range.keys()))) {
+    if (Loops.any(read.request.ranges(), range -> voter.tail().ownership().lacks(range.keys()))) {
       refuse(read.request, read.from, "some of these keys have migrated to another shard", out);
       return true;
     }

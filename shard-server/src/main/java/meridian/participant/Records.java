@@ -1,6 +1,7 @@
 package meridian.participant;
 
-import java.util.NavigableMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ final class Records {
   private final Leadership leadership;
 
   /// Votes in the part of the log that is not applied yet.
-  private final NavigableMap<TxnId, LogEntry> votes = new TreeMap<>();
+  private final Map<TxnId, LogEntry> votes = new LinkedHashMap<>();
 
   /// Whether the log may have changed other than by growing since it was last looked through.
   private boolean changed = true;

@@ -164,17 +164,19 @@ final class VoteRequests {
   /// What a part reads or writes that is not this shard's (rule L9): its coordinator goes by
   /// another map.
   private Optional<AbortReason> foreign(TxnPart part) {
-    return owned.flatMap(
-        here ->
-            part.keys()
-                .filter(keys -> !here.owns(keys))
-                .findFirst()
-                .map(
-                    keys ->
-                        AbortReason.at(
-                            AbortReason.Kind.TOO_OLD,
-                            keys.start(),
-                            shard + " does not own it: another shard does")));
+    return owned
+        .filter(here -> !part.isWithin(here.range()))
+        .flatMap(
+            here ->
+                part.keys()
+                    .filter(keys -> !here.owns(keys))
+                    .findFirst()
+                    .map(
+                        keys ->
+                            AbortReason.at(
+                                AbortReason.Kind.TOO_OLD,
+                                keys.start(),
+                                shard + " does not own it: another shard does")));
   }
 
   private AbortReason noRoom(List<NodeId> full) {

@@ -13,6 +13,7 @@ import meridian.model.AbortReason;
 import meridian.model.BatchedProgram;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -405,9 +406,11 @@ final class Voter {
 
   /// Has those look again who may have waited behind a part that is out of the queue.
   void wakeBehind(TxnPart part) {
-    waiting.conflicts(part).keySet().stream()
-        .filter(txn -> !validations.isUnfinished(txn))
-        .forEach(toWake::add);
+    for (TxnId txn : waiting.conflicts(part).keySet()) {
+      if (!validations.isUnfinished(txn)) {
+        toWake.add(txn);
+      }
+    }
   }
 
   /// Lets one unfinished validation take its next step (rule S12).
@@ -465,6 +468,6 @@ final class Voter {
 
   /// Whether what is applied is the last word on some ranges.
   boolean isSettled(List<KeyRange> ranges) {
-    return ranges.stream().noneMatch(tail::isUnsettled);
+    return !Loops.any(ranges, tail::isUnsettled);
   }
 }

@@ -12,6 +12,7 @@ import meridian.log.Ballot;
 import meridian.log.Configuration;
 import meridian.log.LogEntry;
 import meridian.model.Invariant;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Effects;
@@ -445,6 +446,9 @@ public final class Leader {
   /// @return that number if it is new
   Optional<Long> confirmed() {
     if (probe <= probeConfirmed) {
+      return Optional.empty();
+    }
+    if (configuration.majority() > 1 && !Loops.anyValue(followers, f -> f.probe > probeConfirmed)) {
       return Optional.empty();
     }
     long[] answered = members().mapToLong(f -> f.probe).sorted().toArray();

@@ -33,7 +33,7 @@ public record Ownership(ShardId shard, Optional<KeyRange> keys, Optional<ShardMa
 
   /// The same of what a part reads and writes.
   public boolean lacks(TxnPart part) {
-    return keys.isPresent() && part.keys().anyMatch(this::lacks);
+    return keys.isPresent() && !part.isWithin(keys.get());
   }
 
   /// Whether another shard owned some keys of a part when its transaction, or one of its programs,

@@ -17,6 +17,7 @@ import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -271,7 +272,7 @@ public final class ShardState {
       versions.tombstones().add(new RangeTombstone(range, ts, slot));
       floors.raise(range, ts);
     }
-    hasLifetimes = hasLifetimes || writes.stream().anyMatch(Write::setsLifetime);
+    hasLifetimes = hasLifetimes || Loops.any(writes, Write::setsLifetime);
     ctsMax = Timestamp.max(ctsMax, ts);
     for (Observed read : part.reads()) {
       floors.raise(read.range(), ts);

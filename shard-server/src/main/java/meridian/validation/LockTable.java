@@ -129,6 +129,9 @@ public final class LockTable {
   /// Everyone in the table that a part could not hold its locks beside, with a key where they meet.
   public NavigableMap<TxnId, Key> conflicts(TxnPart part) {
     NavigableMap<TxnId, Key> found = new TreeMap<>();
+    if (isEmpty()) {
+      return found;
+    }
     for (Write write : Write.ofSingleKeys(part.writes())) {
       Key key = write.key();
       note(writers.get(key), key, found);
@@ -183,7 +186,7 @@ public final class LockTable {
   public boolean writesIn(KeyRange range) {
     NavigableMap<TxnId, Key> found = new TreeMap<>();
     writersIn(range, found);
-    return !found.isEmpty() || deletedRanges().anyMatch(range::overlaps);
+    return !found.isEmpty() || (!deleters.isEmpty() && deletedRanges().anyMatch(range::overlaps));
   }
 
   private void writersIn(KeyRange range, NavigableMap<TxnId, Key> found) {

@@ -1,5 +1,6 @@
 package meridian.validation;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,7 +33,8 @@ public final class RangeValidation {
 
   public RangeValidation(TxnPart part, Budgets budgets) {
     this.budgets = budgets;
-    this.ranges = part.reads().stream().filter(read -> !read.range().isPoint()).toList();
+    this.ranges = new ArrayList<>(part.reads());
+    ranges.removeIf(read -> read.range().isPoint());
   }
 
   public boolean isDone() {

@@ -405,8 +405,11 @@ public final class Tail {
   /// last word on it.
   public boolean isUnsettled(KeyRange range) {
     return locks.writesIn(range)
-        || !LockTable.within(writes, range).isEmpty()
-        || tombstones.stream().anyMatch(tombstone -> tombstone.range().overlaps(range));
+        || (range.isPoint()
+            ? writes.containsKey(range.start())
+            : !LockTable.within(writes, range).isEmpty())
+        || (!tombstones.isEmpty()
+            && tombstones.stream().anyMatch(tombstone -> tombstone.range().overlaps(range)));
   }
 
   /// Whether everything in the log that conflicts with a part is over and applied, hence chosen;

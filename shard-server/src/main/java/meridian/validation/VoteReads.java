@@ -12,6 +12,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -38,7 +39,7 @@ public final class VoteReads {
   public record Found(List<Reading.Page> pages, Timestamp deletion) {}
 
   public static boolean wants(TxnPart part) {
-    return part.reads().stream().anyMatch(Observed::isAtVote);
+    return Loops.any(part.reads(), Observed::isAtVote);
   }
 
   /// What a part's programs read here; nothing, not even nothing read, if that is more than goes

@@ -12,6 +12,7 @@ import meridian.model.Hlc;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -297,7 +298,7 @@ final class Admission {
         return complaint;
       }
     }
-    long bytes = m.writes().stream().mapToLong(Write::sizeBytes).sum();
+    long bytes = Loops.sum(m.writes(), Write::sizeBytes);
     return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes)
         .map(Complaint::overLimit);
   }

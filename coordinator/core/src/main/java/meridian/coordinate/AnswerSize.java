@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 
@@ -52,7 +53,7 @@ final class AnswerSize {
   }
 
   private static long bytesOf(List<Reading.Range> asked) {
-    return asked.stream().mapToLong(range -> bytesOf(range.keys())).sum();
+    return Loops.sum(asked, range -> bytesOf(range.keys()));
   }
 
   static long bytesOf(KeyRange keys) {

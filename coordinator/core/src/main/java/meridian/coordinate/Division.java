@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.ShardId;
@@ -62,7 +63,10 @@ record Division(
   }
 
   List<ShardId> participants() {
-    SortedSet<ShardId> shards = new TreeSet<>(reads.keySet());
+    if (reads.isEmpty() && writes.size() == 1) {
+      return List.of(writes.firstKey());
+    }
+    SortedSet<ShardId> shards = new TreeSet<>(reads.navigableKeySet());
     shards.addAll(writes.keySet());
     return List.copyOf(shards);
   }
@@ -84,20 +88,19 @@ record Division(
   /// What each participant is asked to vote on.
   List<TxnPart> parts(Timestamp ts, Timestamp deadline, NodeId coordinator) {
     List<ShardId> participants = participants();
-    return participants.stream()
-        .map(
-            shard ->
-                TxnPart.of(
-                    commit.txn(),
-                    shard,
-                    ts,
-                    deadline,
-                    coordinator,
-                    participants,
-                    commit.isolation(),
-                    commit.snapshot(),
-                    reads.getOrDefault(shard, List.of()),
-                    writes.getOrDefault(shard, List.of())))
-        .toList();
+    return Loops.map(
+        participants,
+        shard ->
+            TxnPart.of(
+                commit.txn(),
+                shard,
+                ts,
+                deadline,
+                coordinator,
+                participants,
+                commit.isolation(),
+                commit.snapshot(),
+                reads.getOrDefault(shard, List.of()),
+                writes.getOrDefault(shard, List.of())));
   }
 }

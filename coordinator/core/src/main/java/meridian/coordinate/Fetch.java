@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -144,7 +145,7 @@ final class Fetch {
 
   boolean isDone() {
     return outstanding == 0
-        && (bytes >= AnswerSize.PAGES_BYTES_MAX || ranges.stream().allMatch(Progress::isDone));
+        && (bytes >= AnswerSize.PAGES_BYTES_MAX || !Loops.any(ranges, range -> !range.isDone()));
   }
 
   /// Whether the answer is strictly serializable by itself: one shard, asked once, said so.
@@ -160,6 +161,6 @@ final class Fetch {
   List<ClientMessage.RangeResult> results() {
     return AnswerSize.cut(
         request.ranges(),
-        ranges.stream().map(one -> new ClientMessage.RangeResult(one.pages, one.rest)).toList());
+        Loops.map(ranges, one -> new ClientMessage.RangeResult(one.pages, one.rest)));
   }
 }

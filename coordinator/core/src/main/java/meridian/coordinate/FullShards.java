@@ -39,6 +39,9 @@ final class FullShards {
   ///
   /// @param needRoom whether it leaves something behind on a shard
   Optional<String> complaint(Predicate<ShardId> needRoom, Now now) {
+    if (shards.isEmpty()) {
+      return Optional.empty();
+    }
     shards
         .entrySet()
         .removeIf(

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
 import meridian.model.Write;
@@ -45,11 +46,9 @@ final class LargeCommits {
 
   /// The size of the writes, and of the keys that the shards validate.
   private static long bytes(ClientMessage.Commit commit) {
-    return commit.writes().stream().mapToLong(Write::sizeBytes).sum()
-        + Division.validated(commit).stream()
-            .map(read -> read.observed().range())
-            .mapToLong(AnswerSize::bytesOf)
-            .sum();
+    return Loops.sum(commit.writes(), Write::sizeBytes)
+        + Loops.sum(
+            Division.validated(commit), read -> AnswerSize.bytesOf(read.observed().range()));
   }
 
   /// Counts a commit as sent.

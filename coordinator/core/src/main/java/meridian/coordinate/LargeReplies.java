@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.node.Now;
 import meridian.participant.Settings;
@@ -42,7 +43,7 @@ final class LargeReplies {
 
   /// @param lateMicros how long a small reply may take
   void arrived(CoordinatorMessage.ReadReply reply, NodeId from, long lateMicros, Now now) {
-    long bytes = reply.pages().stream().mapToLong(AnswerSize::bytesOf).sum();
+    long bytes = Loops.sum(reply.pages(), AnswerSize::bytesOf);
     if (bytes >= LARGE_BYTES) {
       long transitMicros = bytes / Settings.SLOW_LINK_BYTES_PER_MICRO;
       busyUntilMicros.put(from, now.monotonicMicros() + lateMicros + transitMicros);

@@ -1,9 +1,9 @@
 package meridian.coordinate;
 
 import java.util.ArrayDeque;
-import java.util.NavigableMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import meridian.model.TxnId;
 import meridian.node.Now;
 
@@ -13,7 +13,7 @@ final class OutcomeCache<T> {
   private record Entry<T>(T end, long untilMicros) {}
 
   private final CoordinatorLimits patience;
-  private final NavigableMap<TxnId, Entry<T>> entries = new TreeMap<>();
+  private final Map<TxnId, Entry<T>> entries = new LinkedHashMap<>();
   private final ArrayDeque<TxnId> inOrder = new ArrayDeque<>();
 
   OutcomeCache(CoordinatorLimits patience) {

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import meridian.model.Complaint;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.ReservedKeys;
 import meridian.model.Write;
 import meridian.state.RangeMaxima;
@@ -30,6 +31,9 @@ final class RangeDeletionChecks {
   }
 
   static Optional<Complaint> complaint(ClientMessage.Commit commit) {
+    if (!Loops.any(commit.writes(), Write.DeleteRange.class::isInstance)) {
+      return Optional.empty();
+    }
     List<KeyRange> ranges = Write.deletedRanges(commit.writes());
     if (Write.ofSingleKeys(commit.writes()).stream().anyMatch(Write.DeleteRange.class::isInstance)
         || !areAscending(ranges)) {
@@ -50,9 +54,7 @@ final class RangeDeletionChecks {
 
   /// A shard would add to the deleted value.
   private static Optional<Complaint> aboutAdditions(List<Write> writes, List<KeyRange> deleted) {
-    if (deleted.isEmpty()) {
-      return Optional.empty();
-    }
+
     Predicate<Key> isDeleted = RangeMaxima.union(deleted.stream());
     return writes.stream()
         .filter(write -> write instanceof Write.Add && isDeleted.test(write.key()))

@@ -17,6 +17,7 @@ import meridian.log.Ballot;
 import meridian.log.Decision;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.Outcome;
@@ -164,7 +165,7 @@ final class TwoPhaseCommit {
 
   /// Whether it is known to write nothing.
   boolean isReadOnly() {
-    return !parts.isEmpty() && parts.values().stream().allMatch(part -> part.writes().isEmpty());
+    return !parts.isEmpty() && !Loops.anyValue(parts, part -> !part.writes().isEmpty());
   }
 
   /// The shards whose word on it counts: those that owned its keys when it began (rule H6). They
@@ -221,7 +222,7 @@ final class TwoPhaseCommit {
   // ---- what votes have read
 
   private boolean runsPrograms() {
-    return parts.values().stream().anyMatch(TxnPart::hasPrograms);
+    return Loops.anyValue(parts, TxnPart::hasPrograms);
   }
 
   /// What its programs read, all of them.
@@ -348,6 +349,6 @@ final class TwoPhaseCommit {
   /// Whether a participant has said that it began before the watermark and is unknown: its outcome
   /// will never be known to a client (rule G3).
   boolean isForgotten() {
-    return votes.values().stream().anyMatch(TxnStatus.Forgotten.class::isInstance);
+    return Loops.anyValue(votes, TxnStatus.Forgotten.class::isInstance);
   }
 }

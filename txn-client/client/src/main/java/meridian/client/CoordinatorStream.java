@@ -27,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import meridian.client.grpc.Dial;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.NetworkErrors;
@@ -312,7 +313,7 @@ final class CoordinatorStream {
     private void read(byte[] bytes) {
       try {
         ClientFrame frame = ClientFrame.decode(bytes);
-        List<Reply> replies = frame.messages().stream().map(Open::asReply).toList();
+        List<Reply> replies = Loops.map(frame.messages(), Open::asReply);
         if (isCurrent() && !replies.isEmpty()) {
           frame.notes().forEach((id, notes) -> events.onTimeline(id, notes.getFirst().spans()));
           events.onReplies(index, replies);

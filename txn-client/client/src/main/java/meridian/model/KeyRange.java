@@ -63,7 +63,10 @@ public record KeyRange(Key start, Optional<Key> end) {
 
   /// Returns whether this range contains every key of `other`.
   public boolean covers(KeyRange other) {
-    return other.isEmpty() || other.intersect(this).equals(other);
+    return other.isEmpty()
+        || (start.compareTo(other.start) <= 0
+            && (end.isEmpty()
+                || (other.end.isPresent() && other.end.get().compareTo(end.get()) <= 0)));
   }
 
   /// Returns whether this range contains exactly one key, its start.

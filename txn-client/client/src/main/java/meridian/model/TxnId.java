@@ -60,6 +60,20 @@ public record TxnId(Timestamp begin, long incarnation, long sequence, int attemp
     }
   }
 
+  // The generated methods reach the timestamp through a call that the JIT compiler does not inline.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TxnId that && compareTo(that) == 0;
+  }
+
+  @Override
+  public int hashCode() {
+    return ((Long.hashCode(begin.packed()) * 31 + Long.hashCode(incarnation)) * 31
+                + Long.hashCode(sequence))
+            * 31
+        + attempt;
+  }
+
   @Override
   public int compareTo(TxnId other) {
     int order = begin.compareTo(other.begin);

@@ -149,6 +149,17 @@ public record TxnPart(
     return Stream.concat(reads.stream().map(Observed::range), writes.stream().map(Write::keys));
   }
 
+  /// Returns whether a range covers all of [#keys].
+  public boolean isWithin(KeyRange range) {
+    return !Loops.any(reads, read -> !range.covers(read.range()))
+        && !Loops.any(
+            writes,
+            write ->
+                write instanceof Write.DeleteRange
+                    ? !range.covers(write.keys())
+                    : !range.contains(write.key()));
+  }
+
   /// The ranges that it deletes.
   public List<KeyRange> deletedRanges() {
     return Write.deletedRanges(writes);
@@ -165,19 +176,15 @@ public record TxnPart(
   /// About how many bytes the part takes.
   public long sizeBytes() {
     long bytes = 0;
-    for (Observed read : reads) {
-      KeyRange range = read.range();
+    for (int i = 0; i < reads.size(); i++) {
+      KeyRange range = reads.get(i).range();
       int start = range.start().size();
       int end = range.isPoint() ? start : range.end().map(Key::size).orElse(0);
       bytes += (long) start + Math.max(start, end) + Long.BYTES;
     }
-    for (Write write : writes) {
-      bytes += write.sizeBytes();
-    }
-    for (BatchedProgram program : programs) {
-      bytes += program.code().size();
-    }
-    return bytes;
+    return bytes
+        + Loops.sum(writes, Write::sizeBytes)
+        + Loops.sum(programs, program -> program.code().size());
   }
 
   /// The hash that the content ought to have.

@@ -52,7 +52,8 @@ public sealed interface Write {
 
   /// The writes of single keys.
   static List<Write> ofSingleKeys(List<Write> writes) {
-    return writes.subList(rangeCount(writes), writes.size());
+    int count = rangeCount(writes);
+    return count == 0 ? writes : writes.subList(count, writes.size());
   }
 
   private static int rangeCount(List<Write> writes) {

@@ -52,6 +52,9 @@ public record Inputs(SortedMap<Key, Optional<Value>> values, SortedMap<Key, Life
 
   /// Bytes of keys and values.
   public long sizeBytes() {
+    if (values.isEmpty()) {
+      return 0;
+    }
     long bytes = 0;
     for (Map.Entry<Key, Optional<Value>> each : values.entrySet()) {
       bytes +=

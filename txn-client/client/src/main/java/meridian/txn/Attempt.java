@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -109,10 +111,15 @@ public final class Attempt {
   /// Reads keys; the answers come in the order of the keys.
   public void getAll(List<Key> keys, Consumer<Answer<List<Optional<Entry>>>> then) {
     requireRunning();
-    need(
-        () -> keys.stream().flatMap(key -> buffer.missing(key).stream()).distinct().toList(),
-        () -> keys.stream().map(buffer::get).toList(),
-        then);
+    need(() -> missing(keys), () -> Loops.map(keys, buffer::get), then);
+  }
+
+  private List<Reading.Range> missing(List<Key> keys) {
+    List<Reading.Range> ranges = new ArrayList<>(keys.size());
+    for (Key key : keys.size() == 1 ? keys : new LinkedHashSet<>(keys)) {
+      buffer.missing(key).ifPresent(ranges::add);
+    }
+    return ranges;
   }
 
   /// Starts a walk over a range, whose rows `rows` and `page` bring; see `TxnBuffer.scan`.
@@ -342,8 +349,10 @@ public final class Attempt {
   }
 
   private boolean takeExpected(List<Reading.Range> ranges) {
-    List<Reading.Page> pages =
-        ranges.stream().flatMap(range -> expected.at(range, run.nowMicros()).stream()).toList();
+    List<Reading.Page> pages = new ArrayList<>();
+    for (Reading.Range range : ranges) {
+      expected.at(range, run.nowMicros()).ifPresent(pages::add);
+    }
     pages.forEach(this::learn);
     return !pages.isEmpty();
   }
@@ -523,11 +532,11 @@ public final class Attempt {
 
   /// What was answered to some of the ranges that were asked for.
   private static List<Reading.Page> pages(ClientMessage.ReadDone done, int from, int to) {
-    return done.results().stream()
-        .skip(from)
-        .limit((long) to - from)
-        .flatMap(result -> result.pages().stream())
-        .toList();
+    List<Reading.Page> pages = new ArrayList<>();
+    for (int i = from; i < Math.min(to, done.results().size()); i++) {
+      pages.addAll(done.results().get(i).pages());
+    }
+    return pages;
   }
 
   private void learn(Reading.Page page) {

@@ -56,6 +56,10 @@ record DeletedRanges(List<KeyRange> ranges) {
     return ranges.stream().map(Write.DeleteRange::new);
   }
 
+  boolean isEmpty() {
+    return ranges.isEmpty();
+  }
+
   long sizeBytes() {
     return writes().mapToLong(Write::sizeBytes).sum();
   }

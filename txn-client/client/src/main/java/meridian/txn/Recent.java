@@ -1,8 +1,11 @@
 package meridian.txn;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,7 +34,8 @@ final class Recent {
   /// @param isValue whether the key got a value, and was not deleted
   private record Written(Key key, Timestamp ts, boolean isValue) {}
 
-  private final NavigableMap<Key, Written> byKey = new TreeMap<>();
+  /// Hashed until the first scan, which needs it sorted.
+  private Map<Key, Written> byKey = new LinkedHashMap<>();
 
   /// The same, and those that were overwritten since; the oldest first.
   private final Deque<Written> byAge = new ArrayDeque<>();
@@ -56,20 +60,30 @@ final class Recent {
     while (!byAge.isEmpty() && byAge.peek().ts().plusMillis(AGE_MILLIS_MAX).isBefore(now)) {
       forgetOldest();
     }
-    KeyRange covered = page.covered();
-    NavigableMap<Key, Written> tail = byKey.tailMap(covered.start(), true);
-    var within = covered.end().map(end -> tail.headMap(end, false)).orElse(tail);
+    Collection<Written> within = within(page.covered());
     if (within.isEmpty()) {
       return false;
     }
     var versions = new TreeMap<Key, Timestamp>();
     page.rows().forEach(row -> versions.put(row.key(), row.version()));
-    return within.values().stream()
+    return within.stream()
         .anyMatch(
             written -> {
               Optional<Timestamp> shown = Optional.ofNullable(versions.get(written.key()));
               return shown.map(written.ts()::isAfter).orElse(written.isValue());
             });
+  }
+
+  private Collection<Written> within(KeyRange range) {
+    if (range.isPoint()) {
+      Written written = byKey.get(range.start());
+      return written == null ? List.of() : List.of(written);
+    }
+    NavigableMap<Key, Written> sorted =
+        byKey instanceof NavigableMap<Key, Written> tree ? tree : new TreeMap<>(byKey);
+    byKey = sorted;
+    NavigableMap<Key, Written> tail = sorted.tailMap(range.start(), true);
+    return range.end().map(end -> tail.headMap(end, false)).orElse(tail).values();
   }
 
   private void forgetOldest() {

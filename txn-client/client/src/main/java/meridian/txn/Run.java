@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.Isolation;
+import meridian.model.Loops;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
@@ -128,7 +129,7 @@ final class Run implements Underway {
   /// them at its commit. Who wants whatever the nearest replica has, gets that.
   boolean isBehind(List<Reading.Page> pages) {
     return reads == TxnOptions.Reads.VALIDATED
-        && pages.stream().anyMatch(page -> session.recent().isMissingFrom(page, session.now()));
+        && Loops.any(pages, page -> session.recent().isMissingFrom(page, session.now()));
   }
 
   boolean knowsExpiry(int endpoint) {

@@ -3,6 +3,7 @@ package meridian.txn;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Write;
 import meridian.txn.ClientMessage.Request;
 
@@ -24,8 +25,8 @@ final class SendWindow {
   /// About how many bytes a request takes, where that may be many.
   static long bytes(Request request) {
     return request instanceof ClientMessage.Commit commit
-        ? commit.writes().stream().mapToLong(Write::sizeBytes).sum()
-            + commit.reads().stream().mapToLong(SendWindow::bytes).sum()
+        ? Loops.sum(commit.writes(), Write::sizeBytes)
+            + Loops.sum(commit.reads(), SendWindow::bytes)
         : 0;
   }
 

@@ -1,6 +1,5 @@
 package meridian.txn;
 
-import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -11,15 +10,14 @@ import java.util.TreeMap;
 final class Timers {
   /// A thing to be done, to be called off by.
   record Timer(long atMicros, long order) implements Comparable<Timer> {
-    private static final Comparator<Timer> BY_TIME =
-        Comparator.comparingLong(Timer::atMicros).thenComparingLong(Timer::order);
-
     /// Not set.
     static final Timer NONE = new Timer(0, 0);
 
     @Override
     public int compareTo(Timer other) {
-      return BY_TIME.compare(this, other);
+      return atMicros != other.atMicros
+          ? Long.compare(atMicros, other.atMicros)
+          : Long.compare(order, other.order);
     }
   }
 

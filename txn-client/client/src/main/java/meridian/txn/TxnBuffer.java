@@ -286,7 +286,9 @@ public final class TxnBuffer {
 
   /// What is to be written: the deleted ranges, then single keys in order, each once.
   public List<Write> writes() {
-    return Stream.concat(deleted.writes(), writes.values().stream()).toList();
+    return deleted.isEmpty()
+        ? List.copyOf(writes.values())
+        : Stream.concat(deleted.writes(), writes.values().stream()).toList();
   }
 
   public boolean isReadOnly() {
