@@ -56,7 +56,7 @@ final class Archive {
       if (origins.isEmpty() || !origins.lastEntry().getValue().equals(log.originOf(slot))) {
         origins.put(slot, log.originOf(slot));
       }
-      bytes += log.holds(slot) ? log.get(slot).sizeBytes() : 0;
+      bytes += log.holds(slot) ? log.sizeBytes(slot) : 0;
     }
     dropThrough(slotNeeded - 1);
     return new LogWrite.Cut(shard, slotThrough, slotNeeded, bytes);

@@ -586,7 +586,7 @@ public final class Leader {
     for (long slot = Math.max(follower.wanted, log.slotFirst());
         slot < follower.next && slot <= log.slotLast();
         slot++) {
-      bytes += log.get(slot).sizeBytes();
+      bytes += log.sizeBytes(slot);
     }
     return bytes / BYTES_PER_ACCEPT_MAX * ACCEPT_MICROS_MAX;
   }

@@ -3,6 +3,7 @@ package meridian.paxos;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.log.Ballot;
+import meridian.log.EntryFormat;
 import meridian.log.LogEntry;
 import meridian.model.Invariant;
 
@@ -12,7 +13,37 @@ public final class Log {
   /// Keeps a run well within the list elements that the receiver of a message accepts (rule M8).
   private static final long RUN_SHARDS_NAMED_MAX = 100_000;
 
-  private final List<LogEntry> entries = new ArrayList<>();
+  /// This many applied entries stay decoded, since a follower may still need them.
+  private static final int RECENT_ENTRIES = 32;
+
+  /// A larger entry consists mostly of values, which it shares with the unflushed state.
+  private static final int ENCODED_BYTES_MAX = 1_024;
+
+  private sealed interface Held {
+    LogEntry entry();
+
+    Ballot origin();
+
+    long sizeBytes();
+  }
+
+  private record Decoded(LogEntry entry, long sizeBytes) implements Held {
+    @Override
+    public Ballot origin() {
+      return entry.origin();
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared or modified
+  private record Encoded(byte[] bytes, EntryFormat format, Ballot origin, long sizeBytes)
+      implements Held {
+    @Override
+    public LogEntry entry() {
+      return format.entry(bytes);
+    }
+  }
+
+  private final List<Held> entries = new ArrayList<>();
 
   /// The last slot that was cut, and what stood there. The entries go on from the next slot.
   private long cutThrough;
@@ -43,20 +74,44 @@ public final class Log {
 
   /// The entry in a slot that is still held.
   public LogEntry get(long slot) {
-    Invariant.check(holds(slot), "no slot %s in [%s, %s]", slot, slotFirst(), slotLast());
-    return entries.get((int) (slot - cutThrough - 1));
+    return entries.get(index(slot)).entry();
+  }
+
+  /// The size of an entry that is still held, without decoding it.
+  public long sizeBytes(long slot) {
+    return entries.get(index(slot)).sizeBytes();
+  }
+
+  private int index(long slot) {
+    if (!holds(slot)) {
+      throw new Invariant.Broken("no slot %s in [%s, %s]".formatted(slot, slotFirst(), slotLast()));
+    }
+    return (int) (slot - cutThrough - 1);
+  }
+
+  /// Replaces an entry shortly before the one just applied by its bytes. Applied entries are rarely
+  /// read again, and the garbage collector would copy some twenty objects for each.
+  void applied(long slotApplied, EntryFormat format) {
+    long slot = slotApplied - RECENT_ENTRIES;
+    if (holds(slot)
+        && entries.get(index(slot)) instanceof Decoded(LogEntry entry, long sizeBytes)
+        && sizeBytes <= ENCODED_BYTES_MAX) {
+      Ballot previous = originOf(slot - 1);
+      Ballot shared = previous.equals(entry.origin()) ? previous : entry.origin();
+      entries.set(index(slot), new Encoded(format.encode(entry), format, shared, sizeBytes));
+    }
   }
 
   /// Whether what stands in a slot is known to be from this ballot.
   public boolean matches(long slot, Ballot origin) {
     return slot == cutThrough
         ? cutOrigin.equals(origin)
-        : holds(slot) && get(slot).origin().equals(origin);
+        : holds(slot) && originOf(slot).equals(origin);
   }
 
   /// The origin of the last entry or of the last that was cut.
   public Ballot originOf(long slot) {
-    return slot == cutThrough ? cutOrigin : get(slot).origin();
+    return slot == cutThrough ? cutOrigin : entries.get(index(slot)).origin();
   }
 
   /// The entries from a slot on, which must be held or be the next: at most so many, and about so
@@ -68,7 +123,7 @@ public final class Log {
     long named = 0;
     for (long s = slot; s <= slotLast() && run.size() < entriesMax && bytes < bytesMax; s++) {
       LogEntry entry = get(s);
-      bytes += entry.sizeBytes();
+      bytes += sizeBytes(s);
       run.add(entry);
       named += entry.shardsNamed();
       if (named >= RUN_SHARDS_NAMED_MAX) {
@@ -84,7 +139,7 @@ public final class Log {
     long slot = slotLast();
     long bytes = 0;
     while (slot > cutThrough && slotLast() - slot < entriesMax) {
-      bytes += get(slot).sizeBytes();
+      bytes += sizeBytes(slot);
       if (bytes > bytesMax) {
         break;
       }
@@ -96,7 +151,7 @@ public final class Log {
   void append(LogEntry entry) {
     Invariant.check(
         entry.slot() == slotLast() + 1, "slot %s after slot %s", entry.slot(), slotLast());
-    entries.add(entry);
+    entries.add(new Decoded(entry, entry.sizeBytes()));
   }
 
   void truncate(long slotFrom) {

@@ -572,6 +572,7 @@ public final class Replica {
     while (applied < acceptor.chosenThrough()
         && machine.apply(acceptor.log().get(applied + 1), now, out)) {
       applied++;
+      machine.archive().format().ifPresent(format -> acceptor.log().applied(applied, format));
       if (acceptor.log().get(applied).command() instanceof Command.Configure next) {
         learn(next.next(), out);
       }

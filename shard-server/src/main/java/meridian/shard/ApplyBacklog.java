@@ -17,7 +17,7 @@ final class ApplyBacklog {
     for (long slot = Math.max(slotCounted, slotApplied) + 1;
         slot <= acceptor.chosenThrough();
         slot++) {
-      bytes += acceptor.log().get(slot).sizeBytes();
+      bytes += acceptor.log().sizeBytes(slot);
       slotCounted = slot;
     }
     return bytes;

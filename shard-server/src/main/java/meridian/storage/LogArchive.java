@@ -1,6 +1,8 @@
 package meridian.storage;
 
 import java.util.List;
+import java.util.Optional;
+import meridian.log.EntryFormat;
 import meridian.log.LogEntry;
 import meridian.model.ShardId;
 
@@ -23,9 +25,17 @@ public interface LogArchive {
   /// first that is damaged or not in the archive.
   List<LogEntry> read(ShardId shard, long slot, int entriesMax, long bytesMax);
 
+  /// The store's encoding, in which a replica also keeps applied entries in memory.
+  Optional<EntryFormat> format();
+
   /// An enum, since the explorer compares the state of replicas.
   enum Absent implements LogArchive {
     INSTANCE;
+
+    @Override
+    public Optional<EntryFormat> format() {
+      return Optional.empty();
+    }
 
     @Override
     public long cutThrough(ShardId shard) {

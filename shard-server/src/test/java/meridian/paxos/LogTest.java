@@ -1,6 +1,8 @@
 package meridian.paxos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,12 +19,26 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.sim.Exhaustive;
+import meridian.storage.lmdb.StoredRecords;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Test;
 
 /// A log against the plainest model of one: a list, and how much of its front is gone.
 class LogTest {
   private static final Ballot[] ORIGINS = {Entries.B1, Entries.B2};
+
+  @Test
+  void appliedEntriesAreHeldAsBytesAndReadBackEqual() {
+    List<LogEntry> entries = new ArrayList<>(Entries.run(1, 20, Entries.B1));
+    entries.addAll(Entries.run(21, 100, Entries.B2));
+    Log log = new Log(0, Ballot.ZERO, entries);
+
+    entries.forEach(entry -> log.applied(entry.slot(), new StoredRecords()));
+
+    assertNotSame(entries.getFirst(), log.get(1));
+    assertSame(entries.getLast(), log.get(100));
+    isTheSame(entries, 0, log);
+  }
 
   @Test
   void aLogIsAListWithoutHolesWhateverIsAppendedTruncatedAndCut() {

@@ -3,6 +3,7 @@ package meridian.storage.cells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.log.EntryFormat;
 import meridian.log.LogEntry;
 import meridian.model.ShardId;
 import meridian.storage.LogArchive;
@@ -23,6 +24,11 @@ final class CellLogArchive implements LogArchive {
 
   void committed(ArchiveIndex newest) {
     index.set(newest);
+  }
+
+  @Override
+  public Optional<EntryFormat> format() {
+    return Optional.of(format);
   }
 
   @Override
