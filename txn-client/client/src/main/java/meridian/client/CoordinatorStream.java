@@ -162,6 +162,10 @@ final class CoordinatorStream {
   }
 
   private void reached(Dial dial, GrpcClientRequest<Buffer, Buffer> request) {
+    if (isClosed) {
+      dial.close();
+      return;
+    }
     request.headers().addAll(headers);
     var open = new Open(dial, request);
     current.ifPresent(Open::hangUp);

@@ -3,8 +3,6 @@ package meridian.client;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
@@ -14,11 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import meridian.client.grpc.Dial;
-import meridian.client.grpc.Dialling;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.tls.Certificates;
@@ -32,9 +30,6 @@ final class GrpcTransport implements Transport {
   // Enough that a stream is not held up by waiting for its window over a long way.
   private static final int STREAM_WINDOW_BYTES = 8 * 1024 * 1024;
   private static final int CONNECTION_WINDOW_BYTES = 32 * 1024 * 1024;
-
-  /// Long after any process has ended, in milliseconds.
-  private static final long NEVER_MILLIS = Integer.MAX_VALUE;
 
   /// Warns of nothing but "Connection evicted" whenever a coordinator was dialled in vain, which
   /// `connect` and each transaction say with a reason. Loggers are forgotten, with what they were
@@ -50,7 +45,9 @@ final class GrpcTransport implements Transport {
   private final RegionId region;
   private final Optional<Certificates> certificates;
   private final Map<String, String> headers;
+  private final ClientLoop clientLoop;
   private final Vertx vertx;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
   private final List<CoordinatorStream> streams = new ArrayList<>();
 
   /// A transport without TLS that is not started yet.
@@ -66,7 +63,7 @@ final class GrpcTransport implements Transport {
   /// @param login for clusters that have users
   /// @throws IllegalArgumentException if the certificates cannot be used
   GrpcTransport(List<Endpoint> endpoints, RegionId region, TlsFiles tls, Optional<Login> login) {
-    this(endpoints, region, tls, login, Map.of());
+    this(endpoints, region, tls, login, Map.of(), ClientLoop.SHARED);
   }
 
   /// The same, with further headers for each stream.
@@ -75,13 +72,15 @@ final class GrpcTransport implements Transport {
       RegionId region,
       TlsFiles tls,
       Optional<Login> login,
-      Map<String, String> more) {
+      Map<String, String> more,
+      ClientLoop clientLoop) {
     this.endpoints = List.copyOf(endpoints);
     this.region = region;
     this.certificates = tls.isNone() ? Optional.empty() : Optional.of(Certificates.open(tls));
     this.headers = new HashMap<>(more);
     login.ifPresent(who -> headers.put("authorization", who.authorization()));
-    this.vertx = Vertx.vertx(vertxOptions());
+    this.clientLoop = clientLoop;
+    this.vertx = clientLoop.acquire();
   }
 
   @Override
@@ -122,24 +121,12 @@ final class GrpcTransport implements Transport {
 
   @Override
   public void close() {
+    if (isClosed.getAndSet(true)) {
+      return;
+    }
     // Netty logs an error for a connection that is closed after its event loops.
     Future.join(streams.stream().map(CoordinatorStream::close).toList())
-        .onComplete(closed -> vertx.close());
-  }
-
-  private static VertxOptions vertxOptions() {
-    return new VertxOptions()
-        .setEventLoopPoolSize(1)
-        .setWorkerPoolSize(1)
-        .setInternalBlockingPoolSize(1)
-        .setUseDaemonThread(true)
-        // It would print stacks into the application's output when the machine is busy.
-        .setBlockedThreadCheckInterval(NEVER_MILLIS)
-        .setAddressResolverOptions(Dialling.freshAddresses())
-        .setFileSystemOptions(
-            new FileSystemOptions()
-                .setFileCachingEnabled(false)
-                .setClassPathResolvingEnabled(false));
+        .onComplete(closed -> clientLoop.release());
   }
 
   private static HttpClientOptions httpOptions() {

@@ -2,6 +2,7 @@ package meridian.client;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -25,7 +26,8 @@ public final class Meridian {
     return connect(uri, Options.defaults());
   }
 
-  /// Connects to the first coordinator that responds. The others are used for failover.
+  /// Connects to the first coordinator that responds. The others are used for failover, and for
+  /// keys that they lead if they are near the first.
   ///
   /// For TLS, append `?ca=FILE&cert=FILE&key=FILE` to the URI; these files override those in
   /// `options`. To authenticate, use `meridian://user:password@host:port` or set the environment
@@ -39,9 +41,15 @@ public final class Meridian {
   public static Database connect(String uri, Options options) {
     Address address = Address.parse(uri, options.tls());
     var observer = ConnectionObservers.find(address.endpoints(), options);
-    var transport =
-        new GrpcTransport(address.endpoints(), options.region(), address.tls(), address.login());
     Optional<Recorder> recorder = observer.map(one -> one.recorder(options)).or(options::recorder);
+    var transport =
+        new GrpcTransport(
+            address.endpoints(),
+            options.region(),
+            address.tls(),
+            address.login(),
+            Map.of(),
+            ClientLoop.forConnection(recorder));
     Database database = database(start(transport, options), options, recorder);
     observer.ifPresent(one -> one.connected(database));
     return database;
@@ -55,7 +63,8 @@ public final class Meridian {
             options.region(),
             address.tls(),
             address.login(),
-            caller.headers()),
+            caller.headers(),
+            ClientLoop.forConnection(options.recorder())),
         options);
   }
 

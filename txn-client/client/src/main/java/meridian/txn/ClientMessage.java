@@ -317,10 +317,43 @@ public sealed interface ClientMessage extends Message {
       boolean knowsWatches,
       boolean knowsExpiry,
       String user,
-      boolean isLearner)
+      boolean isLearner,
+      Optional<LeaderHints> hints)
       implements Reply {
     /// What a learner reports instead of a region.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
+
+    /// Without leader hints.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures,
+        boolean knowsAccess,
+        boolean knowsMetadata,
+        boolean knowsTuples,
+        boolean knowsWatches,
+        boolean knowsExpiry,
+        String user,
+        boolean isLearner) {
+      this(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          knowsProcedures,
+          knowsAccess,
+          knowsMetadata,
+          knowsTuples,
+          knowsWatches,
+          knowsExpiry,
+          user,
+          isLearner,
+          Optional.empty());
+    }
 
     /// A learner decodes every request, so that it can say why it refuses one.
     public static Welcome ofLearner(long id, Timestamp clock) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import meridian.model.Digest;
+import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Write;
 import meridian.program.Program;
@@ -55,6 +56,7 @@ final class Endpoints {
     private boolean knowsExpiry;
     private boolean knowsWatches;
     private boolean isLearner;
+    private Optional<LeaderHints> hints = Optional.empty();
 
     /// Whether it is worth turning to: it has given no cause for doubt since it was last heard, if
     /// it was tried at all.
@@ -144,6 +146,7 @@ final class Endpoints {
     endpoint.knowsExpiry = welcome.knowsExpiry();
     endpoint.knowsWatches = welcome.knowsWatches();
     endpoint.isLearner = welcome.isLearner();
+    endpoint.hints = welcome.hints();
     hasMetServer |= !welcome.isLearner();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
@@ -227,6 +230,41 @@ final class Endpoints {
     if (endpoint.phase == Phase.GREETING && nowMicros >= endpoint.sinceMicros + limitMicros) {
       endpoint.silentGreetings++;
       open(index, nowMicros);
+    }
+  }
+
+  int count() {
+    return endpoints.size();
+  }
+
+  Optional<LeaderHints> hints(int index) {
+    return endpoints.get(index).hints;
+  }
+
+  /// The first endpoint whose stream leads to a server.
+  OptionalInt find(NodeId server) {
+    for (int i = 0; i < endpoints.size(); i++) {
+      Endpoint endpoint = endpoints.get(i);
+      if (endpoint.phase == Phase.READY
+          && endpoint.hints.isPresent()
+          && endpoint.hints.get().server().equals(server)) {
+        return OptionalInt.of(i);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  boolean isHealthy(int index) {
+    return endpoints.get(index).isTrusted();
+  }
+
+  /// Opens the streams that are due for an attempt. Repeating a rejected login could lock the user
+  /// out.
+  void openAll(long nowMicros) {
+    for (int i = 0; i < endpoints.size(); i++) {
+      if (endpoints.get(i).loginRejection.isEmpty()) {
+        openIfDue(i, nowMicros);
+      }
     }
   }
 
@@ -327,11 +365,16 @@ final class Endpoints {
   /// Opens an endpoint that it is time to try. True while it may yet become ready soon.
   private boolean isWorthWaitingFor(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
+    openIfDue(index, nowMicros);
+    return endpoint.phase != Phase.CLOSED
+        && nowMicros < endpoint.sinceMicros + config.connectMicros();
+  }
+
+  private void openIfDue(int index, long nowMicros) {
+    Endpoint endpoint = endpoints.get(index);
     if (endpoint.phase == Phase.CLOSED && nowMicros >= endpoint.avoidUntilMicros) {
       open(index, nowMicros);
     }
-    return endpoint.phase != Phase.CLOSED
-        && nowMicros < endpoint.sinceMicros + config.connectMicros();
   }
 
   private void open(int index, long nowMicros) {

@@ -95,6 +95,9 @@ final class Exchange {
   /// Whether it was sent more than once without a refusal in between.
   private boolean inDoubt;
 
+  /// Whether the last copy went to a leader instead of the home endpoint.
+  private boolean isRouted;
+
   private Timer again = Timer.NONE;
   private boolean isClosed;
 
@@ -144,6 +147,7 @@ final class Exchange {
       again = timers.at(deadlineMicros, this::send); // which is too late
       return;
     }
+    route(request, nowMicros);
     inDoubt |= pending;
     pending = true;
     long transitMicros = SendWindow.isLarge(bytes) ? bytes * MICROS_PER_BYTE : 0;
@@ -156,6 +160,14 @@ final class Exchange {
       askWhetherItLives();
     }
     awaitAnswer();
+  }
+
+  /// Later copies go home, so that a wrong hint cannot keep a request from succeeding (rule C18).
+  private void route(Request request, long nowMicros) {
+    int home = sentTo.orElseThrow();
+    int target = sends == 0 ? requests.routing().route(request, home, nowMicros) : home;
+    isRouted = target != home;
+    sentTo = OptionalInt.of(target);
   }
 
   /// A large request takes its time, and is dear to send again. This is answered as soon as it has
@@ -213,6 +225,10 @@ final class Exchange {
     if (refused.isUnconfirmed() && !asker.isRepeatable()) {
       close();
       asker.onRefused(refused, inDoubt);
+      return;
+    }
+    if (isRouted && refused.reason() == ErrorReason.PERMISSION_DENIED) {
+      tryLater(refused); // The leader may not have seen a grant that home has just confirmed.
       return;
     }
     switch (refused.code()) {

@@ -19,6 +19,7 @@ final class Requests {
   private final RandomGenerator chance;
   private final Timers timers;
   private final Endpoints endpoints;
+  private final LeaderRouting routing;
   private final SendWindow window = new SendWindow();
   private final Consumer<Output> outputs;
 
@@ -36,6 +37,8 @@ final class Requests {
     this.timers = timers;
     this.outputs = outputs;
     this.endpoints = new Endpoints(config, outputs);
+    this.routing =
+        new LeaderRouting(endpoints, to -> send(to, new ClientMessage.Hello(nextNumber())));
   }
 
   /// Asks until there is an answer or the time is up.
@@ -82,6 +85,10 @@ final class Requests {
 
   Endpoints endpoints() {
     return endpoints;
+  }
+
+  LeaderRouting routing() {
+    return routing;
   }
 
   SendWindow window() {

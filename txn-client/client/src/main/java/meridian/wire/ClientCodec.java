@@ -222,6 +222,7 @@ public final class ClientCodec {
     out.flag(13, welcome.knowsExpiry());
     out.text(14, welcome.user());
     out.flag(15, welcome.isLearner());
+    out.optional(20, welcome.hints(), HintsCodec::write);
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -238,7 +239,8 @@ public final class ClientCodec {
         in.flag(12),
         in.flag(13),
         in.text(14),
-        in.flag(15));
+        in.flag(15),
+        in.optional(20, HintsCodec::read));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -1,0 +1,57 @@
+package meridian.client;
+
+import io.vertx.core.Vertx;
+/// The event loop that the connections of a process share, so that one wake-up serves them all. It
+// stops when its last user releases it. Application code must never run on it.
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
+import java.util.Optional;
+import meridian.client.grpc.Dialling;
+import meridian.history.Recorder;
+
+final class ClientLoop {
+  static final ClientLoop SHARED = new ClientLoop();
+
+  /// Long after any process has ended, in milliseconds.
+  private static final long NEVER_MILLIS = Integer.MAX_VALUE;
+
+  private Optional<Vertx> running = Optional.empty();
+  private int users;
+
+  /// A recorder is application code that may block, and can be called on the loop. Its connection
+  /// therefore gets a loop of its own.
+  static ClientLoop forConnection(Optional<Recorder> recorder) {
+    return recorder.isPresent() ? new ClientLoop() : SHARED;
+  }
+
+  synchronized Vertx acquire() {
+    if (running.isEmpty()) {
+      running = Optional.of(Vertx.vertx(vertxOptions()));
+    }
+    users++;
+    return running.get();
+  }
+
+  /// Must be called once for each `acquire`.
+  synchronized void release() {
+    if (--users == 0) {
+      running.orElseThrow().close();
+      running = Optional.empty();
+    }
+  }
+
+  private static VertxOptions vertxOptions() {
+    return new VertxOptions()
+        .setEventLoopPoolSize(1)
+        .setWorkerPoolSize(1)
+        .setInternalBlockingPoolSize(1)
+        .setUseDaemonThread(true)
+        // It would print stacks into the application's output when the machine is busy.
+        .setBlockedThreadCheckInterval(NEVER_MILLIS)
+        .setAddressResolverOptions(Dialling.freshAddresses())
+        .setFileSystemOptions(
+            new FileSystemOptions()
+                .setFileCachingEnabled(false)
+                .setClassPathResolvingEnabled(false));
+  }
+}

@@ -1,0 +1,84 @@
+package meridian.txn;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntConsumer;
+/// Sends requests to the server that leads their keys, if the client has its address (rule C18).
+///
+/// Only the hints of the *home* endpoint count, which is the one that [Endpoints] chooses. They
+// name only servers near it. Hints arrive in `Welcome`, so an active client repeats its `Hello`.
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.txn.ClientMessage.Request;
+
+final class LeaderRouting {
+  /// Fewer requests do not pay for another connection.
+  static final int REQUESTS_MIN = 64;
+
+  static final long REFRESH_MICROS = 500_000;
+  static final long EXPIRY_MICROS = 5_000_000;
+
+  private final Endpoints endpoints;
+  private final IntConsumer greet;
+  private long requests;
+  private long refreshMicros = Long.MIN_VALUE;
+
+  /// @param greet sends `Hello` to an endpoint
+  LeaderRouting(Endpoints endpoints, IntConsumer greet) {
+    this.endpoints = endpoints;
+    this.greet = greet;
+  }
+
+  /// Returns the endpoint for the first copy of a request.
+  int route(Request request, int home, long nowMicros) {
+    Optional<LeaderHints> hints = endpoints.hints(home);
+    if (hints.isEmpty() || endpoints.count() == 1 || ++requests < REQUESTS_MIN) {
+      return home;
+    }
+    NodeId leader = leaderFor(request, hints.get());
+    if (nowMicros >= refreshMicros) {
+      refreshMicros = nowMicros + REFRESH_MICROS;
+      refresh(home, hints.get(), nowMicros);
+      // This request shows whether home is alive, and tells it of leaders that have moved.
+      return home;
+    }
+    if (leader.equals(hints.get().server())
+        || !endpoints.wasHeardSince(home, nowMicros - EXPIRY_MICROS)) {
+      return home;
+    }
+    int target = endpoints.find(leader).orElse(home);
+    return endpoints.isHealthy(target) && endpoints.knows(target, request) ? target : home;
+  }
+
+  private void refresh(int home, LeaderHints hints, long nowMicros) {
+    greet.accept(home);
+    for (NodeId leader :
+        hints.ranges().stream().map(LeaderHints.Range::leader).distinct().toList()) {
+      OptionalInt known = endpoints.find(leader);
+      if (known.isEmpty()) {
+        // An address does not tell which server it leads to.
+        endpoints.openAll(nowMicros);
+      } else if (!endpoints.isHealthy(known.getAsInt())) {
+        greet.accept(known.getAsInt());
+      }
+    }
+  }
+
+  private static NodeId leaderFor(Request request, LeaderHints hints) {
+    return switch (request) {
+      case ClientMessage.Commit commit when !commit.writes().isEmpty() ->
+          hints.serverFor(commit.writes().getFirst().key());
+      case ClientMessage.Commit commit -> hints.serverForAnyKey();
+      case ClientMessage.Execute execute -> hints.serverForAnyKey();
+      case ClientMessage.Read read when !read.ranges().isEmpty() && !isSnapshot(read) ->
+          hints.serverFor(read.ranges().getFirst().keys().start());
+      default -> hints.server();
+    };
+  }
+
+  /// Any replica serves these equally well, and backups should not burden the leader.
+  private static boolean isSnapshot(ClientMessage.Read read) {
+    return read.mode() == Reading.Mode.NOW
+        || (read.mode() == Reading.Mode.NEAREST && read.at().isAfter(Timestamp.ZERO));
+  }
+}

@@ -1,0 +1,128 @@
+package meridian.txn;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import meridian.model.Complaint;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.Timestamp;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LeaderRoutingTest {
+  private static final NodeId HOME = new NodeId(1);
+  private static final NodeId LEADER = new NodeId(2);
+
+  private final Timers timers = new Timers();
+  private final List<Output> outputs = new ArrayList<>();
+  private final Requests requests =
+      new Requests(SessionConfig.of(2), new Random(1), timers, outputs::add);
+
+  @BeforeEach
+  void connectsToTheLeaderOnlyAfterEnoughRequests() {
+    timers.advance(1);
+    welcome(0, HOME, new LeaderHints.Range(Key.utf8("m"), LEADER));
+    for (int i = 0; i < LeaderRouting.REQUESTS_MIN; i++) {
+      assertFalse(outputs.contains(new Output.Open(1)));
+      assertEquals(0, endpointFor("x"));
+    }
+    assertTrue(outputs.contains(new Output.Open(1)));
+    welcome(1, LEADER, new LeaderHints.Range(Key.EMPTY, LEADER));
+  }
+
+  @Test
+  void onlyTheHintsOfHomeCount() {
+    assertEquals(0, endpointFor("l"));
+    assertEquals(1, endpointFor("m"));
+    welcome(0, HOME);
+    assertEquals(0, endpointFor("m"));
+  }
+
+  @Test
+  void aSuspectLeaderIsAvoidedUntilItAnswersAGreeting() {
+    requests.endpoints().onSilence(1, 1);
+    timers.advance(1 + LeaderRouting.REFRESH_MICROS);
+    outputs.clear();
+    assertEquals(List.of(0, 0), List.of(endpointFor("x"), endpointFor("x")));
+    assertEquals(1, ((Output.Send) outputs.get(1)).endpoint());
+    welcome(1, LEADER);
+    assertEquals(1, endpointFor("x"));
+  }
+
+  @Test
+  void hintsExpire() {
+    timers.advance(2 + LeaderRouting.EXPIRY_MICROS);
+    assertEquals(List.of(0, 0), List.of(endpointFor("x"), endpointFor("x")));
+  }
+
+  @Test
+  void aRequestThatTheLeaderDeniesIsRepeatedAtHome() {
+    read("x");
+    var denied = new Complaint(ErrorReason.PERMISSION_DENIED, "no grant");
+    assertEquals(1, lastSent().endpoint());
+    requests.onReply(
+        1, ClientMessage.Refused.of(lastSent().request().id(), denied, 0, Timestamp.ZERO));
+    timers.advance(100_000);
+    assertEquals(0, lastSent().endpoint());
+  }
+
+  private void welcome(int endpoint, NodeId server, LeaderHints.Range... ranges) {
+    var hints = Optional.of(new LeaderHints(server, List.of(ranges)));
+    var welcome =
+        new ClientMessage.Welcome(
+            0,
+            Timestamp.ZERO,
+            new RegionId("here"),
+            1,
+            true,
+            true,
+            true,
+            true,
+            true,
+            true,
+            true,
+            "",
+            false,
+            hints);
+    requests.endpoints().onUp(endpoint, timers.nowMicros());
+    requests.endpoints().onWelcome(endpoint, welcome, timers.nowMicros());
+  }
+
+  private int endpointFor(String key) {
+    read(key).close();
+    return lastSent().endpoint();
+  }
+
+  private Output.Send lastSent() {
+    return (Output.Send) outputs.getLast();
+  }
+
+  private Exchange read(String key) {
+    return requests.ask(new Get(Key.utf8(key)), Session.FOREVER_MICROS, Session.FOREVER_MICROS);
+  }
+
+  private record Get(Key key) implements Exchange.Asker {
+    @Override
+    public ClientMessage.Request request(long number, long timeoutMicros) {
+      return new ClientMessage.Read(
+          number, List.of(Reading.Range.point(key)), Reading.Mode.STRICT, timeoutMicros);
+    }
+
+    @Override
+    public void onReply(int endpoint, ClientMessage.Reply reply) {}
+
+    @Override
+    public void onRefused(ClientMessage.Refused refused, boolean inDoubt) {}
+
+    @Override
+    public void onExpired(boolean inDoubt) {}
+  }
+}
