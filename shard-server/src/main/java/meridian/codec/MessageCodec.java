@@ -6,6 +6,7 @@ import meridian.commit.SequencerMessage;
 import meridian.ledger.LedgerMessage;
 import meridian.model.Message;
 import meridian.paxos.PaxosMessage;
+import meridian.paxos.ServerMessage;
 import meridian.state.StateMessage;
 import meridian.txn.ClientMessage;
 import meridian.wire.BadMessage;
@@ -38,6 +39,7 @@ public final class MessageCodec {
   public static void write(WireWriter out, Message message) {
     switch (message) {
       case PaxosMessage paxos -> PaxosCodec.write(out, paxos);
+      case ServerMessage server -> ServerCodec.write(out, server);
       case StateMessage state -> StateCodec.write(out, state);
       case ParticipantMessage participant -> ParticipantCodec.write(out, participant);
       case CoordinatorMessage coordinator -> CoordinatorCodec.write(out, coordinator);
@@ -56,6 +58,7 @@ public final class MessageCodec {
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58, 72, 73 -> CoordinatorCodec.read(in);
       case 24, 25, 26, 29, 30, 34, 35, 38 -> StateCodec.read(in);
       case 60, 61, 62 -> SequencerCodec.read(in);
+      case 85 -> ServerCodec.read(in);
       case LEDGER -> LedgerCodec.read(in, LEDGER, LedgerCodec::message);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);
       default -> PaxosCodec.read(in);

@@ -1,5 +1,7 @@
 package meridian.shard;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import meridian.commit.ParticipantMessage;
 import meridian.log.Configuration;
@@ -17,6 +19,9 @@ import meridian.paxos.Replica;
 final class LeaderMover {
   private static final long MOVE_MICROS = 1_000_000;
 
+  /// A handover that fails blocks writes for a moment, so it is not repeated sooner.
+  private static final long RETRY_MICROS = 30_000_000;
+
   private final ShardId shard;
   private final Tuning tuning;
   private final Replica replica;
@@ -27,6 +32,8 @@ final class LeaderMover {
 
   /// When it was last asked where the leader should be.
   private long askedMicros;
+
+  private long retryMicros;
 
   LeaderMover(ShardId shard, Tuning tuning, Replica replica, LiveLayout layout) {
     this.layout = layout;
@@ -86,6 +93,7 @@ final class LeaderMover {
             .filter(leader -> leader.ballot().configuration() == newest.number());
     if (leading.isEmpty()) {
       placement.follow();
+      retryMicros = 0;
       return;
     }
     NodeId self = replica.membership().self();
@@ -103,6 +111,67 @@ final class LeaderMover {
         case LeaderPlacement.Move.Elect elect -> replica.renew(elect.electorate(), now, out);
       }
     }
+  }
+
+  ShardId shard() {
+    return shard;
+  }
+
+  /// Called in each round in which leaders gather. This replica must lead.
+  void yieldToGathering(NearbyServers nearby, long nearMicros, Now now) {
+    Leader leader = replica.leader().orElseThrow();
+    NodeId self = replica.membership().self();
+    placement.yieldToGathering(
+        node -> node.equals(self) || nearby.contains(node),
+        node -> node.equals(self) || leader.hears(node, now),
+        nearMicros);
+  }
+
+  /// This replica must lead.
+  GatheringPlanner.Led describe(NearbyServers nearby, Now now) {
+    return new GatheringPlanner.Led(
+        shard, placement.requests(now.monotonicMicros()), successors(nearby, now));
+  }
+
+  void returnToFirst(NearbyServers nearby, Now now, Effects out) {
+    NodeId first = replica.membership().newest().members().getFirst();
+    if (successors(nearby, now).contains(first)) {
+      handOver(first, now, out);
+    }
+  }
+
+  void handOver(NodeId successor, Now now, Effects out) {
+    retryMicros = now.monotonicMicros() + RETRY_MICROS;
+    replica.on(
+        new PaxosMessage.TransferLeader(shard, successor), replica.membership().self(), now, out);
+  }
+
+  private List<NodeId> successors(NearbyServers nearby, Now now) {
+    Leader leader = replica.leader().orElseThrow();
+    List<NodeId> ready = new ArrayList<>();
+    if (now.monotonicMicros() >= retryMicros && placement.isUnconstrained() && isSettled(leader)) {
+      for (NodeId node : replica.membership().newest().members()) {
+        if (nearby.contains(node) && leader.isReady(node, now) && leader.hasRoom(node)) {
+          ready.add(node);
+        }
+      }
+    }
+    return ready;
+  }
+
+  /// A handover would restart the copying for a move, a split or a merge.
+  private boolean isSettled(Leader leader) {
+    return leader.barrierChosen()
+        && !leader.isHandingOver()
+        && leader.ballot().configuration() == replica.membership().newest().number()
+        && replica.copies().isEmpty()
+        && layout
+            .present()
+            .map()
+            .migrations()
+            .plan()
+            .filter(plan -> plan.from().equals(shard) || plan.target().equals(shard))
+            .isEmpty();
   }
 
   private boolean hasRoom(NodeId node) {

@@ -74,6 +74,9 @@ final class LeaderPlacement {
   /// Whether the first replica was down, far behind or without room while this one led.
   private boolean firstWasAway;
 
+  /// Whether gathering has found this leader near the first replica since the last decision.
+  private boolean isNearFirst;
+
   LeaderPlacement(ShardId shard, PlacementPolicy policy, FastPath fastPath, List<NodeId> replicas) {
     this.shard = shard;
     this.policy = policy;
@@ -124,6 +127,30 @@ final class LeaderPlacement {
     return ordered.or(() -> policy.pin(shard)).filter(replicas::contains);
   }
 
+  /// Whether neither a pin nor the origin of the load decides who leads.
+  boolean isUnconstrained() {
+    return !policy.on() && pinned().isEmpty();
+  }
+
+  long requests(long nowMicros) {
+    return Math.round(load.weight(nowMicros));
+  }
+
+  /// While leaders gather, any server near the first replica may lead in its place (rule B9). So a
+  /// nearby leader does not return the shard, and a distant one also does if such a server has
+  /// failed.
+  void yieldToGathering(Predicate<NodeId> isNear, Predicate<NodeId> isUp, long nearMicros) {
+    NodeId first = replicas.getFirst();
+    isNearFirst = isNear.test(first);
+    SortedMap<NodeId, Long> fromFirst = expected.distances().from(first);
+    for (NodeId node : replicas) {
+      firstWasAway |=
+          !isNearFirst
+              && !isUp.test(node)
+              && fromFirst.getOrDefault(node, Long.MAX_VALUE) <= nearMicros;
+    }
+  }
+
   /// This replica does not lead.
   void follow() {
     led = false;
@@ -149,6 +176,8 @@ final class LeaderPlacement {
     Predicate<NodeId> isReady = isUp.and(hasRoom);
     NodeId first = replicas.getFirst();
     firstWasAway |= !first.equals(self) && !isReady.test(first);
+    boolean returns = firstWasAway && !isNearFirst;
+    isNearFirst = false;
     if (!hasRoom.test(self)) {
       return relief(isReady, nowMicros);
     }
@@ -159,7 +188,7 @@ final class LeaderPlacement {
       if (rested >= PIN_MICROS && isReady.test(pin.get())) {
         move = Optional.of(new Move.To(pin.get()));
       }
-    } else if (firstWasAway
+    } else if (returns
         && pin.isEmpty()
         && !policy.on()
         && rested >= policy.restMicros()

@@ -35,6 +35,7 @@ import meridian.node.Now;
 import meridian.node.Stamp;
 import meridian.participant.ProtectedTimestamps;
 import meridian.paxos.PaxosMessage;
+import meridian.paxos.ServerMessage;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
@@ -84,6 +85,8 @@ public final class ShardNode implements Node {
 
   /// The last target whose replica was closed here because its plan was withdrawn.
   private int withdrawnTarget;
+
+  private Optional<Gathering> gathering = Optional.empty();
 
   private BooleanSupplier isListed = () -> true;
 
@@ -316,6 +319,16 @@ public final class ShardNode implements Node {
     layout.follow(isInUse);
   }
 
+  /// Lets leaders gather among nearby servers (rule B9).
+  public void gatherLeaders(GatheringHost host) {
+    gathering = Optional.of(new Gathering(self, host, tuning.placement().distances()));
+  }
+
+  /// Whether another server is so near that a client of this one may as well use it.
+  public boolean isNear(NodeId server) {
+    return gathering.isPresent() && gathering.get().nearby().contains(server);
+  }
+
   /// Sets the source of this server's key. It is called once, when the ledger comes into use.
   public void signWith(Supplier<Signer> key) {
     ledgerKey = Optional.of(key);
@@ -411,7 +424,11 @@ public final class ShardNode implements Node {
         layout.learn(mapped);
         followMap(now, out);
       }
-      case Input.Measured measured -> layout.measured(measured.node(), measured.roundTripMicros());
+      case Input.Measured measured -> {
+        layout.measured(measured.node(), measured.roundTripMicros());
+        gathering.ifPresent(
+            active -> active.nearby().measured(measured.node(), measured.roundTripMicros()));
+      }
       case Input.Receiving receiving ->
           replicas.values().stream()
               .filter(ShardReplica::canFollow)
@@ -436,6 +453,9 @@ public final class ShardNode implements Node {
       replica.tick(now, out);
       clusterClock.logged(replica.shardState().closedTimestamp().minusMillis(leadMillis));
     }
+    if (gathering.isPresent() && layout.isInUse(Feature.LEADER_GATHERING)) {
+      gathering.get().tick(replicas.values(), now, out);
+    }
     activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flush(now, out));
     // A log may tell of a withdrawal while the directory has no space to record it (rule H10).
@@ -446,7 +466,12 @@ public final class ShardNode implements Node {
   }
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
+    if (deliver.message() instanceof PaxosMessage.TransferLeader) {
+      gathering.ifPresent(Gathering::pause);
+    }
     switch (deliver.message()) {
+      case ServerMessage.ServerLoad m ->
+          gathering.ifPresent(active -> active.heard(deliver.from(), m));
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);
       case PaxosMessage.AskStanding m when m.isCensus() ->
           out.send(deliver.from(), holding(m.shard(), m.life()));

@@ -221,6 +221,10 @@ public final class ShardReplica implements StateMachine {
     return group;
   }
 
+  LeaderMover mover() {
+    return mover;
+  }
+
   public Participant participant() {
     return participant;
   }

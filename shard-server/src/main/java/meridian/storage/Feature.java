@@ -59,6 +59,9 @@ public enum Feature {
   /// Watches. They store nothing, but an earlier release rejects their messages.
   WATCHES("watches", true),
 
+  /// Leaders that gather on one server. An earlier release rejects the load reports.
+  LEADER_GATHERING("leader-gathering", true),
+
   /// Programs that compute tuples. An earlier release cannot read them from a log.
   COMPUTED_TUPLES("computed-tuples", true),
 

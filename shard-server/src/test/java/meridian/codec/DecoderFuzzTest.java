@@ -22,6 +22,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.paxos.PaxosMessage;
+import meridian.paxos.ServerMessage;
 import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
@@ -115,6 +116,7 @@ class DecoderFuzzTest {
             CoordinatorMessage.class,
             SequencerMessage.class,
             LedgerMessage.class,
+            ServerMessage.class,
             ClientMessage.class)) {
       all.add(
           wire(

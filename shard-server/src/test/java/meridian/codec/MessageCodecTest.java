@@ -26,6 +26,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.node.Room;
 import meridian.paxos.PaxosMessage;
+import meridian.paxos.ServerMessage;
 import meridian.state.StateMessage.RepairFetch;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
@@ -234,6 +235,7 @@ class MessageCodecTest {
             CoordinatorMessage.class,
             SequencerMessage.class,
             LedgerMessage.class,
+            ServerMessage.class,
             ClientMessage.class)) {
       for (Class<?> leaf : Samples.leavesOf(family)) {
         all.add(leaf.asSubclass(meridian.model.Message.class));

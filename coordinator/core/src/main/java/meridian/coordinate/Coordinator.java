@@ -47,6 +47,7 @@ public final class Coordinator implements Node {
   private final Canvass canvass;
   private final Activity activity = new Activity();
   private ClockRule rule;
+  private Optional<HintSource> hints = Optional.empty();
   private LongSupplier clusterIdentity = () -> 0;
 
   /// Whether the time is more than this process' own opinion. Until then clients are not heard:
@@ -148,6 +149,10 @@ public final class Coordinator implements Node {
   /// Sets the source of the cluster's identity, which watch tokens carry (rule W17).
   public void followIdentity(LongSupplier identity) {
     clusterIdentity = identity;
+  }
+
+  void giveHints(HintSource source) {
+    hints = Optional.of(source);
   }
 
   public Router router() {
@@ -315,7 +320,8 @@ public final class Coordinator implements Node {
                   true,
                   true,
                   gate.userName(client),
-                  false));
+                  false,
+                  hints.map(source -> source.hints(router.map(), gate.mayReadAll(client)))));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

@@ -2,12 +2,15 @@ package meridian.coordinate;
 
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.SequencerMessage;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.ClockRule;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
+import meridian.shard.GatheringHost;
 import meridian.shard.ShardNode;
 import meridian.txn.ClientMessage;
 
@@ -20,6 +23,20 @@ public final class ServerNode implements Node {
   public ServerNode(ShardNode shards, Coordinator coordinator) {
     this.shards = shards;
     this.coordinator = coordinator;
+  }
+
+  /// Lets leaders gather among nearby servers, and directs clients to them.
+  public void gatherLeaders(NodeId self, GatheringHost host) {
+    shards.gatherLeaders(host);
+    coordinator.giveHints(new HintSource(self, this::leader, shards::isNear));
+  }
+
+  /// A replica hears of a new leader even while no request passes through this server.
+  private NodeId leader(ShardId shard) {
+    return shards
+        .replica(shard)
+        .map(held -> held.replica().ballot().leader())
+        .orElseGet(() -> coordinator.router().leader(shard));
   }
 
   public ShardNode shards() {

@@ -13,6 +13,11 @@ public interface Gate {
   /// Why a request is refused, if it is.
   Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
 
+  /// Whether a client may read every key. Asking leaves no audit record.
+  default boolean mayReadAll(NodeId client) {
+    return userName(client).isEmpty();
+  }
+
   /// The user that a client is logged in as; empty in a cluster without users.
   default String userName(NodeId client) {
     return "";

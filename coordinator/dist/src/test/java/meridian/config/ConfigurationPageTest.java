@@ -32,6 +32,7 @@ class ConfigurationPageTest {
       shards.replicas | replicas per shard; odd; the default is 1 below three nodes
       directory | an odd number of nodes that store the shard map: `[1, 2, 3]` | `replicas` nodes
       leaders.follow-load | move leaders towards their load
+      leaders.gather | [gather leaders](../operate/leaders.md) on one of several nearby servers
       leaders.pin | fixed leaders, regardless of load: `[s1=n2]`
       clocks.bound | maximum skew that you guarantee among servers and coordinators: `10ms`
       clocks.prefer | what avoids waiting for the bound: `reads` of the present, or `writes`

@@ -17,13 +17,15 @@ import meridian.shard.Layout;
 ///
 /// ```yaml
 /// leaders:
-///   follow-load: true   # they move to where their load is; if not said they stay where they are
+///   follow-load: true   # they move to where their load is
+///   gather: false       # they stay spread over nearby servers
 ///   pin: [s1=n2, s3=n1] # or they are to be where they are told to
 /// ```
 ///
 /// @param followLoad whether leaders move to where their load is
 /// @param pins who is to lead whatever the load
-public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
+/// @param gather whether leaders gather among nearby servers
+public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins, boolean gather) {
   public static final Leaders STAY = new Leaders(false, new TreeMap<>());
 
   private static final Pattern PIN = Pattern.compile("s?(\\d{1,9})=n?(\\d{1,9})");
@@ -32,8 +34,13 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
     pins = Collections.unmodifiableSortedMap(new TreeMap<>(pins));
   }
 
+  public Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
+    this(followLoad, pins, true);
+  }
+
   static Leaders read(Section section) {
     boolean followLoad = section.flag("follow-load", false);
+    boolean gather = section.flag("gather", true);
     SortedMap<ShardId, NodeId> pins = new TreeMap<>();
     for (String text : section.texts("pin")) {
       Matcher matcher = PIN.matcher(text.strip());
@@ -47,7 +54,7 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
       }
     }
     section.end();
-    return new Leaders(followLoad, pins);
+    return new Leaders(followLoad, pins, gather);
   }
 
   /// What is wrong with the pins in a cluster of this layout.
@@ -82,6 +89,12 @@ public record Leaders(boolean followLoad, SortedMap<ShardId, NodeId> pins) {
         pins.entrySet().stream()
             .map(pin -> pin.getKey() + "=" + pin.getValue())
             .collect(Collectors.joining(", "));
-    return "leaders: {follow-load: " + followLoad + ", pin: [" + pinned + "]}\n";
+    // Servers compare a hash of this text, so the default must read as in earlier releases.
+    return "leaders: {follow-load: "
+        + followLoad
+        + ", pin: ["
+        + pinned
+        + (gather ? "]" : "], gather: false")
+        + "}\n";
   }
 }

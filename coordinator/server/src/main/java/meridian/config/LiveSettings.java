@@ -14,6 +14,7 @@ import meridian.shard.Layout;
 /// What of the cluster file an operator can change while the cluster runs.
 public final class LiveSettings {
   private static final String FOLLOW_LOAD = "leaders.follow-load";
+  private static final String GATHER = "leaders.gather";
   private static final String PIN = "leaders.pin.";
   private static final String NONE = "none";
 
@@ -29,10 +30,10 @@ public final class LiveSettings {
       }
     } else if (name.startsWith(LiveClocks.PREFIX)) {
       LiveClocks.check(name, value);
-    } else if (!name.equals(FOLLOW_LOAD)) {
+    } else if (!name.equals(FOLLOW_LOAD) && !name.equals(GATHER)) {
       throw new Refused(
-          "unknown setting '%s': expected %s, %sSHARD, %s or %s"
-              .formatted(name, FOLLOW_LOAD, PIN, LiveClocks.BOUND, LiveClocks.PREFER));
+          "unknown setting '%s': expected %s, %s, %sSHARD, %s or %s"
+              .formatted(name, FOLLOW_LOAD, GATHER, PIN, LiveClocks.BOUND, LiveClocks.PREFER));
     } else if (!List.of("true", "false").contains(value)) {
       throw new Refused("%s must be true or false, not '%s'".formatted(name, value));
     }
@@ -53,7 +54,8 @@ public final class LiveSettings {
         Optional.ofNullable(settings.get(FOLLOW_LOAD))
             .map(Boolean::valueOf)
             .orElse(ofFile.followLoad()),
-        pins);
+        pins,
+        Optional.ofNullable(settings.get(GATHER)).map(Boolean::valueOf).orElse(ofFile.gather()));
   }
 
   /// All that is in force, by name.
@@ -61,6 +63,7 @@ public final class LiveSettings {
     Leaders leaders = leaders(file.leaders(), map.wishes().settings());
     SortedMap<String, String> all =
         new TreeMap<>(Map.of(FOLLOW_LOAD, String.valueOf(leaders.followLoad())));
+    all.put(GATHER, String.valueOf(leaders.gather()));
     leaders.pins().forEach((shard, node) -> all.put(PIN + shard, node.toString()));
     all.putAll(new LiveClocks(file, map).shown());
     return all;

@@ -205,6 +205,7 @@ public final class HostedNode {
     shards.followFeeds(map.feeds()::current);
     Coordinator coordinator = coordinator(self, config, hlc, features, directory, map);
     ServerNode node = new ServerNode(shards, coordinator);
+    node.gatherLeaders(self, new ProcessGathering(self, leaders, map::map));
     Connections connections = new Connections(config.others());
     FirstSleep asleep =
         new FirstSleep(

@@ -15,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,6 +24,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.rights.Gate;
 import meridian.rights.Rights;
@@ -32,6 +34,7 @@ import meridian.runtime.Authenticator;
 import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
 import meridian.txn.ClientMessage;
+import meridian.txn.Reading;
 
 /// Who has logged in to this node, by password, token or certificate, and what they may do here.
 public final class Logins implements Authenticator, Gate {
@@ -105,6 +108,18 @@ public final class Logins implements Authenticator, Gate {
       return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry().orElse("")));
     }
     return stream == null ? Rights.refusal(User.NOBODY, request) : stream.complaint(request);
+  }
+
+  @Override
+  public boolean mayReadAll(NodeId client) {
+    Stream stream = loggedIn.get(client);
+    var all =
+        new ClientMessage.Read(
+            0, List.of(new Reading.Range(KeyRange.ALL, 0, false)), Reading.Mode.NEAREST, 0);
+    return !store.areThereUsers()
+        || (stream != null
+            && Rights.refusal(stream.caller.among(store.users().orElse(Users.NONE)), all)
+                .isEmpty());
   }
 
   @Override

@@ -55,6 +55,9 @@ record Fingerprint(long high, long low) {
           // Read when leaders do their housekeeping, which none of them gets to.
           "meridian.participant.Horizon",
           "meridian.shard.Load",
+          "meridian.shard.ShardNode.gathering",
+          "meridian.shard.LeaderMover.retryMicros",
+          "meridian.coordinate.Coordinator.hints",
           "meridian.shard.LeaderPlacement",
           // Read when a replica checks its stored state, and there is none.
           "meridian.shard.Damage.scrubAtMicros",

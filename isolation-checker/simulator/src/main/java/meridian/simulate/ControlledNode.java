@@ -169,6 +169,9 @@ final class ControlledNode implements ForwardingNode, Host, Peer.Process {
     server.shards().useOnly(feature -> feature != Feature.LEDGER || isInUse(feature));
     server.shards().signWith(site.volume()::ledgerKey);
     server.shards().followRoster(peer.features()::hasReplacedDisk);
+    if (cluster.gathersLeaders()) {
+      server.gatherLeaders(site.id(), new SimGathering(boot.chance().split("gathering")));
+    }
     server.shards().followListing(() -> local().listsSelf());
     server.shards().followFeeds(() -> local().feeds().current());
     return new FirstSleep(

@@ -1,13 +1,14 @@
 package meridian.client;
 
 import io.vertx.core.Vertx;
-/// The event loop that the connections of a process share, so that one wake-up serves them all. It
-// stops when its last user releases it. Application code must never run on it.
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import java.util.Optional;
 import meridian.client.grpc.Dialling;
 import meridian.history.Recorder;
+
+/// The event loop that the connections of a process share, so that one wake-up serves them all. It
+/// stops when its last user releases it. Application code must never run on it.
 
 final class ClientLoop {
   static final ClientLoop SHARED = new ClientLoop();

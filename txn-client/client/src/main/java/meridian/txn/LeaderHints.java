@@ -8,7 +8,6 @@ import meridian.model.NodeId;
 ///
 /// @param server the server that gives the hints
 /// @param ranges in key order; each ends where the next starts
-
 public record LeaderHints(NodeId server, List<Range> ranges) {
   /// @param leader the shard's leader if it is near `server`, and otherwise `server`
   public record Range(Key start, NodeId leader) {}

@@ -3,13 +3,14 @@ package meridian.txn;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntConsumer;
-/// Sends requests to the server that leads their keys, if the client has its address (rule C18).
-///
-/// Only the hints of the *home* endpoint count, which is the one that [Endpoints] chooses. They
-// name only servers near it. Hints arrive in `Welcome`, so an active client repeats its `Hello`.
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.txn.ClientMessage.Request;
+
+/// Sends requests to the server that leads their keys, if the client has its address (rule C18).
+///
+/// Only the hints of the *home* endpoint count, which is the one that [Endpoints] chooses. They
+/// name only servers near it. Hints arrive in `Welcome`, so an active client repeats its `Hello`.
 
 final class LeaderRouting {
   /// Fewer requests do not pay for another connection.

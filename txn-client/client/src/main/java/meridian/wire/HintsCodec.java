@@ -3,7 +3,6 @@ package meridian.wire;
 import meridian.txn.LeaderHints;
 
 /// `LeaderHints` of `client.proto`.
-
 final class HintsCodec {
   private HintsCodec() {}
 

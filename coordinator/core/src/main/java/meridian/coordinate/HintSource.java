@@ -1,0 +1,36 @@
+package meridian.coordinate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.txn.LeaderHints;
+
+/// Builds a server's leader hints for clients (rule C18).
+///
+/// @param leaders who probably leads a shard
+record HintSource(NodeId self, Function<ShardId, NodeId> leaders, Predicate<NodeId> isNear) {
+  /// Active clients fetch hints twice a second.
+  private static final int BYTES_MAX = 16 * 1024;
+
+  private static final int RANGE_OVERHEAD_BYTES = 8;
+
+  /// @param mayReadAll whether the client may see the boundaries of shards, which are keys
+  LeaderHints hints(ShardMap map, boolean mayReadAll) {
+    List<LeaderHints.Range> ranges = new ArrayList<>();
+    long bytes = 0;
+    for (ShardMap.Shard shard : map.shards()) {
+      NodeId leader = leaders.apply(shard.id());
+      NodeId target = isNear.test(leader) ? leader : self;
+      if (ranges.isEmpty() || !ranges.getLast().leader().equals(target)) {
+        ranges.add(new LeaderHints.Range(shard.range().start(), target));
+        bytes += RANGE_OVERHEAD_BYTES + shard.range().start().size();
+      }
+    }
+    boolean isShown = ranges.size() == 1 || (mayReadAll && bytes <= BYTES_MAX);
+    return new LeaderHints(self, isShown ? ranges : List.of());
+  }
+}

@@ -1,0 +1,183 @@
+package meridian.shard;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import meridian.model.Invariant;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.paxos.ServerMessage.ServerLoad;
+
+/// Decides once per round which leaders a server hands to nearby servers (rule B9). One leading
+/// server makes the largest batches, and so uses the least CPU time, until it is the bottleneck.
+///
+/// Gathering always moves towards more leaders, and shedding towards fewer requests, so neither
+/// cycles. They do not alternate either: after shedding, no nearby server gathers until the load
+/// has fallen.
+final class GatheringPlanner {
+  /// A shard that this server leads.
+  ///
+  /// @param successors the nearby replicas that may take over now
+  record Led(ShardId shard, long requests, List<NodeId> successors) {}
+
+  private record Report(ServerLoad load, long round) {}
+
+  /// An event loop with this much CPU time is a bottleneck. Time spent waiting for a core does not
+  /// count.
+  private static final int BUSY_PERCENT = 70;
+
+  /// So is one with this much, if its machine is saturated.
+  private static final int STARVED_PERCENT = 30;
+
+  private static final int SATURATED_IDLE_PERCENT = 10;
+  private static final int SPARE_PERCENT = 50;
+  private static final int REPORT_ROUNDS = 3;
+
+  /// Reports must have crossed before a server acts on them, or two could swap their leaders.
+  private static final int STABLE_ROUNDS = 2;
+
+  static final int BUSY_ROUNDS = 10;
+  static final int CALM_ROUNDS = 120;
+
+  /// A new leader needs about this long to count its requests.
+  private static final int SHED_REST_ROUNDS = 60;
+
+  private final NodeId self;
+  private final Map<NodeId, Report> reports = new TreeMap<>();
+  private ServerLoad own = new ServerLoad(0, 0, 0, 0, false);
+  private long round;
+  private long changedRound;
+  private long shedRound = -SHED_REST_ROUNDS;
+  private int busyRounds;
+  private int calmRounds;
+
+  /// The loop's usage when it last shed leaders; zero once the load has fallen.
+  private int shedAtPercent;
+
+  GatheringPlanner(NodeId self) {
+    this.self = self;
+  }
+
+  void heard(NodeId from, ServerLoad load) {
+    Report before = reports.put(from, new Report(load, round));
+    if (before == null || before.load().leaders() > load.leaders()) {
+      changedRound = round;
+    }
+  }
+
+  /// What nearby servers are told after a round.
+  ServerLoad report() {
+    return own;
+  }
+
+  /// Returns the handovers of the next round.
+  Map<ShardId, NodeId> plan(List<Led> led, GatheringHost.Usage usage) {
+    round++;
+    reports.values().removeIf(report -> round - report.round() > REPORT_ROUNDS);
+    if (led.size() != own.leaders()) {
+      changedRound = round;
+    }
+    watchForCalm(usage);
+    own =
+        new ServerLoad(
+            led.size(),
+            led.stream().mapToLong(Led::requests).sum(),
+            usage.loopPercent(),
+            usage.idlePercent(),
+            shedAtPercent > 0);
+    busyRounds =
+        isBusy() && loads().anyMatch(GatheringPlanner::hasSpareCapacity) ? busyRounds + 1 : 0;
+    if (busyRounds >= BUSY_ROUNDS && round - shedRound >= SHED_REST_ROUNDS) {
+      return shed(led);
+    }
+    return mayGather() ? gather(led) : new TreeMap<>();
+  }
+
+  private boolean isBusy() {
+    return own.loopPercent()
+        >= (own.idlePercent() < SATURATED_IDLE_PERCENT ? STARVED_PERCENT : BUSY_PERCENT);
+  }
+
+  /// A server that shares saturated cores with this one has none, however idle its loop is.
+  private static boolean hasSpareCapacity(ServerLoad load) {
+    return load.loopPercent() < BUSY_PERCENT && load.idlePercent() >= SPARE_PERCENT;
+  }
+
+  /// The load has fallen if one loop could do the work of all that lead, with a third to spare.
+  private void watchForCalm(GatheringHost.Usage usage) {
+    int total =
+        usage.loopPercent()
+            + loads().filter(load -> load.requests() > 0).mapToInt(ServerLoad::loopPercent).sum();
+    calmRounds = 3 * total < 2 * shedAtPercent ? calmRounds + 1 : 0;
+    if (calmRounds >= CALM_ROUNDS) {
+      shedAtPercent = 0;
+    }
+  }
+
+  private boolean mayGather() {
+    boolean keepsSpread = own.keepsSpread() || loads().anyMatch(ServerLoad::keepsSpread);
+    return !keepsSpread
+        && own.loopPercent() < SPARE_PERCENT
+        && round - changedRound >= STABLE_ROUNDS;
+  }
+
+  private Map<ShardId, NodeId> gather(List<Led> led) {
+    Comparator<NodeId> byRank =
+        Comparator.<NodeId>comparingInt(node -> loadOf(node).leaders())
+            .thenComparing(Comparator.reverseOrder());
+    Map<ShardId, NodeId> moves = new TreeMap<>();
+    for (Led one : led) {
+      successors(one)
+          .filter(
+              node -> loadOf(node).loopPercent() < BUSY_PERCENT && byRank.compare(node, self) > 0)
+          .max(byRank)
+          .ifPresent(node -> moves.put(one.shard(), node));
+    }
+    return moves;
+  }
+
+  /// Hands over the busiest shards first, each only if its successor stays clearly less loaded than
+  /// this server was.
+  private Map<ShardId, NodeId> shed(List<Led> led) {
+    Map<ShardId, NodeId> moves = new TreeMap<>();
+    Map<NodeId, Long> given = new TreeMap<>();
+    ToLongFunction<NodeId> requests =
+        node -> loadOf(node).requests() + given.getOrDefault(node, 0L);
+    long kept = own.requests();
+    for (Led one :
+        led.stream().sorted(Comparator.comparingLong(Led::requests).reversed()).toList()) {
+      Optional<NodeId> target =
+          successors(one)
+              .filter(node -> hasSpareCapacity(loadOf(node)))
+              .min(Comparator.comparingLong(requests));
+      if (target.isPresent()
+          && one.requests() > 0
+          && 10 * (requests.applyAsLong(target.get()) + one.requests()) < 9 * kept) {
+        moves.put(one.shard(), target.get());
+        given.merge(target.get(), one.requests(), Long::sum);
+        kept -= one.requests();
+        shedRound = round;
+        shedAtPercent = Math.min(own.loopPercent(), BUSY_PERCENT);
+      }
+    }
+    return moves;
+  }
+
+  private Stream<NodeId> successors(Led one) {
+    return one.successors().stream().filter(reports::containsKey);
+  }
+
+  private Stream<ServerLoad> loads() {
+    return reports.values().stream().map(Report::load);
+  }
+
+  private ServerLoad loadOf(NodeId node) {
+    return node.equals(self)
+        ? own
+        : Invariant.present(reports.get(node), "%s has not reported", node).load();
+  }
+}

@@ -1,0 +1,41 @@
+package meridian.shard;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import meridian.model.NodeId;
+
+/// The servers that are so near that it hardly matters to any client which of them leads.
+final class NearbyServers {
+  /// Queues delay answers, so one quick answer proves nearness, and only many slow ones in a row
+  /// disprove it.
+  static final int SLOW_ANSWERS_MAX = 120;
+
+  private final long nearMicros;
+  private final Map<NodeId, Long> configuredMicros;
+  private final Map<NodeId, Integer> slowAnswers = new TreeMap<>();
+
+  NearbyServers(long nearMicros, Map<NodeId, Long> configuredMicros) {
+    this.nearMicros = nearMicros;
+    this.configuredMicros = configuredMicros;
+  }
+
+  void measured(NodeId node, long roundTripMicros) {
+    if (!node.isServer() || configuredMicros.getOrDefault(node, 0L) > nearMicros) {
+      return;
+    }
+    if (roundTripMicros <= nearMicros) {
+      slowAnswers.put(node, 0);
+    } else if (contains(node) && slowAnswers.merge(node, 1, Integer::sum) >= SLOW_ANSWERS_MAX) {
+      slowAnswers.remove(node);
+    }
+  }
+
+  boolean contains(NodeId node) {
+    return slowAnswers.containsKey(node);
+  }
+
+  Set<NodeId> all() {
+    return slowAnswers.keySet();
+  }
+}
