@@ -28,7 +28,8 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
     }
   }
 
-  /// Signs from 1 to [#BATCH_MAX] requests.
+  /// Signs from 1 to [#BATCH_MAX] requests. They are decoded again, so that their sender sees
+  /// exactly what others do.
   public static List<SignedRequest> sign(
       List<Request> requests, Committee committee, NodeId server, Signer signer) {
     int size = requests.size();
@@ -41,7 +42,7 @@ public record SignedRequest(Request request, Value bytes, int index, List<Hash> 
         .mapToObj(
             i ->
                 new SignedRequest(
-                    requests.get(i),
+                    Decoder.decode(encoded.get(i), Request::read),
                     Value.wrap(encoded.get(i)),
                     i,
                     tree.inclusionProof(i, size),

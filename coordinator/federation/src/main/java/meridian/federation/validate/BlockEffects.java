@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.log.Command;
 import meridian.log.LogEntry;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -18,6 +19,11 @@ public record BlockEffects(
     List<TxnId> ended,
     List<ChainIndex.Row> indexed,
     SortedMap<NodeId, Timestamp> checkpoints) {
+  /// Whether the block ends with a garbage collection.
+  public boolean collects() {
+    return !log.isEmpty() && log.getLast().command() instanceof Command.Collect;
+  }
+
   static BlockEffects empty() {
     return new BlockEffects(
         new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeMap<>());

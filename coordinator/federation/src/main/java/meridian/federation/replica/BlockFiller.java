@@ -1,0 +1,111 @@
+package meridian.federation.replica;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.validate.BlockBuilder;
+import meridian.federation.validate.Eligibility;
+import meridian.federation.validate.Validator;
+import meridian.model.Key;
+import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.node.Now;
+import meridian.validation.LockTable;
+
+/// Fills one block of a leader, taking from the queues in turn. A vote on locked keys is a NO, so
+/// it holds such a request back for a while, and later ones for the same keys behind it.
+final class BlockFiller {
+  /// Ends before followers forward the request (rule V3).
+  private static final long WAIT_MICROS = 700_000;
+
+  /// For a transaction that may be part of a deadlock: just long enough for a decision that is on
+  /// its way.
+  private static final long SHORT_WAIT_MICROS = 30_000;
+
+  private final Validator validator;
+  private final BlockBuilder block;
+  private final Now now;
+  private final LockTable heldBack = new LockTable();
+
+  BlockFiller(Validator validator, BlockBuilder block, Now now) {
+    this.validator = validator;
+    this.block = block;
+    this.now = now;
+  }
+
+  /// The two kinds of queue take turns to go first, since a faulty member can keep either kind
+  /// full.
+  void fill(SubmissionPool pool, boolean wasLastFull) {
+    if (wasLastFull && validator.tipHeight() % 2 == 0) {
+      drain(pool.ordinary(), true);
+      drain(pool.urgent(), false);
+    } else {
+      drain(pool.urgent(), false);
+      drain(pool.ordinary(), true);
+    }
+  }
+
+  private void drain(List<SubmissionQueue> queues, boolean mayWait) {
+    Deque<Iterator<SubmissionQueue.Item>> turns = new ArrayDeque<>();
+    for (int i = 0; i < queues.size(); i++) {
+      turns.add(
+          queues
+              .get(Math.floorMod(validator.tipHeight() / 2 + i, queues.size()))
+              .items()
+              .iterator());
+    }
+    while (!turns.isEmpty() && !block.isFull()) {
+      Iterator<SubmissionQueue.Item> queue = turns.remove();
+      if (takeNext(queue, mayWait)) {
+        turns.addLast(queue);
+      }
+    }
+  }
+
+  private boolean takeNext(Iterator<SubmissionQueue.Item> queue, boolean mayWait) {
+    while (queue.hasNext()) {
+      SubmissionQueue.Item item = queue.next();
+      if (item.isOpen()
+          && validator.eligibility(item.submission) == Eligibility.READY
+          && !(mayWait && holdsBack(item))) {
+        block.add(item.submission);
+        item.obsoleteAt(validator.tipHeight() + 1);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean holdsBack(SubmissionQueue.Item item) {
+    if (validator.locks().isEmpty()
+        || !(item.submission instanceof SignedRequest signed
+            && signed.request() instanceof Request.Vote(TxnPart part))) {
+      return false;
+    }
+    NavigableMap<TxnId, Key> holders = validator.locks().conflicts(part);
+    boolean isLocked = !holders.isEmpty();
+    NavigableMap<TxnId, Key> obstacles = isLocked ? holders : heldBack.conflicts(part);
+    if (obstacles.isEmpty()
+        || now.monotonicMicros() - item.sinceMicros >= waitMicros(part, obstacles.firstKey())) {
+      return false;
+    }
+    if (isLocked && !heldBack.contains(part.txn())) {
+      heldBack.add(part);
+    }
+    return true;
+  }
+
+  /// Wait-die (rule L5). A transaction of one shard holds no locks elsewhere, so it may always
+  /// wait.
+  private static long waitMicros(TxnPart part, TxnId oldest) {
+    return part.isOnlyParticipant()
+            || part.txn().isOlderThan(oldest)
+            || part.txn().isSameTransaction(oldest)
+        ? WAIT_MICROS
+        : SHORT_WAIT_MICROS;
+  }
+}

@@ -1,0 +1,205 @@
+package meridian.federation.replica;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import meridian.federation.block.CommitProof;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Contents;
+import meridian.federation.entry.MemberIds;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.Member;
+import meridian.federation.validate.BlockEffects;
+import meridian.federation.validate.ChainIndex;
+import meridian.federation.validate.Validator;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.node.Now;
+
+/// Exchanges certified receipts with other shards by cluster-sending (Hellings and Sadoghi; rule
+/// Z3). Every message stays within one member.
+final class ClusterSender {
+  private static final long ASK_MICROS = 1_000_000;
+
+  /// A head goes to all shards whenever its settled timestamp enters a new period (rule Z5).
+  private static final long HEAD_MILLIS = 150_000;
+
+  private final Validator validator;
+  private final SubmissionPool pool;
+  private final ReplicaHost host;
+  private final ReceiptInbox inbox;
+
+  /// The numbers of the members that lead this shard and the others.
+  private final Map<ShardId, Integer> leaders = new TreeMap<>();
+
+  private long headPeriod;
+  private long askAtMicros;
+
+  /// For each member, the last of its transactions that was asked about.
+  private final Map<Integer, TxnId> askedThrough = new TreeMap<>();
+
+  ClusterSender(Validator validator, SubmissionPool pool, ReplicaHost host) {
+    this.validator = validator;
+    this.pool = pool;
+    this.host = host;
+    this.inbox = new ReceiptInbox(validator, pool);
+  }
+
+  void applied(CommittedBlock committed, BlockEffects effects) {
+    effects.ended().forEach(inbox::drop);
+    SortedMap<ShardId, List<ProvenReceipt>> outgoing = new TreeMap<>();
+    for (ProvenReceipt proven : ProvenReceipt.allIn(committed)) {
+      inbox.decideIfPossible(proven.receipt().txn(), host.now());
+      proven
+          .receipt()
+          .participants()
+          .forEach(shard -> outgoing.computeIfAbsent(shard, _ -> new ArrayList<>()).add(proven));
+    }
+    outgoing.keySet().removeIf(shard -> !isSenderFor(shard));
+    outgoing.forEach(this::relay);
+    long period = committed.block().header().settled().millis() / HEAD_MILLIS;
+    if (period > headPeriod) {
+      headPeriod = period;
+      announce(Optional.of(committed.proof()));
+    }
+  }
+
+  /// The receiving leader's member and the next 2f send, so one pair of replicas is honest.
+  private boolean isSenderFor(ShardId receiver) {
+    List<Member> members = configuration().members();
+    Optional<Member> leader = configuration().member(leaders.getOrDefault(receiver, 0));
+    if (leader.isEmpty() || own().isEmpty()) {
+      return true;
+    }
+    int rank =
+        Math.floorMod(members.indexOf(own().get()) - members.indexOf(leader.get()), members.size());
+    return rank <= 2 * configuration().faultsMax();
+  }
+
+  void receive(NodeId from, ReplicaMessage.Relay relay) {
+    if (own().filter(member -> member.serverOf(relay.source()).id().equals(from)).isEmpty()) {
+      return;
+    }
+    leaders.put(relay.source(), relay.leader());
+    relay.receipts().forEach(proven -> inbox.receive(proven, host.now()));
+    relay.head().ifPresent(head -> pool.addProof(0, new Submission.Settled(head), host.now()));
+    relay(relay.source(), stored(relay.wanted()));
+  }
+
+  void tick(NodeId leader, Now now) {
+    int leading = configuration().memberOf(leader).map(Member::number).orElse(0);
+    if (!Objects.equals(leaders.put(host.shard(), leading), leading)) {
+      announce(Optional.empty());
+    }
+    if (now.monotonicMicros() >= askAtMicros) {
+      askAtMicros = now.monotonicMicros() + ASK_MICROS;
+      inbox.expire(now);
+      askAgain();
+    }
+  }
+
+  /// Takes turns among each member's overdue transactions, so that those which wait for an
+  /// unavailable shard block no others.
+  private void askAgain() {
+    SortedMap<Integer, NavigableSet<TxnId>> overdue = new TreeMap<>();
+    for (TxnId txn : validator.applied().locks().overdue(host.clock())) {
+      overdue.computeIfAbsent(MemberIds.memberOf(txn), _ -> new TreeSet<>()).add(txn);
+    }
+    overdue.forEach(
+        (member, all) -> {
+          TxnId last = askedThrough.getOrDefault(member, all.last());
+          List<TxnId> some =
+              Stream.concat(all.tailSet(last, false).stream(), all.headSet(last, true).stream())
+                  .limit(ReplicaMessage.ITEMS_MAX)
+                  .toList();
+          askedThrough.put(member, some.getLast());
+          ask(some);
+        });
+  }
+
+  private void ask(List<TxnId> txns) {
+    SortedMap<ShardId, List<TxnId>> wanted = new TreeMap<>();
+    for (TxnId txn : txns) {
+      Objects.requireNonNull(validator.state().prepared().get(txn))
+          .part()
+          .participants()
+          .forEach(shard -> wanted.computeIfAbsent(shard, _ -> new ArrayList<>()).add(txn));
+    }
+    List<ProvenReceipt> votes = stored(txns);
+    wanted.forEach(
+        (shard, some) -> {
+          relay(
+              shard,
+              votes.stream()
+                  .filter(vote -> vote.receipt().participants().contains(shard))
+                  .toList());
+          send(shard, List.of(), some, Optional.empty());
+        });
+  }
+
+  /// This shard's receipts for some transactions, from as many blocks as one step may read.
+  private List<ProvenReceipt> stored(List<TxnId> txns) {
+    Map<Long, SortedSet<TxnId>> byHeight = new LinkedHashMap<>();
+    for (TxnId txn : txns) {
+      validator
+          .index()
+          .get(ChainIndex.receipt(txn))
+          .ifPresent(row -> byHeight.computeIfAbsent(row.height(), _ -> new TreeSet<>()).add(txn));
+    }
+    List<ProvenReceipt> found = new ArrayList<>();
+    long bytes = 0;
+    for (var wanted : byHeight.entrySet()) {
+      Optional<CommittedBlock> block =
+          bytes < Contents.BYTES_MAX ? host.committed(wanted.getKey()) : Optional.empty();
+      if (block.isPresent()) {
+        bytes += block.get().block().sizeBytes();
+        ProvenReceipt.allIn(block.get()).stream()
+            .filter(proven -> wanted.getValue().contains(proven.receipt().txn()))
+            .forEach(found::add);
+      }
+    }
+    return found;
+  }
+
+  private void announce(Optional<CommitProof> head) {
+    configuration().shards().forEach(shard -> send(shard, List.of(), List.of(), head));
+  }
+
+  private void relay(ShardId shard, List<ProvenReceipt> receipts) {
+    ReplicaCodec.split(receipts, ProvenReceipt::sizeBytes)
+        .forEach(some -> send(shard, some, List.of(), Optional.empty()));
+  }
+
+  private void send(
+      ShardId shard, List<ProvenReceipt> receipts, List<TxnId> wanted, Optional<CommitProof> head) {
+    ShardId source = host.shard();
+    if (!shard.equals(source)
+        && !shard.equals(ShardId.DIRECTORY)
+        && !source.equals(ShardId.DIRECTORY)) {
+      var relay =
+          new ReplicaMessage.Relay(
+              shard, source, leaders.getOrDefault(source, 0), receipts, wanted, head);
+      own().ifPresent(member -> host.send(member.serverOf(shard).id(), relay));
+    }
+  }
+
+  private Optional<Member> own() {
+    return configuration().memberOf(host.self());
+  }
+
+  private Configuration configuration() {
+    return validator.applied().head().configuration();
+  }
+}

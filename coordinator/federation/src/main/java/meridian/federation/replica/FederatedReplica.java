@@ -1,0 +1,231 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Signer;
+import meridian.federation.agreement.Agreement;
+import meridian.federation.block.Evidence;
+import meridian.federation.entry.Request;
+import meridian.federation.membership.Committee;
+import meridian.federation.membership.Configuration;
+import meridian.federation.membership.SigningDomain;
+import meridian.federation.transfer.Manifest;
+import meridian.federation.transfer.ManifestStore;
+import meridian.federation.transfer.Recovery;
+import meridian.federation.transfer.Repair;
+import meridian.federation.transfer.StateTransfer;
+import meridian.federation.validate.ChainIndex;
+import meridian.federation.validate.Validator;
+import meridian.federation.validate.ValidatorState;
+import meridian.log.LogEntry;
+import meridian.model.AbortReason;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.state.ShardState;
+import meridian.state.VersionStore;
+import meridian.storage.CorruptRecord;
+import meridian.storage.StateReader;
+import meridian.storage.records.Records;
+
+/// One replica of a federated shard. When its stored state is damaged or incomplete, it stops,
+/// restores the state from its peers, and starts again from its disk. [#state] and [#agreement]
+/// then return new objects.
+public final class FederatedReplica {
+  /// Observes the applied state.
+  public interface Listener {
+    /// Called right after a command has reached the state, and again if a restart replays it.
+    void applied(LogEntry entry, Effects out);
+  }
+
+  private final SigningDomain domain;
+  private final Configuration first;
+  private final Records records;
+  private final StateReader reader;
+  private final Listener listener;
+  private final ReplicaHost host;
+  private final ManifestStore manifests;
+  private RunningReplica running;
+  private boolean isStarted;
+  private Optional<Recovery> recovery = Optional.empty();
+
+  /// The configuration whose replicas are to supply the state, until they have done so.
+  private Optional<Configuration> transferFrom = Optional.empty();
+
+  /// @param first the federation's first configuration; the chain holds the later ones
+  public FederatedReplica(
+      SigningDomain domain,
+      Configuration first,
+      ShardId shard,
+      NodeId self,
+      Signer signer,
+      Records records,
+      StateReader reader,
+      Listener listener) {
+    this.domain = domain;
+    this.first = first;
+    this.records = records;
+    this.reader = reader;
+    this.listener = listener;
+    this.host = new ReplicaHost(shard, self, signer, records);
+    this.manifests = new ManifestStore(records, reader, shard);
+    this.running = load();
+  }
+
+  private RunningReplica load() {
+    ShardId shard = host.shard();
+    Optional<Manifest> stored = manifests.load(first);
+    if (stored.isEmpty() && transferFrom.isEmpty()) {
+      transferFrom = manifests.latestConfiguration().or(() -> Optional.of(first));
+    }
+    Manifest manifest =
+        stored.orElseGet(
+            () -> new Manifest(Manifest.INCOMPLETE, ValidatorState.genesis(first, shard)));
+    // The store may be unreadable, and nothing reads an incomplete state.
+    var state =
+        new ShardState(
+            shard,
+            new VersionStore(shard, stored.isPresent() ? reader : new NoState()),
+            manifest.tables());
+    isStarted = false;
+    return new RunningReplica(
+        new Validator(domain, state, new ChainIndex(records, shard), manifest.validator()),
+        records,
+        manifests,
+        host,
+        listener);
+  }
+
+  /// Handles a message of an authenticated, but possibly Byzantine, server.
+  public void on(NodeId from, ReplicaMessage message, Now now, Effects out) {
+    if (message instanceof ReplicaMessage.StateReply state) {
+      recovery.ifPresent(current -> current.receive(from, state.reply()));
+    }
+    step(now, out, () -> running.receive(from, message, now));
+  }
+
+  /// Sends the submitted requests, runs the timers, and lets a leader propose. Call it after each
+  /// batch of inputs, and at least every 50 ms.
+  public void endTurn(Now now, Effects out) {
+    host.beginStep(now, out);
+    if (!host.isFlushing()) {
+      recover(now);
+    }
+    step(now, out, () -> running.advance(now));
+  }
+
+  /// Asks for another leader.
+  public void depose(Now now, Effects out) {
+    step(now, out, () -> running.agreement().requestViewChange(now));
+  }
+
+  private void step(Now now, Effects out, Runnable action) {
+    host.beginStep(now, out);
+    if (!isRecovering()) {
+      try {
+        if (!isStarted) {
+          running.start(now);
+          isStarted = true;
+        }
+        action.run();
+      } catch (CorruptRecord damage) {
+        host.discard();
+        damaged(damage);
+      }
+    }
+    host.release();
+  }
+
+  private void recover(Now now) {
+    if (recovery.isEmpty()) {
+      recovery =
+          transferFrom.map(
+              configuration -> transfer(new Committee(domain, configuration, host.shard()), now));
+    }
+    if (recovery.isEmpty()) {
+      return;
+    }
+    Recovery current = recovery.get();
+    Recovery.Progress progress = current.advance(now);
+    if (progress == Recovery.Progress.STALLED && current instanceof Repair) {
+      recovery = Optional.of(transfer(running.validator().admission().committee(), now));
+    } else if (progress != Recovery.Progress.RUNNING) {
+      if (progress == Recovery.Progress.FINISHED && current instanceof StateTransfer) {
+        transferFrom = Optional.empty();
+      }
+      recovery = Optional.empty();
+      running = load();
+    }
+  }
+
+  private Recovery transfer(Committee committee, Now now) {
+    return new StateTransfer(committee, host.self(), reader, records, host, now);
+  }
+
+  /// Fetches the current state instead of replaying the chain (rule D3). The replica then lacks the
+  /// earlier blocks.
+  ///
+  /// @param current must be authentic, and have this server's key
+  public void transferState(Configuration current) {
+    transferFrom = Optional.of(current);
+  }
+
+  /// Reports damage that a reader of the state has met.
+  public void damaged(CorruptRecord damage) {
+    if (!isRecovering()) {
+      recovery =
+          Optional.of(
+              new Repair(
+                  damage, running.validator().admission().committee(), host.self(), reader, host));
+    }
+  }
+
+  /// Reports that this shard's flush is durable.
+  public void flushed() {
+    host.flushed();
+    state().versions().flushed();
+  }
+
+  /// Queues a request of this server, unless it is queued already.
+  ///
+  /// @return why it is not queued. That is no vote: an earlier copy may still take effect
+  public Optional<AbortReason> submit(Request request, Now now) {
+    return isAvailable()
+        ? running.own().submit(request, now)
+        : Optional.of(
+            AbortReason.of(AbortReason.Kind.OVERLOADED, "the replica is restoring its state"));
+  }
+
+  /// Keeps a snapshot readable. Its reader must repeat this at least every 15 seconds.
+  public void keep(Timestamp snapshot) {
+    running.own().keep(snapshot);
+  }
+
+  /// Whether [#state] and [#agreement] may be used to answer anybody.
+  public boolean isAvailable() {
+    return isStarted && !isRecovering();
+  }
+
+  private boolean isRecovering() {
+    return recovery.isPresent() || transferFrom.isPresent();
+  }
+
+  public ShardState state() {
+    return running.validator().state();
+  }
+
+  public long appliedHeight() {
+    return running.validator().applied().head().height();
+  }
+
+  /// For queries only.
+  public Agreement agreement() {
+    return running.agreement();
+  }
+
+  public List<Evidence> evidence() {
+    return host.evidence();
+  }
+}

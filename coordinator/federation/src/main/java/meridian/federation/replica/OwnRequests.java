@@ -1,0 +1,151 @@
+package meridian.federation.replica;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.chain.Hash;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.validate.Validator;
+import meridian.model.AbortReason;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.TxnPart;
+import meridian.node.Now;
+import meridian.storage.Tables;
+
+/// Signs this server's requests in batches, and sends them to the leader until they are applied.
+final class OwnRequests {
+  private static final long RESEND_MICROS = 500_000;
+  private static final long RENEW_MICROS = 15_000_000;
+
+  private final Validator validator;
+  private final SubmissionPool pool;
+  private final ReplicaHost host;
+  private final Map<Hash, Request> unsigned = new LinkedHashMap<>();
+  private long unsignedBytes;
+  private long resendAtMicros;
+  private boolean hasNewLeader;
+
+  /// The oldest snapshot that readers have claimed in this period of renewal, and in the previous
+  /// one.
+  private Timestamp kept = Timestamp.MAX;
+
+  private Timestamp keptBefore = Timestamp.MAX;
+  private long renewAtMicros;
+
+  OwnRequests(Validator validator, SubmissionPool pool, ReplicaHost host) {
+    this.validator = validator;
+    this.pool = pool;
+    this.host = host;
+  }
+
+  Optional<AbortReason> submit(Request request, Now now) {
+    Hash id = request.id(host.self());
+    if (unsigned.containsKey(id) || queue().get(id).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<AbortReason> refusal =
+        validator.admission().refusal(host.self(), request).or(() -> obstacle(request, now));
+    if (refusal.isEmpty()) {
+      unsigned.put(id, request);
+      unsignedBytes += sizeBytes(request) + SubmissionQueue.OVERHEAD_BYTES;
+    }
+    return refusal;
+  }
+
+  /// At least what the leader counts, so that it has room for whatever is queued here.
+  private static long sizeBytes(Request request) {
+    return SubmissionQueue.OVERHEAD_BYTES
+        + (request instanceof Request.Vote(TxnPart part) ? Tables.sizeBytes(part) : 0);
+  }
+
+  private Optional<AbortReason> obstacle(Request request, Now now) {
+    if (request instanceof Request.OfTxn ofTxn
+        && !ofTxn.txn().begin().isAfter(validator.state().watermark())) {
+      return Optional.of(
+          AbortReason.of(AbortReason.Kind.TOO_OLD, "it began before the shard's watermark"));
+    }
+    if (SubmissionPool.isEarly(request, now)) {
+      return Optional.of(
+          AbortReason.of(
+              AbortReason.Kind.CLOCK_SKEW,
+              "its timestamp is over a second ahead of this server's clock: set the clocks"));
+    }
+    return queue().hasRoom(unsignedBytes)
+        ? Optional.empty()
+        : Optional.of(
+            AbortReason.of(
+                AbortReason.Kind.OVERLOADED,
+                "too many requests of this member wait for the shard"));
+  }
+
+  void keep(Timestamp snapshot) {
+    kept = Timestamp.min(kept, snapshot);
+  }
+
+  void leaderChanged() {
+    hasNewLeader = true;
+  }
+
+  void send(NodeId leader, Now now) {
+    renewClaim(now);
+    resend(leader, now);
+    if (unsigned.isEmpty()) {
+      return;
+    }
+    List<Request> requests = List.copyOf(unsigned.values());
+    List<SignedRequest> signed = new ArrayList<>();
+    for (int i = 0; i < requests.size(); i += SignedRequest.BATCH_MAX) {
+      signed.addAll(
+          SignedRequest.sign(
+              requests.subList(i, Math.min(requests.size(), i + SignedRequest.BATCH_MAX)),
+              validator.admission().committee(),
+              host.self(),
+              host.signer()));
+    }
+    signed.forEach(one -> pool.add(one, sizeBytes(one.request()), queue(), now));
+    host.send(List.of(leader), false, signed);
+    unsigned.clear();
+    unsignedBytes = 0;
+  }
+
+  /// Drops what a new configuration forbids.
+  void configurationChanged() {
+    unsigned
+        .values()
+        .removeIf(request -> validator.admission().refusal(host.self(), request).isPresent());
+  }
+
+  private void resend(NodeId leader, Now now) {
+    if (hasNewLeader || now.monotonicMicros() >= resendAtMicros) {
+      long cutoff = now.monotonicMicros() - RESEND_MICROS;
+      host.send(
+          List.of(leader),
+          false,
+          queue().items().stream()
+              .filter(item -> hasNewLeader || (item.isOpen() && item.sinceMicros < cutoff))
+              .map(item -> item.submission)
+              .toList());
+      hasNewLeader = false;
+      resendAtMicros = now.monotonicMicros() + RESEND_MICROS;
+    }
+  }
+
+  private void renewClaim(Now now) {
+    Timestamp oldest = Timestamp.min(kept, keptBefore);
+    if (oldest.isBefore(Timestamp.MAX)
+        && now.monotonicMicros() >= renewAtMicros
+        && submit(new Request.Retain(host.clock(), oldest, false), now).isEmpty()) {
+      renewAtMicros = now.monotonicMicros() + RENEW_MICROS;
+      keptBefore = kept;
+      kept = Timestamp.MAX;
+    }
+  }
+
+  private SubmissionQueue queue() {
+    return pool.requestsOf(host.self());
+  }
+}

@@ -1,0 +1,170 @@
+package meridian.federation.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Signer;
+import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.agreement.AgreementRecord;
+import meridian.federation.agreement.BlockStore;
+import meridian.federation.agreement.Host;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Evidence;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Committee;
+import meridian.federation.transfer.Query;
+import meridian.federation.transfer.Recovery;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.storage.StateFlush;
+import meridian.storage.records.Records;
+import meridian.storage.records.Table;
+
+/// A replica's identity, network and disk. It holds back the votes and agreement records of a step
+/// until the step ends, so one that fails on damaged state is like a crash before it.
+final class ReplicaHost implements Host, Recovery.Environment {
+  private final ShardId shard;
+  private final NodeId self;
+  private final Signer signer;
+  private final BlockStore blocks;
+  private final Table evidence;
+  private final List<AgreementRecord> heldRecords = new ArrayList<>();
+  private final List<Effects.Send> heldSends = new ArrayList<>();
+  private Now now = new Now(0, 0);
+  private Effects out = new Effects();
+  private boolean isFlushing;
+
+  ReplicaHost(ShardId shard, NodeId self, Signer signer, Records records) {
+    this.shard = shard;
+    this.self = self;
+    this.signer = signer;
+    this.blocks = new BlockStore(records, shard);
+    this.evidence = records.table(shard, 'E');
+  }
+
+  void beginStep(Now time, Effects effects) {
+    now = time;
+    out = effects;
+  }
+
+  /// Stores and sends what is held back.
+  void release() {
+    heldRecords.forEach(blocks::persist);
+    heldSends.forEach(send -> out.send(send.to(), send.message()));
+    discard();
+  }
+
+  void discard() {
+    heldRecords.clear();
+    heldSends.clear();
+  }
+
+  @Override
+  public void send(NodeId to, AgreementMessage message) {
+    send(to, new ReplicaMessage.Consensus(shard, message));
+  }
+
+  void send(NodeId to, ReplicaMessage message) {
+    heldSends.add(new Effects.Send(to, message));
+  }
+
+  /// Sends submissions to some replicas, except to this one.
+  void send(List<NodeId> replicas, boolean forwarded, List<? extends Submission> submissions) {
+    List<NodeId> others = replicas.stream().filter(replica -> !replica.equals(self)).toList();
+    if (others.isEmpty()) {
+      return;
+    }
+    List<Value> encoded =
+        submissions.stream().map(one -> Value.wrap(Encoder.encode(one::write))).toList();
+    for (List<Value> some : ReplicaCodec.split(encoded, Value::size)) {
+      var message = new ReplicaMessage.Submit(shard, forwarded, some);
+      others.forEach(replica -> send(replica, message));
+    }
+  }
+
+  @Override
+  public void persist(AgreementRecord record) {
+    heldRecords.add(record);
+  }
+
+  @Override
+  public Optional<CommittedBlock> committed(long height) {
+    return blocks.committed(height);
+  }
+
+  /// Keeps one proof per culprit and configuration.
+  @Override
+  public void report(Evidence proof) {
+    var name = new Encoder().i32(proof.view().configuration()).i64(proof.culprit().number());
+    evidence.put(Key.wrap(name.toBytes()), Encoder.encode(proof::write));
+  }
+
+  List<Evidence> evidence() {
+    return evidence.names().stream()
+        .flatMap(name -> evidence.get(name).stream())
+        .map(bytes -> Decoder.decode(bytes, Evidence::read))
+        .toList();
+  }
+
+  @Override
+  public void ask(NodeId peer, Query query, boolean wantsBody) {
+    send(peer, new ReplicaMessage.FetchState(shard, query, wantsBody));
+  }
+
+  @Override
+  public void submit(Committee committee, Request request) {
+    send(
+        committee.replicas(), false, SignedRequest.sign(List.of(request), committee, self, signer));
+  }
+
+  @Override
+  public void flush(StateFlush flush) {
+    isFlushing = true;
+    out.flush(flush);
+  }
+
+  void flushed() {
+    isFlushing = false;
+  }
+
+  boolean isFlushing() {
+    return isFlushing;
+  }
+
+  ShardId shard() {
+    return shard;
+  }
+
+  NodeId self() {
+    return self;
+  }
+
+  Signer signer() {
+    return signer;
+  }
+
+  BlockStore blocks() {
+    return blocks;
+  }
+
+  Now now() {
+    return now;
+  }
+
+  Timestamp clock() {
+    return Timestamp.ofMicros(now.wallMicros());
+  }
+
+  Effects out() {
+    return out;
+  }
+}

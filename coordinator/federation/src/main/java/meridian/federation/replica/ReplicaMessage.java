@@ -1,0 +1,55 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.agreement.AgreementMessage;
+import meridian.federation.block.CommitProof;
+import meridian.federation.entry.ProvenReceipt;
+import meridian.federation.transfer.PieceReply;
+import meridian.federation.transfer.Query;
+import meridian.model.Message;
+import meridian.model.ShardId;
+import meridian.model.TxnId;
+import meridian.model.Value;
+
+/// The messages between the replicas of a federation.
+public sealed interface ReplicaMessage extends Message {
+  /// The most items in a list of a message.
+  int ITEMS_MAX = 256;
+
+  /// The shard of the receiving replica.
+  ShardId shard();
+
+  /// Only votes wait. Whatever is applied is already durable at a quorum.
+  @Override
+  default boolean waitsForDisk() {
+    return this instanceof Consensus consensus && consensus.message.waitsForDisk();
+  }
+
+  record Consensus(ShardId shard, AgreementMessage message) implements ReplicaMessage {}
+
+  /// Encoded submissions. The receiver decodes one at a time, and only while it has room.
+  ///
+  /// @param forwarded whether the sender has waited too long for them (rule V3)
+  record Submit(ShardId shard, boolean forwarded, List<Value> submissions)
+      implements ReplicaMessage {}
+
+  /// To the same member's replica of another shard (rule Z3).
+  ///
+  /// @param leader the number of the member that leads `source`
+  /// @param wanted the transactions whose receipts the sender lacks
+  /// @param head shows how far `source` has settled its transactions
+  record Relay(
+      ShardId shard,
+      ShardId source,
+      int leader,
+      List<ProvenReceipt> receipts,
+      List<TxnId> wanted,
+      Optional<CommitProof> head)
+      implements ReplicaMessage {}
+
+  /// Asks for a piece of state, or only for its hash (rule D3).
+  record FetchState(ShardId shard, Query query, boolean wantsBody) implements ReplicaMessage {}
+
+  record StateReply(ShardId shard, PieceReply reply) implements ReplicaMessage {}
+}

@@ -1,0 +1,101 @@
+package meridian.federation.replica;
+
+import meridian.federation.agreement.Agreement;
+import meridian.federation.agreement.PbftReplica;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.transfer.ManifestStore;
+import meridian.federation.transfer.StateServer;
+import meridian.federation.validate.BlockEffects;
+import meridian.federation.validate.Validator;
+import meridian.model.NodeId;
+import meridian.node.Now;
+import meridian.storage.records.Records;
+
+/// The volatile parts of a replica. They are built from the disk at each start, and after each
+/// repair or state transfer.
+final class RunningReplica {
+  private final Validator validator;
+  private final ReplicaHost host;
+  private final FederatedReplica.Listener listener;
+  private final SubmissionPool pool;
+  private final OwnRequests own;
+  private final ClusterSender relays;
+  private final StateKeeper keeper;
+  private final StateServer server;
+  private final Agreement agreement;
+
+  RunningReplica(
+      Validator validator,
+      Records records,
+      ManifestStore manifests,
+      ReplicaHost host,
+      FederatedReplica.Listener listener) {
+    this.validator = validator;
+    this.host = host;
+    this.listener = listener;
+    this.pool = new SubmissionPool(validator);
+    this.own = new OwnRequests(validator, pool, host);
+    this.relays = new ClusterSender(validator, pool, host);
+    this.keeper = new StateKeeper(validator, manifests, host);
+    this.server = new StateServer(validator, records);
+    this.agreement =
+        new PbftReplica(
+            validator.admission().committee().domain(),
+            host.self(),
+            host.signer(),
+            validator.applied().head(),
+            new ShardApplication(validator, pool, own, host, this::apply),
+            host);
+  }
+
+  void start(Now now) {
+    agreement.start(host.blocks().recover(), now);
+  }
+
+  void receive(NodeId from, ReplicaMessage message, Now now) {
+    switch (message) {
+      case ReplicaMessage.Consensus consensus -> {
+        if (!keeper.isFull()) {
+          agreement.receive(from, consensus.message(), now);
+        }
+      }
+      case ReplicaMessage.Submit submit -> pool.receive(from, submit, now);
+      case ReplicaMessage.Relay relay -> relays.receive(from, relay);
+      case ReplicaMessage.FetchState fetch -> server.ask(from, fetch.query(), fetch.wantsBody());
+      case ReplicaMessage.StateReply _ -> {}
+    }
+  }
+
+  void advance(Now now) {
+    own.send(agreement.leader(), now);
+    agreement.tick(now);
+    relays.tick(agreement.leader(), now);
+    server.tick(
+        now, (peer, reply) -> host.send(peer, new ReplicaMessage.StateReply(host.shard(), reply)));
+    keeper.tick(now);
+  }
+
+  private void apply(CommittedBlock committed, ChainHead head) {
+    BlockEffects effects = validator.apply(head, entry -> listener.applied(entry, host.out()));
+    if (head.header().endsConfiguration()) {
+      own.configurationChanged();
+    }
+    pool.applied(head.header());
+    relays.applied(committed, effects);
+    server.applied(effects);
+    keeper.applied(head.header(), effects);
+  }
+
+  Validator validator() {
+    return validator;
+  }
+
+  Agreement agreement() {
+    return agreement;
+  }
+
+  OwnRequests own() {
+    return own;
+  }
+}

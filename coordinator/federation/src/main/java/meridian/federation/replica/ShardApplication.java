@@ -1,0 +1,112 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.federation.agreement.Application;
+import meridian.federation.block.Block;
+import meridian.federation.block.ChainHead;
+import meridian.federation.block.CommittedBlock;
+import meridian.federation.block.Contents;
+import meridian.federation.block.Header;
+import meridian.federation.membership.View;
+import meridian.federation.validate.BlockBuilder;
+import meridian.federation.validate.Validator;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.Now;
+
+/// Connects the validator and the queues to the agreement protocol.
+final class ShardApplication implements Application {
+  /// How often a leader looks again at requests that it has left out.
+  private static final long RETRY_MICROS = 10_000;
+
+  private final Validator validator;
+  private final SubmissionPool pool;
+  private final OwnRequests own;
+  private final ReplicaHost host;
+  private final BiConsumer<CommittedBlock, ChainHead> applier;
+  private long retryAtMicros;
+  private boolean wasLastFull;
+
+  ShardApplication(
+      Validator validator,
+      SubmissionPool pool,
+      OwnRequests own,
+      ReplicaHost host,
+      BiConsumer<CommittedBlock, ChainHead> applier) {
+    this.validator = validator;
+    this.pool = pool;
+    this.own = own;
+    this.host = host;
+    this.applier = applier;
+  }
+
+  @Override
+  public Optional<Contents> propose(Header parent, Timestamp time, boolean evenIfEmpty) {
+    long micros = host.now().monotonicMicros();
+    if (!pool.takeChanged() && !evenIfEmpty && !wasLastFull && micros < retryAtMicros) {
+      return Optional.empty();
+    }
+    retryAtMicros = micros + RETRY_MICROS;
+    BlockBuilder block = validator.begin(time);
+    new BlockFiller(validator, block, host.now()).fill(pool, wasLastFull);
+    wasLastFull = block.isFull();
+    return block.isEmpty() && !evenIfEmpty ? Optional.empty() : Optional.of(block.finish());
+  }
+
+  @Override
+  public Contents openView(
+      Header parent, Timestamp time, View certifiedIn, List<Value> attachments) {
+    return validator.begin(time).finish();
+  }
+
+  @Override
+  public boolean validate(Block block) {
+    try {
+      validator.validate(block);
+      return true;
+    } catch (InvalidChain invalid) {
+      return false;
+    }
+  }
+
+  @Override
+  public void extend(Block block) {
+    validator.extend(block);
+  }
+
+  @Override
+  public void rewind() {
+    validator.rewind();
+    pool.reopen();
+  }
+
+  @Override
+  public void apply(CommittedBlock committed, ChainHead head) {
+    applier.accept(committed, head);
+  }
+
+  @Override
+  public List<Hash> awaited(Now now) {
+    return pool.awaited();
+  }
+
+  @Override
+  public void forward(Hash awaited) {
+    host.send(
+        validator.admission().committee().replicas(), true, pool.find(awaited).stream().toList());
+  }
+
+  @Override
+  public void viewEntered(View view) {
+    own.leaderChanged();
+  }
+
+  @Override
+  public Value viewChangeAttachment() {
+    return Value.EMPTY;
+  }
+}

@@ -1,0 +1,68 @@
+package meridian.federation.replica;
+
+import meridian.federation.block.Header;
+import meridian.federation.transfer.Manifest;
+import meridian.federation.transfer.ManifestStore;
+import meridian.federation.validate.BlockEffects;
+import meridian.federation.validate.Validator;
+import meridian.node.Now;
+import meridian.state.Forgetting;
+import meridian.state.ShardState;
+import meridian.storage.Tables;
+
+/// Flushes the applied state between blocks, and deletes what is settled everywhere.
+final class StateKeeper {
+  private static final long FLUSH_MICROS = 5_000_000;
+  private static final long FLUSH_BYTES = 8L * 1024 * 1024;
+  private static final long BUFFER_BYTES_MAX = 4 * FLUSH_BYTES;
+  private static final long FORGET_MICROS = 50_000;
+
+  private final Validator validator;
+  private final ShardState state;
+  private final ManifestStore manifests;
+  private final ReplicaHost host;
+  private final Forgetting forgetting;
+  private long flushedSlot;
+  private long flushAtMicros;
+  private long forgetAtMicros;
+
+  StateKeeper(Validator validator, ManifestStore manifests, ReplicaHost host) {
+    this.validator = validator;
+    this.state = validator.state();
+    this.manifests = manifests;
+    this.host = host;
+    this.forgetting = new Forgetting(state, _ -> false);
+    this.flushedSlot = state.slot();
+  }
+
+  void applied(Header header, BlockEffects effects) {
+    if (effects.collects()) {
+      forgetting.risen();
+    }
+    if (header.endsConfiguration()) {
+      flushAtMicros = 0; // A state transfer finds its peers in the last manifest.
+    }
+  }
+
+  /// Whether the state store is so far behind that the replica must take no more blocks.
+  boolean isFull() {
+    return state.versions().unflushedBytes() > BUFFER_BYTES_MAX;
+  }
+
+  void tick(Now now) {
+    if (now.monotonicMicros() >= forgetAtMicros) {
+      forgetAtMicros = now.monotonicMicros() + FORGET_MICROS;
+      forgetting.tick(now);
+      validator.index().forget(validator.settlement());
+    }
+    boolean isDue =
+        now.monotonicMicros() >= flushAtMicros || state.versions().unflushedBytes() >= FLUSH_BYTES;
+    if (isDue && state.slot() > flushedSlot && !host.isFlushing()) {
+      Tables tables = state.tables();
+      manifests.save(new Manifest(tables, validator.applied()), flushedSlot);
+      host.flush(state.versions().flush(tables));
+      flushedSlot = tables.slot();
+      flushAtMicros = now.monotonicMicros() + FLUSH_MICROS;
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package meridian.federation.replica;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.federation.block.Header;
+import meridian.federation.entry.Request;
+import meridian.federation.entry.SignedRequest;
+import meridian.federation.entry.Submission;
+import meridian.federation.membership.Formats;
+import meridian.federation.validate.Admission;
+import meridian.federation.validate.Eligibility;
+import meridian.federation.validate.Validator;
+import meridian.model.Limits;
+import meridian.model.NodeId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.node.Now;
+
+/// What waits for a block. Each replica fills only its own two queues here, one for its requests
+/// and one for what it forwards, so a flood displaces nobody else (rule V3).
+final class SubmissionPool {
+  private static final long QUEUE_BYTES_MAX = 2L * 1024 * 1024;
+
+  /// Half of what a block tolerates, so that no replica waits for a request that the leader must
+  /// leave out (rule J5).
+  private static final long AHEAD_MILLIS_MAX = Limits.AHEAD_MILLIS_MAX / 2;
+
+  /// Bounds the signatures that a faulty peer can have checked in vain.
+  private static final long PENALTY_MICROS = 100_000;
+
+  private final Validator validator;
+  private final Map<NodeId, SubmissionQueue> direct = new TreeMap<>();
+  private final Map<NodeId, SubmissionQueue> forwarded = new TreeMap<>();
+
+  /// Decisions and fences, by the member whose transactions they end; other shards' heads under 0.
+  private final Map<Integer, SubmissionQueue> proofs = new TreeMap<>();
+
+  private final Map<NodeId, Long> ignoredUntilMicros = new TreeMap<>();
+  private boolean hasChanged;
+
+  SubmissionPool(Validator validator) {
+    this.validator = validator;
+  }
+
+  static boolean isEarly(Request request, Now now) {
+    return request
+        .time()
+        .isAfter(Timestamp.ofMicros(now.wallMicros()).plusMillis(AHEAD_MILLIS_MAX));
+  }
+
+  void receive(NodeId from, ReplicaMessage.Submit message, Now now) {
+    if (!validator.admission().committee().contains(from)
+        || now.monotonicMicros() < ignoredUntilMicros.getOrDefault(from, Long.MIN_VALUE)) {
+      return;
+    }
+    SubmissionQueue queue = queue(message.forwarded() ? forwarded : direct, from);
+    try {
+      for (Value bytes : message.submissions()) {
+        if (queue.hasRoom(0)) {
+          receive(Decoder.decode(bytes.unsafeBytes(), Submission::read), bytes.size(), queue, now);
+        }
+      }
+    } catch (InvalidChain invalid) {
+      ignoredUntilMicros.put(from, now.monotonicMicros() + PENALTY_MICROS);
+    }
+  }
+
+  private void receive(Submission submission, long bytes, SubmissionQueue queue, Now now) {
+    Formats.require(validator.admission().admits(submission), "a submission is not admissible");
+    if (!(submission instanceof SignedRequest signed && isEarly(signed.request(), now))) {
+      add(submission, bytes, queue, now);
+    }
+  }
+
+  /// Queues what this replica has assembled from relayed proofs. What does not fit is relayed again
+  /// later.
+  void addProof(int member, Submission submission, Now now) {
+    SubmissionQueue queue = queue(proofs, member);
+    if (queue.hasRoom(0) && validator.admission().admits(submission)) {
+      add(submission, Encoder.encode(submission::write).length, queue, now);
+    }
+  }
+
+  void add(Submission submission, long bytes, SubmissionQueue queue, Now now) {
+    queue.add(new SubmissionQueue.Item(submission, bytes, now));
+    hasChanged = true;
+  }
+
+  SubmissionQueue requestsOf(NodeId server) {
+    return queue(direct, server);
+  }
+
+  private static <K> SubmissionQueue queue(Map<K, SubmissionQueue> queues, K source) {
+    return queues.computeIfAbsent(source, _ -> new SubmissionQueue(QUEUE_BYTES_MAX));
+  }
+
+  /// Queues whose items never wait for locks. Decisions come first, since they release them.
+  List<SubmissionQueue> urgent() {
+    return Stream.concat(proofs.values().stream(), forwarded.values().stream()).toList();
+  }
+
+  List<SubmissionQueue> ordinary() {
+    return List.copyOf(direct.values());
+  }
+
+  private Stream<SubmissionQueue> queues() {
+    return Stream.concat(urgent().stream(), direct.values().stream());
+  }
+
+  /// The oldest item of each queue that the next block could take. Obsolete ones do not count: by
+  /// repeating one, a faulty peer could depose every leader. If a block takes an item and is not
+  /// committed, the chain's time falls behind.
+  List<Hash> awaited() {
+    return queues()
+        .flatMap(queue -> queue.items().stream().filter(this::isOwed).findFirst().stream())
+        .map(item -> item.id)
+        .toList();
+  }
+
+  private boolean isOwed(SubmissionQueue.Item item) {
+    return item.isOpen() && validator.eligibility(item.submission) == Eligibility.READY;
+  }
+
+  Optional<Submission> find(Hash id) {
+    return queues()
+        .flatMap(queue -> queue.get(id).stream())
+        .filter(this::isOwed)
+        .map(item -> item.submission)
+        .findFirst();
+  }
+
+  void applied(Header header) {
+    if (header.endsConfiguration()) {
+      Admission admission = validator.admission();
+      direct.keySet().retainAll(admission.committee().replicas());
+      forwarded.keySet().retainAll(admission.committee().replicas());
+      queues().forEach(queue -> queue.removeIf(item -> !admission.admits(item.submission)));
+    }
+    queues().forEach(queue -> queue.sweep(validator));
+  }
+
+  void reopen() {
+    queues().forEach(SubmissionQueue::reopen);
+    hasChanged = true;
+  }
+
+  /// Whether there is new work since the last call.
+  boolean takeChanged() {
+    boolean had = hasChanged;
+    hasChanged = false;
+    return had;
+  }
+}

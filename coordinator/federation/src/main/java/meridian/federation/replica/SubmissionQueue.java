@@ -1,0 +1,98 @@
+package meridian.federation.replica;
+
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.chain.Hash;
+import meridian.federation.entry.Submission;
+import meridian.federation.validate.Eligibility;
+import meridian.federation.validate.Validator;
+import meridian.node.Now;
+
+/// The admitted submissions from one source, in order of arrival and within a memory limit.
+final class SubmissionQueue {
+  /// Counted for each item, besides its encoding.
+  static final int OVERHEAD_BYTES = 512;
+
+  /// A submission stays queued until the block that makes it obsolete is applied, since a view
+  /// change may discard that block.
+  static final class Item {
+    private static final long OPEN = Long.MAX_VALUE;
+
+    final Hash id;
+    final Submission submission;
+    final long sinceMicros;
+    private final long bytes;
+    private long obsoleteAt = OPEN;
+
+    Item(Submission submission, long bytes, Now now) {
+      this.id = submission.id();
+      this.submission = submission;
+      this.bytes = bytes;
+      this.sinceMicros = now.monotonicMicros();
+    }
+
+    boolean isOpen() {
+      return obsoleteAt == OPEN;
+    }
+
+    void obsoleteAt(long height) {
+      obsoleteAt = height;
+    }
+  }
+
+  private final Map<Hash, Item> items = new LinkedHashMap<>();
+  private final long bytesMax;
+  private long bytes;
+
+  SubmissionQueue(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// The last item may exceed the limit, so that small ones cannot starve a large one.
+  boolean hasRoom(long reservedBytes) {
+    return bytes + reservedBytes < bytesMax;
+  }
+
+  Optional<Item> get(Hash id) {
+    return Optional.ofNullable(items.get(id));
+  }
+
+  void add(Item item) {
+    if (items.putIfAbsent(item.id, item) == null) {
+      bytes += item.bytes + OVERHEAD_BYTES;
+    }
+  }
+
+  Collection<Item> items() {
+    return items.values();
+  }
+
+  void removeIf(Predicate<Item> isUnwanted) {
+    for (Iterator<Item> each = items.values().iterator(); each.hasNext(); ) {
+      Item item = each.next();
+      if (isUnwanted.test(item)) {
+        each.remove();
+        bytes -= item.bytes + OVERHEAD_BYTES;
+      }
+    }
+  }
+
+  /// Drops what the applied chain has made obsolete.
+  void sweep(Validator validator) {
+    for (Item item : items.values()) {
+      if (item.isOpen() && validator.eligibility(item.submission) == Eligibility.OBSOLETE) {
+        item.obsoleteAt(validator.tipHeight());
+      }
+    }
+    long applied = validator.applied().head().height();
+    removeIf(item -> item.obsoleteAt <= applied);
+  }
+
+  void reopen() {
+    items.values().forEach(item -> item.obsoleteAt(Item.OPEN));
+  }
+}

@@ -1,0 +1,99 @@
+package meridian.federation.transfer;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.codec.RecordCodec;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.storage.SnapshotRow;
+import meridian.storage.TxnRecord;
+import meridian.storage.Version;
+import meridian.wire.BadMessage;
+
+/// Some items of state, and the query for those that follow.
+final class Piece {
+  static final int BYTES_TARGET = 512 * 1024;
+  private static final int ITEMS_MAX = 2_000;
+
+  /// @param key empty unless the item is a version
+  record Item(Key key, Value bytes) {
+    <T> T decode(Format<T> format) {
+      try {
+        return format.decode(bytes.unsafeBytes());
+      } catch (BadMessage malformed) {
+        throw new IllegalStateException(
+            "f + 1 replicas have confirmed a malformed record", malformed);
+      }
+    }
+  }
+
+  interface Format<T> {
+    T decode(byte[] bytes) throws BadMessage;
+  }
+
+  private final List<Item> items = new ArrayList<>();
+  private Optional<Query> next = Optional.empty();
+  private long bytes;
+
+  Piece add(byte[] item) {
+    return add(Key.EMPTY, item);
+  }
+
+  Piece add(Key key, byte[] item) {
+    items.add(new Item(key, Value.wrap(item)));
+    bytes += key.size() + item.length;
+    return this;
+  }
+
+  Piece followedBy(Query query) {
+    next = Optional.of(query);
+    return this;
+  }
+
+  boolean isFull() {
+    return bytes >= BYTES_TARGET || items.size() >= ITEMS_MAX;
+  }
+
+  List<Item> items() {
+    return items;
+  }
+
+  Optional<Query> next() {
+    return next;
+  }
+
+  /// Groups items that are versions by their keys.
+  List<SnapshotRow> rows() {
+    Map<Key, List<Version>> versions = new LinkedHashMap<>();
+    for (Item item : items) {
+      versions
+          .computeIfAbsent(item.key, _ -> new ArrayList<>())
+          .add(item.decode(RecordCodec::decodeVersion));
+    }
+    return versions.entrySet().stream()
+        .map(row -> new SnapshotRow(row.getKey(), row.getValue()))
+        .toList();
+  }
+
+  List<TxnRecord> outcomes() {
+    return items.stream().map(item -> item.decode(RecordCodec::decodeTxnRecord)).toList();
+  }
+
+  static Piece read(Decoder in) {
+    var piece = new Piece();
+    for (int left = in.count(ITEMS_MAX); left > 0; left--) {
+      piece.add(in.key(), in.bytes(Integer.MAX_VALUE));
+    }
+    piece.next = in.optional(Query::read);
+    return piece;
+  }
+
+  void write(Encoder out) {
+    out.list(items, (item, to) -> to.key(item.key).value(item.bytes)).optional(next, Query::write);
+  }
+}

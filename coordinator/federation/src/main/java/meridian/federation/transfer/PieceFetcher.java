@@ -1,0 +1,81 @@
+package meridian.federation.transfer;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.chain.Decoder;
+import meridian.chain.Hash;
+import meridian.federation.membership.Committee;
+import meridian.model.NodeId;
+import meridian.model.Value;
+import meridian.node.Now;
+
+/// Takes each piece from one peer, and accepts it once f + 1 peers have named its hash (rule D3).
+final class PieceFetcher {
+  private static final long RETRY_MICROS = 1_000_000;
+  private static final long STALL_MICROS = 20_000_000;
+
+  private final List<NodeId> peers;
+  private final int weakQuorum;
+  private final Recovery.Environment environment;
+  private final Map<NodeId, Hash> hashes = new TreeMap<>();
+  private final Map<NodeId, Value> bodies = new TreeMap<>();
+  private Optional<Query> current = Optional.empty();
+  private long sinceMicros;
+  private long retryAtMicros;
+  private int source;
+
+  PieceFetcher(Committee committee, NodeId self, Recovery.Environment environment) {
+    this.peers = committee.replicas().stream().filter(replica -> !replica.equals(self)).toList();
+    this.weakQuorum = committee.weakQuorum();
+    this.environment = environment;
+  }
+
+  /// Returns a confirmed piece once. Until then it asks, and turns to another source at each retry.
+  Optional<Piece> poll(Query query, Now now) {
+    if (!current.equals(Optional.of(query))) {
+      current = Optional.of(query);
+      sinceMicros = now.monotonicMicros();
+      hashes.clear();
+      bodies.clear();
+      ask(query, now);
+    }
+    for (var body : bodies.entrySet()) {
+      if (Collections.frequency(hashes.values(), hashes.get(body.getKey())) >= weakQuorum) {
+        Piece piece = Decoder.decode(body.getValue().unsafeBytes(), Piece::read);
+        bodies.clear();
+        return Optional.of(piece);
+      }
+    }
+    if (now.monotonicMicros() >= retryAtMicros) {
+      source = (source + 1) % peers.size();
+      ask(query, now);
+    }
+    return Optional.empty();
+  }
+
+  private void ask(Query query, Now now) {
+    retryAtMicros = now.monotonicMicros() + RETRY_MICROS;
+    peers.forEach(peer -> environment.ask(peer, query, peer.equals(peers.get(source))));
+  }
+
+  void receive(NodeId from, PieceReply reply) {
+    if (peers.contains(from) && current.equals(Optional.of(reply.query()))) {
+      // The first hash stands, so that a peer cannot attach its body to the hash of others.
+      Hash named = hashes.computeIfAbsent(from, _ -> reply.hash());
+      reply
+          .body()
+          .filter(body -> Hash.of(body.unsafeBytes()).equals(named))
+          .ifPresent(body -> bodies.put(from, body));
+    }
+  }
+
+  /// Whether the current query has been open for too long.
+  Recovery.Progress progress(Now now) {
+    return now.monotonicMicros() - sinceMicros > STALL_MICROS
+        ? Recovery.Progress.STALLED
+        : Recovery.Progress.RUNNING;
+  }
+}

@@ -1,0 +1,24 @@
+package meridian.federation.transfer;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.model.Value;
+
+/// A peer's answer to a query.
+///
+/// @param body sent by only one peer; nobody decodes it before f + 1 have named its hash
+public record PieceReply(Query query, Hash hash, Optional<Value> body) {
+  private static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
+
+  public static PieceReply read(Decoder in) {
+    return new PieceReply(
+        Query.read(in), Hash.read(in), in.optional(from -> Value.wrap(from.bytes(BODY_BYTES_MAX))));
+  }
+
+  public void write(Encoder out) {
+    query.write(out);
+    out.hash(hash).optional(body, (bytes, to) -> to.value(bytes));
+  }
+}

@@ -1,0 +1,66 @@
+package meridian.federation.transfer;
+
+import java.util.Optional;
+import meridian.chain.Decoder;
+import meridian.chain.Encoder;
+import meridian.chain.Hash;
+import meridian.chain.InvalidChain;
+import meridian.model.Key;
+import meridian.model.Limits;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+
+/// Names a piece of state that has the same bytes on all honest replicas.
+public sealed interface Query {
+  /// A piece of the checkpoint that the asking server has requested.
+  sealed interface OfCheckpoint extends Query {
+    /// When that request was issued.
+    Timestamp checkpoint();
+  }
+
+  /// The encoded tables and validator state from an offset on.
+  record ManifestBytes(Timestamp checkpoint, int offset) implements OfCheckpoint {}
+
+  /// The versions from a key on; of that key, only those at or before a timestamp.
+  record VersionRows(Timestamp checkpoint, Key from, Timestamp atMost) implements OfCheckpoint {}
+
+  record OutcomeRows(Timestamp checkpoint, Optional<TxnId> after) implements OfCheckpoint {}
+
+  record IndexRows(Timestamp checkpoint, Key from) implements OfCheckpoint {}
+
+  /// The newest version of a key that is no later than a timestamp and a slot.
+  record OneVersion(Key key, Timestamp atMost, long slot) implements Query {}
+
+  /// An outcome, from a replica that has applied a slot.
+  record OneOutcome(TxnId txn, long slot) implements Query {}
+
+  static Query read(Decoder in) {
+    return switch (in.u8()) {
+      case 1 -> new ManifestBytes(in.timestamp(), in.count(Integer.MAX_VALUE));
+      case 2 ->
+          new VersionRows(in.timestamp(), readKey(in, Limits.KEY_BYTES_MAX + 1), in.timestamp());
+      case 3 -> new OutcomeRows(in.timestamp(), in.optional(Decoder::txn));
+      case 4 -> new IndexRows(in.timestamp(), readKey(in, 2 * Hash.BYTES));
+      case 5 -> new OneVersion(readKey(in, Limits.KEY_BYTES_MAX), in.timestamp(), in.u63());
+      case 6 -> new OneOutcome(in.txn(), in.u63());
+      default -> throw new InvalidChain("unknown type of state query");
+    };
+  }
+
+  private static Key readKey(Decoder in, int bytesMax) {
+    return Key.wrap(in.bytes(bytesMax));
+  }
+
+  default void write(Encoder out) {
+    switch (this) {
+      case ManifestBytes query -> out.u8(1).timestamp(query.checkpoint).i32(query.offset);
+      case VersionRows query ->
+          out.u8(2).timestamp(query.checkpoint).key(query.from).timestamp(query.atMost);
+      case OutcomeRows query ->
+          out.u8(3).timestamp(query.checkpoint).optional(query.after, (txn, to) -> to.txn(txn));
+      case IndexRows query -> out.u8(4).timestamp(query.checkpoint).key(query.from);
+      case OneVersion query -> out.u8(5).key(query.key).timestamp(query.atMost).i64(query.slot);
+      case OneOutcome query -> out.u8(6).txn(query.txn).i64(query.slot);
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package meridian.federation.transfer;
+
+import meridian.federation.entry.Request;
+import meridian.federation.membership.Committee;
+import meridian.model.NodeId;
+import meridian.node.Now;
+import meridian.storage.StateFlush;
+
+/// Restores a replica's stored state while the replica itself is stopped.
+public sealed interface Recovery permits StateTransfer, Repair {
+  /// The network and the state store.
+  interface Environment {
+    void ask(NodeId peer, Query query, boolean wantsBody);
+
+    /// Signs a request and sends it to all replicas.
+    void submit(Committee committee, Request request);
+
+    void flush(StateFlush flush);
+  }
+
+  enum Progress {
+    RUNNING,
+    FINISHED,
+    STALLED
+  }
+
+  void receive(NodeId from, PieceReply reply);
+
+  /// Takes the next step. Call it only while no flush is in progress.
+  Progress advance(Now now);
+}

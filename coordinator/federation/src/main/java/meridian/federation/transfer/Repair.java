@@ -1,0 +1,103 @@
+package meridian.federation.transfer;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.membership.Committee;
+import meridian.harness.torture.Progress;
+import meridian.model.Key;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.node.Now;
+import meridian.storage.CorruptRecord;
+import meridian.storage.StateFlush;
+import meridian.storage.StateReader;
+import meridian.storage.Tables;
+import org.springframework.core.env.Environment;
+
+/// Replaces a damaged version or outcome with the copy that f + 1 peers have.
+public final class Repair implements Recovery {
+  private final CorruptRecord damage;
+  private final ShardId shard;
+  private final StateReader reader;
+  private final Environment environment;
+  private final PieceFetcher fetcher;
+
+  public Repair(
+      CorruptRecord damage,
+      Committee committee,
+      NodeId self,
+      StateReader reader,
+      Environment environment) {
+    this.damage = damage;
+    this.shard = committee.shard();
+    this.reader = reader;
+    this.environment = environment;
+    this.fetcher = new PieceFetcher(committee, self, environment);
+  }
+
+  @Override
+  public void receive(NodeId from, PieceReply reply) {
+    fetcher.receive(from, reply);
+  }
+
+  @Override
+  public Progress advance(Now now) {
+    Tables tables;
+    try {
+      tables = reader.tables(shard).orElse(Tables.empty());
+    } catch (CorruptRecord damagedTables) {
+      return Progress.STALLED;
+    }
+    Optional<Query> query =
+        damage
+            .key()
+            .flatMap(key -> probe(key, tables))
+            .or(() -> damage.txn().flatMap(txn -> probe(txn, tables)));
+    if (query.isEmpty()) {
+      return damage.isOfTables() ? Progress.STALLED : Progress.FINISHED;
+    }
+    Optional<Piece> piece = fetcher.poll(query.get(), now);
+    piece.ifPresent(confirmed -> environment.flush(replacement(confirmed, tables)));
+    return piece.isPresent() ? Progress.RUNNING : fetcher.progress(now);
+  }
+
+  private Optional<Query> probe(Key key, Tables tables) {
+    Timestamp atMost = tables.ctsMax();
+    try {
+      for (var next = reader.version(shard, key, atMost);
+          next.isPresent();
+          next = reader.version(shard, key, atMost)) {
+        atMost = CheckpointReader.before(next.get());
+      }
+      return Optional.empty();
+    } catch (CorruptRecord damaged) {
+      return Optional.of(new Query.OneVersion(key, atMost, tables.slot()));
+    }
+  }
+
+  private Optional<Query> probe(TxnId txn, Tables tables) {
+    try {
+      var _ = reader.outcome(shard, txn);
+      return Optional.empty();
+    } catch (CorruptRecord damaged) {
+      return Optional.of(new Query.OneOutcome(txn, tables.slot()));
+    }
+  }
+
+  private StateFlush replacement(Piece piece, Tables tables) {
+    if (damage.key().isPresent()) {
+      return new StateFlush(
+          shard, List.of(), List.of(), List.of(), tables, List.of(), piece.rows());
+    }
+    // Above its own watermark, this replica would take a forgotten id for an unused one.
+    List<TxnId> forgotten =
+        damage
+            .txn()
+            .filter(txn -> piece.items().isEmpty() && !txn.begin().isAfter(tables.watermark()))
+            .stream()
+            .toList();
+    return new StateFlush(shard, List.of(), piece.outcomes(), forgotten, tables);
+  }
+}
