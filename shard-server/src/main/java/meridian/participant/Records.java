@@ -3,21 +3,16 @@ package meridian.participant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.TxnStatus;
 import meridian.log.LogEntry;
-import meridian.model.Key;
-import meridian.model.Observed;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
-import meridian.model.Value;
-import meridian.program.Inputs;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Tables;
 import meridian.storage.TxnRecord;
-import meridian.storage.Version;
+import meridian.validation.VoteReads;
 
 /// What this replica's log and state say of a transaction, whether it leads or not.
 final class Records {
@@ -65,7 +60,7 @@ final class Records {
           : Optional.of(
               new TxnStatus.Prepared(
                   undecided.ts(),
-                  inputs(undecided.part()),
+                  VoteReads.lockedInputs(undecided.part(), shardState),
                   group.division(undecided.part().participants())));
     }
     return shardState.versions().outcome(txn).map(TxnRecord::decision).map(TxnStatus.Settled::new);
@@ -85,19 +80,6 @@ final class Records {
     } catch (CorruptRecord damaged) {
       return Optional.empty();
     }
-  }
-
-  /// What a prepared part's programs read: locks keep it as it was when the part was voted on.
-  private Inputs inputs(TxnPart part) {
-    if (!part.hasPrograms()) {
-      return Inputs.NONE;
-    }
-    SortedMap<Key, Optional<Value>> values = new TreeMap<>();
-    for (Observed read : part.reads()) {
-      Key key = read.range().start();
-      values.put(key, shardState.latest(key).flatMap(Version::value));
-    }
-    return new Inputs(values);
   }
 
   /// The entry about a transaction in the part of the log that is not applied yet.

@@ -19,6 +19,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.program.Inputs;
+import meridian.state.ShardState;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 
@@ -78,6 +79,19 @@ public final class VoteReads {
       tail.latest(key).ifPresent(version -> lifetimes.put(key, version.lifetime()));
     }
     return new Inputs(inputs.values(), lifetimes);
+  }
+
+  /// What a prepared part's programs read: locks keep it as it was when the part was voted on.
+  public static Inputs lockedInputs(TxnPart part, ShardState shardState) {
+    if (part.programs().isEmpty()) {
+      return Inputs.NONE;
+    }
+    SortedMap<Key, Optional<Value>> values = new TreeMap<>();
+    for (Observed read : part.reads()) {
+      Key locked = read.range().start();
+      values.put(locked, shardState.latest(locked).flatMap(Version::value));
+    }
+    return new Inputs(values);
   }
 
   public static AbortReason tooMuch(TxnPart part) {
